@@ -229,10 +229,10 @@ confirmation_forget(struct fence *f)
         return;
     }
     ctx = ctx_of_node(f);
-    ocf_time_forget(&ctx, FIRST);
+    ocf_entry_drop(&ctx, FIRST);
     if (!ocf_time_since(&f->ctx, a.name, &ago_ms)) {
         return;
     }
     set_attribute(f, NULL);
-    ocf_time_forget(&f->ctx, a.name);
+    ocf_entry_drop(&f->ctx, a.name);
 }

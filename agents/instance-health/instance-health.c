@@ -141,8 +141,8 @@ withdraw(const struct ocf_ctx *ctx)
     if (ctx->operation != OCF_OP_MONITOR || ocf_time_since(ctx, EVENT_KEY, &ago_ms)) {
         node_attribute_try(EVENT_ATTRIBUTE, NULL);
         node_attribute_try(SPARE_ANNOUNCED, NULL);
-        ocf_time_forget(ctx, EVENT_KEY);
-        ocf_time_forget(ctx, RETURN_KEY);
+        ocf_entry_drop(ctx, EVENT_KEY);
+        ocf_entry_drop(ctx, RETURN_KEY);
     }
 }
 

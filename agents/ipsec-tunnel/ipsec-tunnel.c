@@ -274,7 +274,7 @@ supervise(const struct ocf_ctx *ctx, uint64_t repair_time_ms, struct err *why)
     if (rc == 0 || (daemon != NULL && repair(ctx, daemon, &c))) {
         bool had_given_up = ocf_time_since(ctx, DOWN_SINCE, &ago_ms) && ago_ms >= repair_time_ms;
 
-        ocf_time_forget(ctx, DOWN_SINCE);
+        ocf_entry_drop(ctx, DOWN_SINCE);
         set_attribute(p, had_given_up ? "repairing" : "1");
         return OCF_ACTIVE;
     }
@@ -340,8 +340,8 @@ release_local(struct ocf_ctx *ctx, struct err *e)
     struct err ignored = {0};
 
     (void)e;
-    ocf_time_forget(ctx, DOWN_SINCE);
-    ocf_time_forget(ctx, PING_WORKED);
+    ocf_entry_drop(ctx, DOWN_SINCE);
+    ocf_entry_drop(ctx, PING_WORKED);
     active_marker_remove(ctx);
     if (p->connection == NULL) { /* a stop also runs with wrong parameters */
         return 0;

@@ -85,7 +85,7 @@ check_owner(const struct machines *m, const struct addr *a, const struct ec2_add
     if (!known && m->all_known) {
         (void)err_set(e, ERR_CONFLICT, "%s belongs to %s%s%s, not to a cluster node", text,
                       owner->eni_id, of, owner->instance_id);
-        e->advice = "free it there";
+        err_advise(e, "free it there");
         e->may_be_stale = true;
         return e->code;
     }

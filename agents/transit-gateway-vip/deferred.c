@@ -179,7 +179,7 @@ deferred_load(const struct ocf_ctx *ctx, struct deferred_writes *ret, struct err
         *ret = (struct deferred_writes){.all_regions = true};
         return 0;
     }
-    return rc < 0 ? err_set(e, (enum err_code) - rc, "%s", err_text(rc)) : 0;
+    return rc < 0 ? err_of(e, rc) : 0;
 }
 
 int
@@ -287,8 +287,7 @@ deferred_update(const struct ocf_ctx *ctx, struct takeover *t)
             rc = defer_route(&deferred, c);
         }
     }
-    rc = rc < 0 ? err_set(&e, (enum err_code) - rc, "%s", err_text(rc))
-                : deferred_store(ctx, &deferred, &e);
+    rc = rc < 0 ? err_of(&e, rc) : deferred_store(ctx, &deferred, &e);
     if (rc < 0) {
         ocf_warn(ctx, "deferred writes not stored", &e);
     }

@@ -255,7 +255,7 @@ read_batch(struct ocf_ctx *ctx, struct takeover *t, size_t from, size_t to, bool
     rc = tgw_read_regions(&ctx->client.session, b->queries, b->n, t->vip.addresses.items,
                           t->vip.addresses.n, b->found, ctx->deadline);
     store_results(ctx, t, b);
-    return rc < 0 ? err_set(e, (enum err_code) - rc, "%s", err_text(rc)) : 0;
+    return rc < 0 ? err_of(e, rc) : 0;
 }
 
 static bool
@@ -292,7 +292,7 @@ defer_discovered_regions(const struct ocf_ctx *ctx, struct takeover *t, struct e
         }
     }
     if (rc < 0) {
-        return err_set(e, (enum err_code) - rc, "%s", err_text(rc));
+        return err_of(e, rc);
     }
     if (t->deferred.n > before && deferred_store(ctx, &t->deferred, &store_error) < 0) {
         log_warning("cannot store the deferred writes: %s", store_error.text);
@@ -307,7 +307,7 @@ defer_discovered_regions(const struct ocf_ctx *ctx, struct takeover *t, struct e
 static int
 read_regions(struct ocf_ctx *ctx, struct takeover *t, size_t from, bool reread, struct err *e)
 {
-    bool is_active_monitor = ctx->operation == OCF_OP_MONITOR && !ocf_is_role_stopped(ctx);
+    bool is_active_monitor = ocf_is_active_monitor(ctx);
     bool is_start = ctx->operation == OCF_OP_START;
     int rc = 0;
 

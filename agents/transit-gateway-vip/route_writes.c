@@ -90,7 +90,7 @@ route_writes_plan(const struct ocf_ctx *ctx, struct takeover *t, struct err *e)
     rc = rc < 0 ? rc : takeover_plan_make(&in, &plan);
 
     if (rc < 0) {
-        return err_set(e, (enum err_code) - rc, "%s", err_text(rc));
+        return err_of(e, rc);
     }
     takeover_plan_done(&t->plan);
     t->plan = plan;
@@ -177,7 +177,7 @@ change_routes(struct ocf_ctx *ctx, struct takeover *t, struct err *e)
     }
     rc = n == 0 ? 0 : ec2_change_routes(&ctx->client.session, writes, n, false, ctx->deadline);
     if (rc == -ERR_CANCELLED || rc == -ERR_NOMEM) {
-        return err_set(e, (enum err_code) - rc, "%s", err_text(rc));
+        return err_of(e, rc);
     }
     for (size_t i = 0; i < n; i++) {
         t->plan.changes[i].error = writes[i].error;

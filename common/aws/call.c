@@ -366,6 +366,7 @@ classify_refusal(struct call_batch *f, size_t i, const struct http_exchange *x, 
     const struct aws_call *c = &f->calls[i];
     struct aws_error_answer answer;
     enum err_code code = ERR_NONE;
+    const char *advice = NULL;
 
     aws_read_error(&x->answer.body, &answer);
     code = aws_classify(&answer, x->answer.status);
@@ -384,8 +385,8 @@ classify_refusal(struct call_batch *f, size_t i, const struct http_exchange *x, 
     (void)err_set(e, code, "%s: %s%s%s", c->action, answer.code,
                   answer.message[0] != '\0' ? ": " : "", answer.message);
     (void)snprintf(e->aws_code, sizeof(e->aws_code), "%s", answer.code);
-    e->advice = code == ERR_DENIED ? aws_denial_advice(answer.message) : NULL;
-    return e->code;
+    advice = code == ERR_DENIED ? aws_denial_advice(answer.message) : NULL;
+    return advice == NULL ? e->code : err_advise(e, "%s", advice);
 }
 
 /*

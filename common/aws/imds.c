@@ -69,8 +69,9 @@ classify_status(const struct imds *m, const char *path, const struct http_exchan
 {
     if (x->error.code < 0) {
         *e = x->error;
-        e->advice = e->code == -ERR_TIMEOUT ? "check the node's firewall, IMDS hop limit"
-                                            : "check the node's firewall";
+        err_advise(e, "%s",
+                   e->code == -ERR_TIMEOUT ? "check the node's firewall, IMDS hop limit"
+                                           : "check the node's firewall");
         return err_prefix(e, "metadata service");
     }
     switch (x->answer.status) {

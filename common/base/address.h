@@ -60,6 +60,10 @@ const char *addr_text(const struct addr *a, char out[ADDR_TEXT_MAX]);
  */
 const char *addr_cidr_text(const struct addr *a, char out[ADDR_TEXT_MAX]);
 
+/* The same texts in memory that lasts until the end of the enclosing block. */
+#define ADDR_TEXT(a) addr_text((a), (char[ADDR_TEXT_MAX]){""})
+#define CIDR_TEXT(a) addr_cidr_text((a), (char[ADDR_TEXT_MAX]){""})
+
 /*!
  * \brief The reason why other hosts cannot send packets to an address: "a loopback address"
  *

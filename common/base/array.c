@@ -19,10 +19,7 @@ array_add(void *array, size_t *n, size_t max, const void *item, size_t size)
     if (*n >= max) {
         return -ERR_TOO_BIG;
     }
-    items = reallocarray(*place, *n + 1, size);
-    if (items == NULL) {
-        return -ERR_NOMEM;
-    }
+    items = must_have(reallocarray(*place, *n + 1, size));
     memcpy(items + *n * size, item, size);
     *place = items;
     ++*n;

@@ -17,8 +17,7 @@
  * \param[in]     max    maximum number of items in the array
  * \param[in]     item   new item, of \p size bytes; must not be part of the array
  *
- * \return 0; -ERR_TOO_BIG if the array has \p max items already; -ERR_NOMEM. The array is unchanged
- *         on failure.
+ * \return 0; -ERR_TOO_BIG if the array has \p max items already
  */
 int array_add(void *array, size_t *n, size_t max, const void *item, size_t size) OCF_MUST_CHECK;
 
@@ -28,5 +27,8 @@ int array_add(void *array, size_t *n, size_t max, const void *item, size_t size)
         const __typeof__(**(array)) *array_item_ = (item);                                         \
         array_add((array), (n), (max), array_item_, sizeof(*array_item_));                         \
     })
+
+/* The same for an array whose length something else has limited, such as the size of an answer. */
+#define ARRAY_PUSH(array, n, item) ((void)!ARRAY_ADD(array, n, SIZE_MAX, item))
 
 #endif

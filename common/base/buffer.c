@@ -34,7 +34,8 @@ reserve(struct buf *b, size_t extra)
     char *data = NULL;
 
     assert(b->max > 0 && b->max < SIZE_MAX / 2);
-    if (extra > b->max || b->len > b->max - extra) {
+    if (b->overflowed || extra > b->max || b->len > b->max - extra) {
+        b->overflowed = true;
         return -ERR_TOO_BIG;
     }
     need = b->len + extra + 1;
@@ -47,10 +48,7 @@ reserve(struct buf *b, size_t extra)
     if (cap > b->max + 1) {
         cap = b->max + 1;
     }
-    data = b->secret ? malloc(cap) : realloc(b->data, cap);
-    if (data == NULL) {
-        return -ERR_NOMEM;
-    }
+    data = must_have(b->secret ? malloc(cap) : realloc(b->data, cap));
     if (b->secret) {
         if (b->len > 0) {
             memcpy(data, b->data, b->len);
@@ -66,11 +64,7 @@ reserve(struct buf *b, size_t extra)
 int
 buf_add(struct buf *b, const void *data, size_t len)
 {
-    int rc = reserve(b, len);
-
-    if (rc < 0) {
-        return rc;
-    }
+    TRY(reserve(b, len));
     if (len > 0) {
         memcpy(b->data + b->len, data, len);
     }
@@ -90,7 +84,6 @@ buf_addf(struct buf *b, const char *format, ...)
 {
     va_list args;
     int need = 0;
-    int rc = 0;
 
     va_start(args, format);
     need = vsnprintf(NULL, 0, format, args);
@@ -98,10 +91,7 @@ buf_addf(struct buf *b, const char *format, ...)
     if (need < 0) {
         return -ERR_BUG;
     }
-    rc = reserve(b, (size_t)need);
-    if (rc < 0) {
-        return rc;
-    }
+    TRY(reserve(b, (size_t)need));
     va_start(args, format);
     (void)vsnprintf(b->data + b->len, (size_t)need + 1, format, args);
     va_end(args);
@@ -147,13 +137,10 @@ buf_add_uri(struct buf *b, const char *s, const char *keep)
         unsigned char c = (unsigned char)*s;
         char out[3] = {'%', hex[c >> 4], hex[c & 15]};
         bool plain = is_unreserved(c) || strchr(keep, c) != NULL;
-        int rc = plain ? buf_add(b, s, 1) : buf_add(b, out, sizeof(out));
 
-        if (rc < 0) {
-            return rc;
-        }
+        buf_add(b, plain ? s : out, plain ? 1 : sizeof(out));
     }
-    return 0;
+    return b->overflowed ? -ERR_TOO_BIG : 0;
 }
 
 int
@@ -180,7 +167,7 @@ buf_add_xml(struct buf *b, const char *s)
             break;
         }
     }
-    return rc;
+    return b->overflowed ? -ERR_TOO_BIG : rc;
 }
 
 const char *
@@ -199,6 +186,7 @@ buf_clear(struct buf *b)
         b->data[0] = '\0';
     }
     b->len = 0;
+    b->overflowed = false;
 }
 
 char *
@@ -216,7 +204,5 @@ void
 buf_done(struct buf *b)
 {
     wipe_and_free(b);
-    b->data = NULL;
-    b->len = 0;
-    b->cap = 0;
+    *b = (struct buf){.max = b->max, .secret = b->secret};
 }

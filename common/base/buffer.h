@@ -8,6 +8,9 @@
  * A byte buffer that grows up to a fixed maximum. A NUL always follows the content, so `data` is a
  * C string, unless `data` is NULL or the content itself contains a NUL. The memory of a secret
  * buffer is wiped before it is freed, and when the buffer is cleared.
+ *
+ * After an addition that does not fit, all further additions fail, too. So it is enough to check
+ * the last of several additions, or `overflowed`.
  */
 struct buf {
     char *data; /* NULL until something is added */
@@ -15,6 +18,7 @@ struct buf {
     size_t cap;
     size_t max; /* maximum length of the content in bytes, without the NUL after the content */
     bool secret;
+    bool overflowed; /* an addition did not fit; buf_clear() and buf_done() reset this */
 };
 
 #define BUF_INIT(max_)        ((struct buf){.max = (max_)})
@@ -23,20 +27,19 @@ struct buf {
 /*!
  * \brief Append bytes
  *
- * \return 0; -ERR_TOO_BIG if the content would exceed the maximum; -ERR_NOMEM. The buffer is
- *         unchanged on failure.
+ * \return 0; -ERR_TOO_BIG if the buffer has overflowed. Its content is then unchanged.
  */
-int buf_add(struct buf *b, const void *data, size_t len) OCF_MUST_CHECK;
+int buf_add(struct buf *b, const void *data, size_t len);
 
 /*! \brief Append a C string. Returns the same as buf_add(). */
-int buf_adds(struct buf *b, const char *s) OCF_MUST_CHECK;
+int buf_adds(struct buf *b, const char *s);
 
 /*!
  * \brief Append formatted text. Returns the same as buf_add()
  *
  * Do not use this function for secrets, because printf() may leave copies of them in memory.
  */
-int buf_addf(struct buf *b, const char *format, ...) OCF_MUST_CHECK OCF_PRINTF(2, 3);
+int buf_addf(struct buf *b, const char *format, ...) OCF_PRINTF(2, 3);
 
 /*!
  * \brief Append \p s with percent-encoding (RFC 3986)
@@ -44,11 +47,11 @@ int buf_addf(struct buf *b, const char *format, ...) OCF_MUST_CHECK OCF_PRINTF(2
  * Encodes all characters except A-Z a-z 0-9 - . _ ~ and the characters in \p keep. Returns the same
  * as buf_add().
  */
-int buf_add_uri(struct buf *b, const char *s, const char *keep) OCF_MUST_CHECK;
+int buf_add_uri(struct buf *b, const char *s, const char *keep);
 
 /*! \brief Append \p s, escaped for XML elements and quoted attributes. Returns the same as
  * buf_add(). */
-int buf_add_xml(struct buf *b, const char *s) OCF_MUST_CHECK;
+int buf_add_xml(struct buf *b, const char *s);
 
 /*!
  * \brief Append everything that can be read from a descriptor

@@ -59,6 +59,25 @@ err_set(struct err *e, enum err_code code, const char *format, ...)
 }
 
 int
+err_of(struct err *e, int code)
+{
+    return err_set(e, (enum err_code) - code, "%s", err_text(code));
+}
+
+int
+err_advise(struct err *e, const char *format, ...)
+{
+    char text[ERR_ADVICE_MAX];
+    va_list args;
+
+    va_start(args, format);
+    (void)vsnprintf(text, sizeof(text), format, args);
+    va_end(args);
+    text_one_line(text, e->advice, sizeof(e->advice));
+    return e->code;
+}
+
+int
 err_prefix(struct err *e, const char *format, ...)
 {
     char text[2 * ERR_TEXT_MAX + 2];

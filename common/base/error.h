@@ -2,7 +2,7 @@
 #ifndef OCF_AWS_ERROR_H
 #define OCF_AWS_ERROR_H
 
-#include "base/macros.h"
+#include "base/memory.h"
 
 #include <stdarg.h>
 
@@ -78,18 +78,28 @@ enum err_class {
 enum err_code { ERR_NONE = 0, ERR_LIST(ERR_ENUM_ROW) ERR_CODE_END };
 #undef ERR_ENUM_ROW
 
-#define ERR_TEXT_MAX 512
+/* Make a call that returns 0 or -ERR_x. If it fails, return its error from the calling function. */
+#define TRY(call)                                                                                  \
+    do {                                                                                           \
+        int try_rc_ = (call);                                                                      \
+        if (try_rc_ < 0) {                                                                         \
+            return try_rc_;                                                                        \
+        }                                                                                          \
+    } while (0)
+
+#define ERR_TEXT_MAX   512
+#define ERR_ADVICE_MAX 320
 
 /* Details of an error. A string is empty if its value is not known. */
 struct err {
-    int code;                /* -ERR_x; 0: no error */
-    char text[ERR_TEXT_MAX]; /* message for people: what failed, on which object, and why */
-    char aws_code[64];       /* error code of the AWS service, such as UnauthorizedOperation */
-    char request_id[64];     /* id of the request at the AWS service, for a support case */
-    char action[96];         /* IAM action that was refused or failed: ec2:ReplaceRoute */
-    const char *advice;      /* what the user can do; static storage; NULL: the class tells */
-    const char *effect;      /* what clients notice; static storage; only for a degraded resource */
-    bool may_be_stale;       /* the answer of AWS may be out of date: a start reads it again */
+    int code;                    /* -ERR_x; 0: no error */
+    char text[ERR_TEXT_MAX];     /* message for people: what failed, on which object, and why */
+    char advice[ERR_ADVICE_MAX]; /* what the user can do; "": the class of the code tells */
+    char aws_code[64];           /* error code of the AWS service, such as UnauthorizedOperation */
+    char request_id[64];         /* id of the request at the AWS service, for a support case */
+    char action[96];             /* IAM action that was refused or failed: ec2:ReplaceRoute */
+    const char *effect; /* what clients notice; static storage; only for a degraded resource */
+    bool may_be_stale;  /* the answer of AWS may be out of date: a start reads it again */
 };
 
 /*! \brief The class of a return value, -ERR_x or 0. An unknown value belongs to ERR_CLASS_BUG. */
@@ -109,6 +119,17 @@ const char *err_text(int code);
  * \return -code, so that a function can end with `return err_set(e, ERR_CONNECT, ...)`
  */
 int err_set(struct err *e, enum err_code code, const char *format, ...) OCF_PRINTF(3, 4);
+
+/*! \brief Store an error that has only a code, -ERR_x, with the code's own text. Returns \p code.
+ */
+int err_of(struct err *e, int code);
+
+/*!
+ * \brief Say what the user can do about the error in \p e. Returns e->code
+ *
+ * An exit reason that is too long loses the end of the error's text, but not this advice.
+ */
+int err_advise(struct err *e, const char *format, ...) OCF_PRINTF(2, 3);
 
 /*!
  * \brief Put a formatted text before the text of \p e: "rtb-1: text"

@@ -58,7 +58,7 @@ read_output(int fd, struct deadline d, struct buf *output)
         }
         n = read(fd, part, sizeof(part));
         if (n > 0) {
-            (void)!buf_add(output, part, (size_t)n);
+            buf_add(output, part, (size_t)n);
         }
     }
     return 0;

@@ -118,7 +118,7 @@ load_params(struct ocf_ctx *ctx, bool *ret_usable, struct err *e)
 static int
 monitor_with_wrong_params(struct ocf_ctx *ctx, const struct err *wrong)
 {
-    bool is_running = ctx->operation == OCF_OP_MONITOR && !ocf_is_role_stopped(ctx);
+    bool is_running = ocf_is_active_monitor(ctx);
     const char *prefix = "active";
     bool is_usable = true;
     struct err ignored = {0};
@@ -179,8 +179,7 @@ load_and_run(struct ocf_ctx *ctx, const struct handler *handler)
     int rc = load_params(ctx, &is_usable, &e);
     bool is_start = ctx->operation == OCF_OP_START || ctx->operation == OCF_OP_RELOAD;
 
-    if ((rc == 0 || rc == -ERR_PARAM_DOUBTFUL) &&
-        (is_start || (ctx->operation == OCF_OP_MONITOR && !ocf_is_role_stopped(ctx)))) {
+    if ((rc == 0 || rc == -ERR_PARAM_DOUBTFUL) && (is_start || ocf_is_active_monitor(ctx))) {
         ocf_keep_params(ctx);
     }
     if (rc == -ERR_PARAM_DOUBTFUL && is_start) {
@@ -254,13 +253,26 @@ instance_name(char *out, size_t size)
     return out;
 }
 
+/*
+ * The exit code of an action that runs out of memory. Any other code than these would make
+ * Pacemaker restart a healthy service. A stop chooses again when this host has released the
+ * resource.
+ */
+static int
+exit_code_without_memory(const struct ocf_ctx *ctx)
+{
+    if (ctx->operation == OCF_OP_MONITOR) {
+        return ctx->role_stopped ? OCF_EXIT_NOT_RUNNING : OCF_EXIT_DEGRADED;
+    }
+    return ctx->operation == OCF_OP_RELOAD ? OCF_EXIT_SUCCESS : OCF_EXIT_ERR_GENERIC;
+}
+
 static int
 run_action(const struct ocf_agent *agent, const struct handler *handler, int cancel_fd)
 {
-    OCF_FREE void *params = calloc(1, agent->params_size);
+    OCF_FREE void *params = NULL;
     char instance[256];
     struct ocf_ctx ctx = {.agent = agent,
-                          .params = params,
                           .instance = instance_name(instance, sizeof(instance)),
                           .operation = handler->operation,
                           .depth = (unsigned)environment_number("OCF_CHECK_LEVEL", 0),
@@ -269,22 +281,21 @@ run_action(const struct ocf_agent *agent, const struct handler *handler, int can
     char entity[256];
     int code = OCF_EXIT_ERR_GENERIC;
 
-    if (params == NULL) {
-        ocf_print_line(OCF_REASON_PREFIX "out of memory");
-        return code;
-    }
-    ctx.aws_params = (const struct aws_params *)(const void *)((char *)params + agent->aws_offset);
     /* A probe is a monitor for which Pacemaker sets no interval. */
     if (ctx.operation == OCF_OP_MONITOR &&
         environment_number("OCF_RESKEY_CRM_meta_interval", 0) == 0) {
         ctx.operation = OCF_OP_PROBE;
     }
+    no_memory_exits_with(exit_code_without_memory(&ctx));
+    ctx.params = params = NEW(char, agent->params_size);
+    ctx.aws_params = (const struct aws_params *)(const void *)((char *)params + agent->aws_offset);
     (void)snprintf(entity, sizeof(entity), "%s(%s)", agent->metadata.name, ctx.instance);
     log_open(entity);
     cache_open(&ctx.cache, getenv("HA_RSCTMP"));
     ocf_client_init(&ctx.client);
     ocf_hold_repeated_warning(&ctx);
     code = load_and_run(&ctx, handler);
+    no_memory_exits_with(code);
     ocf_end_repeated_warning(&ctx, code);
     ocf_end_past_warning(&ctx, code);
     close_all(&ctx);

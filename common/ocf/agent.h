@@ -133,6 +133,9 @@ int ocf_main(const struct ocf_agent *agent, int argc, char **argv);
 /*! \brief Whether this is a recurring monitor of role Stopped: the resource must be stopped. */
 bool ocf_is_role_stopped(const struct ocf_ctx *ctx);
 
+/*! \brief Whether this is a recurring monitor on the node where the resource should be active. */
+bool ocf_is_active_monitor(const struct ocf_ctx *ctx);
+
 /*!
  * \brief Whether a probe must ask AWS even if this node already shows where the resource is active
  *
@@ -226,6 +229,19 @@ void ocf_finding_of(struct ocf_ctx *ctx, const char *what, const struct err *e);
 int ocf_key(const struct ocf_ctx *ctx, const char *what, struct buf *ret,
             struct err *e) OCF_MUST_CHECK;
 
+/*! \brief Append the content of this resource's entry \p what to \p ret; false: there is none. */
+bool ocf_entry_get(const struct ocf_ctx *ctx, const char *what, struct buf *ret);
+
+/*!
+ * \brief Write this resource's entry \p what. A failure is ignored
+ *
+ * If \p text has overflowed, the entry is removed: a part of it could look complete.
+ */
+void ocf_entry_put(const struct ocf_ctx *ctx, const char *what, const struct buf *text);
+
+/*! \brief Remove this resource's entry \p what. A failure is ignored. */
+void ocf_entry_drop(const struct ocf_ctx *ctx, const char *what);
+
 /*! \brief Store the current time as the time of the event \p what. A failure is ignored. */
 void ocf_time_note(const struct ocf_ctx *ctx, const char *what);
 
@@ -237,8 +253,5 @@ void ocf_time_note(const struct ocf_ctx *ctx, const char *what);
  * \return true if the time is known; false, for example, after a reboot of the node
  */
 bool ocf_time_since(const struct ocf_ctx *ctx, const char *what, uint64_t *ret_ms) OCF_MUST_CHECK;
-
-/*! \brief Remove the time that ocf_time_note() stored. A failure is ignored. */
-void ocf_time_forget(const struct ocf_ctx *ctx, const char *what);
 
 #endif

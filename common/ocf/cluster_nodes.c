@@ -196,7 +196,7 @@ add_configured(const struct members *members, struct deadline d, struct cluster_
         rc = add_node(all, cib_attribute(n, "uname"), &address,
                       cib_setting(n, "instance_attributes", ATTRIBUTE, ""));
     }
-    return rc < 0 ? err_set(e, (enum err_code) - rc, "%s", err_text(rc)) : 0;
+    return rc < 0 ? err_of(e, rc) : 0;
 }
 
 /* --- for callers ---------------------------------------------------------------------------- */
@@ -224,7 +224,7 @@ cluster_nodes_read(struct deadline d, struct cluster_nodes *ret, struct err *e)
 
         if (m->name[0] != '\0' && cluster_nodes_find(&all, m->name) == NULL) {
             rc = add_node(&all, m->name, &m->address, "");
-            rc = rc < 0 ? err_set(e, (enum err_code) - rc, "%s", err_text(rc)) : 0;
+            rc = rc < 0 ? err_of(e, rc) : 0;
         }
     }
     free(members.items);

@@ -111,7 +111,7 @@ static void
 add_problem(struct trial *t, const struct cluster_node *node, const char *problem,
             const char *remedy)
 {
-    (void)!buf_addf(t->lines, "%s %s: %s\n", node->name, problem, remedy);
+    buf_addf(t->lines, "%s %s: %s\n", node->name, problem, remedy);
 }
 
 static bool
@@ -424,8 +424,8 @@ static void
 add_settings(const struct xml_node *n, struct buf *text)
 {
     for (; n != NULL; n = xml_next(n)) {
-        (void)!buf_addf(text, "%s %s %s\n", cib_attribute(n, "id"), cib_attribute(n, "type"),
-                        cib_attribute(n, "value"));
+        buf_addf(text, "%s %s %s\n", cib_attribute(n, "id"), cib_attribute(n, "type"),
+                 cib_attribute(n, "value"));
         add_settings(xml_first(n), text);
     }
 }
@@ -441,12 +441,12 @@ digest(const struct trial *t, char ret[SHA256_HEX_SIZE])
 
     for (const struct xml_node *d = xml_first(t->cib->resources); d != NULL; d = xml_next(d)) {
         if (strcmp(cib_attribute(d, "class"), "stonith") == 0) {
-            (void)!buf_addf(&text, "%s %s\n", cib_attribute(d, "id"), cib_attribute(d, "type"));
+            buf_addf(&text, "%s %s\n", cib_attribute(d, "id"), cib_attribute(d, "type"));
             add_settings(xml_first(d), &text);
         }
     }
     for (size_t i = 0; i < t->nodes.n; i++) {
-        (void)!buf_addf(&text, "%s %s\n", t->nodes.items[i].name, t->nodes.items[i].instance);
+        buf_addf(&text, "%s %s\n", t->nodes.items[i].name, t->nodes.items[i].instance);
     }
     return sha256_hex(buf_str(&text), text.len, ret) == 0;
 }

@@ -37,7 +37,7 @@ void
 ocf_forget_unknown(const struct ocf_ctx *ctx)
 {
     if (ctx->aws_params->unknown_limit_ms > 0) {
-        ocf_time_forget(ctx, UNKNOWN_KEY);
+        ocf_entry_drop(ctx, UNKNOWN_KEY);
     }
 }
 
@@ -178,7 +178,7 @@ add_recovery(char *text, size_t size)
 static void
 report_state(const struct ocf_ctx *ctx, const struct ocf_probe *p)
 {
-    bool may_be_active = ctx->operation == OCF_OP_MONITOR && !ocf_is_role_stopped(ctx);
+    bool may_be_active = ocf_is_active_monitor(ctx);
     const char *effect = p->why.effect == NULL ? "active here, but" : p->why.effect;
     const char *colon = p->why.effect == NULL ? "" : ":";
     char text[2 * ERR_TEXT_MAX];
@@ -211,7 +211,7 @@ report_state(const struct ocf_ctx *ctx, const struct ocf_probe *p)
 int
 ocf_monitor(struct ocf_ctx *ctx)
 {
-    bool may_write = ctx->operation == OCF_OP_MONITOR && !ocf_is_role_stopped(ctx);
+    bool may_write = ocf_is_active_monitor(ctx);
     struct ocf_probe p;
 
     ocf_probe(ctx, &p);

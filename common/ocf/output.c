@@ -48,7 +48,7 @@ ocf_print_line(const char *format, ...)
     (void)vsnprintf(text, sizeof(text), format, args);
     va_end(args);
     text_one_line(text, line, sizeof(line));
-    (void)!buf_addf(&output, "%s\n", line);
+    buf_addf(&output, "%s\n", line);
     if (!is_held) {
         (void)fprintf(stderr, "%s\n", line);
     }

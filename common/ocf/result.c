@@ -120,7 +120,7 @@ result_state_name(enum ocf_state v)
 static const char *
 advice_for(const struct err *e)
 {
-    if (e->advice != NULL) {
+    if (e->advice[0] != '\0') {
         return e->advice;
     }
     switch (err_class(e->code)) {

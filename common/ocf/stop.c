@@ -20,6 +20,7 @@ release_remote(struct ocf_ctx *ctx, struct err *e)
     if (ctx->agent->release_remote == NULL) {
         return 0;
     }
+    no_memory_exits_with(OCF_EXIT_SUCCESS);
     ctx->deadline = deadline_cap(ctx->deadline, RELEASE_REMOTE_MS);
     rc = ctx->agent->release_remote(ctx, e);
     if (rc < 0 && rc != -ERR_CANCELLED) {

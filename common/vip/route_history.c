@@ -163,7 +163,7 @@ int
 route_history_update(const struct ocf_ctx *ctx, const struct route_history_input *look,
                      struct route_history *ret_lost)
 {
-    bool monitors = ctx->operation == OCF_OP_MONITOR && !ocf_is_role_stopped(ctx);
+    bool monitors = ocf_is_active_monitor(ctx);
     bool begins = ctx->operation == OCF_OP_START || ctx->operation == OCF_OP_RELOAD;
     bool misses = monitors || ctx->operation == OCF_OP_VALIDATE;
     OCF_BUF struct buf key = BUF_INIT(OCF_KEY_MAX);

@@ -296,7 +296,7 @@ route_plan_read(struct ocf_ctx *ctx, const struct instance_nic *nic, const struc
     rc = plan_with_known(ctx, aws->region, &in, &plan);
     ec2_route_tables_done(&tables);
     if (rc < 0) {
-        return err_set(e, (enum err_code) - rc, "%s", err_text(rc));
+        return err_of(e, rc);
     }
     route_plan_done(ret);
     *ret = plan;
@@ -387,7 +387,9 @@ route_write_results_sum(const struct ocf_ctx *ctx, const struct route_write_resu
             /* The exit code does not say "denied" then, so the text must. */
             (void)snprintf(e->text, sizeof(e->text), "IAM denies %s on %s (%zu of %zu routes)",
                            e->action, r->table_id, n_failed, r->n);
-            e->advice = e->advice != NULL ? e->advice : "allow it in the IAM policy";
+            if (e->advice[0] == '\0') {
+                err_advise(e, "allow it in the IAM policy");
+            }
         } else {
             (void)err_prefix(e, "%s (%zu of %zu routes failed)", r->table_id, n_failed, r->n);
         }
@@ -465,7 +467,7 @@ route_plan_apply(struct ocf_ctx *ctx, struct route_plan *p, const struct route_p
     }
     rc = ec2_change_routes(&ctx->client.session, p->changes, p->n_changes, false, ctx->deadline);
     if (rc == -ERR_CANCELLED || rc == -ERR_NOMEM) {
-        (void)err_set(e, (enum err_code) - rc, "%s", err_text(rc));
+        (void)err_of(e, rc);
         return OCF_ACQUIRE_FAILED;
     }
     for (size_t i = 0; i < p->n_changes; i++) {

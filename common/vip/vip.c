@@ -183,7 +183,7 @@ vip_conclude(const struct ocf_ctx *ctx, const struct vip_params *v, struct ocf_p
         p->state == OCF_INACTIVE) {
         return;
     }
-    if (ctx->operation == OCF_OP_MONITOR && !ocf_is_role_stopped(ctx)) {
+    if (ocf_is_active_monitor(ctx)) {
         /*
          * A stop removes recorded addresses. If an address may be the node's own address, it is
          * recorded only if AWS confirms that it belongs to the resource.

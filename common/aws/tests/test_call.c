@@ -496,7 +496,7 @@ aws_call_denial_names_the_policy_that_denies(void **state)
         FAKE_SCRIPT(f, {.status = 403, .answer = cases[i].answer, .request_id = "id-1"});
         assert_true(call_action(f, false, &e) < 0);
         if (cases[i].advice == NULL) {
-            assert_null(e.advice);
+            assert_string_equal(e.advice, "");
         } else {
             assert_string_equal(e.advice, cases[i].advice);
         }

@@ -79,12 +79,16 @@ buf_add_beyond_maximum_refused_unchanged(void **state)
     (void)state;
     assert_int_equal(buf_add(&b, "123456789", 9), -ERR_TOO_BIG);
     assert_null(b.data);
+    assert_int_equal(buf_add(&b, "1", 1), -ERR_TOO_BIG); /* a text with a gap is of no use */
+    buf_clear(&b);
     assert_int_equal(buf_add(&b, "12345678", 8), 0);
+    assert_int_equal(buf_add(&b, "", 0), 0);
+    assert_false(b.overflowed);
     assert_int_equal(buf_add(&b, "9", 1), -ERR_TOO_BIG);
     assert_int_equal(buf_adds(&b, "9"), -ERR_TOO_BIG);
     assert_int_equal(buf_addf(&b, "%d", 9), -ERR_TOO_BIG);
     assert_int_equal(buf_add_uri(&b, "9", ""), -ERR_TOO_BIG);
-    assert_int_equal(buf_add(&b, "", 0), 0);
+    assert_true(b.overflowed);
     assert_string_equal(buf_str(&b), "12345678");
 }
 

@@ -1,0 +1,24 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#ifndef OCF_AWS_MEMORY_H
+#define OCF_AWS_MEMORY_H
+
+#include "base/macros.h"
+
+/*
+ * Allocations that do not fail: an action without memory ends at once. Each action says beforehand
+ * which exit code is safe then, so that no other function has to pass this error on.
+ */
+
+/*! \brief Choose the exit code of no_memory(). It is 1 until this function is called. */
+void no_memory_exits_with(int exit_code);
+
+/*! \brief End the program with the exit reason "out of memory". */
+_Noreturn void no_memory(void);
+
+/*! \brief Return \p allocated, the result of an allocation; call no_memory() if it is NULL. */
+void *must_have(void *allocated) __attribute__((returns_nonnull));
+
+/* An array of `n` zeroed items, which the caller frees. It is not NULL even if `n` is 0. */
+#define NEW(type, n) ((type *)must_have(calloc((n) > 0 ? (n) : 1, sizeof(type))))
+
+#endif
