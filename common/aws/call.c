@@ -678,3 +678,14 @@ aws_call_all(struct aws_session *s, struct aws_call *calls, size_t n, struct dea
     }
     return get_all_credentials(&f, &e) < 0 ? fail_all(calls, n, &e) : send_batch(&f);
 }
+
+int
+aws_call_one(struct aws_session *s, struct aws_call *c, struct deadline d, struct err *e)
+{
+    int rc = aws_call_all(s, c, 1, d);
+
+    if (rc < 0) {
+        *e = c->error;
+    }
+    return rc;
+}

@@ -164,6 +164,10 @@ void aws_call_param(struct aws_call *c, const char *value, const char *name, ...
 int aws_call_all(struct aws_session *s, struct aws_call *calls, size_t n,
                  struct deadline d) OCF_MUST_CHECK;
 
+/*! \brief Make one call as aws_call_all() does. If it fails, copy its error to \p e. */
+int aws_call_one(struct aws_session *s, struct aws_call *c, struct deadline d,
+                 struct err *e) OCF_MUST_CHECK;
+
 /*! \brief Free what the call holds. Set the call up again before reusing it. */
 void aws_call_done(struct aws_call *c);
 

@@ -76,9 +76,7 @@ sts_assume_role(struct aws_session *s, const struct sts_role *role, struct aws_c
     if (web) {
         aws_call_param(&c, role->web_identity_token, "WebIdentityToken");
     }
-    rc = aws_call_all(s, &c, 1, d);
-    if (rc < 0) {
-        *e = c.error;
+    if (aws_call_one(s, &c, d, e) < 0) {
         return err_prefix(e, "%s", role->role_arn);
     }
     rc = read_credentials(
