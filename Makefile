@@ -48,6 +48,9 @@ WERROR  ?= $(if $(CI),-Werror)
 B       := build$(if $(SANITIZE),/sanitize)
 
 PKGS      := libqb libcurl libcrypto json-c libxml-2.0 libmnl
+# Only the headers of these are used. Pacemaker's libraries change their names with each major
+# version, so an agent that was linked with one would not start after an upgrade.
+HEADER_PKGS := pacemaker
 
 WARNINGS  := -Wall -Wextra -Wshadow -Wformat=2 -Wvla -Wstrict-prototypes -Wmissing-prototypes \
              -Wpointer-arith -Wwrite-strings -Wundef
@@ -58,10 +61,11 @@ comma     := ,
 SANITIZER := $(if $(SANITIZE),-fsanitize=address$(comma)undefined -fno-sanitize-recover=undefined \
              -fno-omit-frame-pointer)
 # Expanded once, when something is compiled.
-PKG_CFLAGS = $(eval PKG_CFLAGS := $(shell pkg-config --cflags $(PKGS)))$(PKG_CFLAGS)
+PKG_CFLAGS = $(eval PKG_CFLAGS := $(shell pkg-config --cflags $(PKGS)) \
+             $(shell pkg-config --cflags-only-I $(HEADER_PKGS)))$(PKG_CFLAGS)
 PKG_LIBS   = $(eval PKG_LIBS := $(shell pkg-config --libs $(PKGS)) -lresolv)$(PKG_LIBS)
 
-ALL_CPPFLAGS = -D_GNU_SOURCE -DOCF_AWS_VERSION='"$(VERSION)"' -Icommon \
+ALL_CPPFLAGS = -D_GNU_SOURCE -DOCF_AWS_VERSION='"$(VERSION)"' -DPCMK_ALLOW_DEPRECATED=0 -Icommon \
                $(patsubst -I%,-isystem%,$(PKG_CFLAGS)) $(CPPFLAGS)
 ALL_CFLAGS   = -std=gnu11 $(CFLAGS) $(WARNINGS) $(WERROR) $(HARDEN) $(SANITIZER)
 ALL_LDFLAGS  = -pie -Wl,-z,relro,-z,now -Wl,--as-needed $(LDFLAGS)
@@ -98,7 +102,7 @@ all: $(PROGRAMS)
 
 $(B)/pkg-config: Makefile
 	@mkdir -p $(@D)
-	@for p in $(PKGS); do pkg-config --exists $$p || { \
+	@for p in $(PKGS) $(HEADER_PKGS); do pkg-config --exists $$p || { \
 	    echo "missing: the development package of $$p (pkg-config finds no $$p.pc); run: make deps" >&2; \
 	    exit 1; }; done
 	@touch $@

@@ -9,6 +9,7 @@
 #include "base/process.h"
 #include "ocf/actions.h"
 
+#include <crm/common/results.h>
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
@@ -122,7 +123,7 @@ monitor_with_wrong_params(struct ocf_ctx *ctx, const struct err *wrong)
     const char *prefix = "active";
     bool is_usable = true;
     struct err ignored = {0};
-    int code = OCF_EXIT_SUCCESS;
+    int code = PCMK_OCF_OK;
 
     if (wrong->code != -ERR_PARAM_DOUBTFUL && ocf_restore_params(ctx)) {
         prefix = "active with its old parameters";
@@ -130,12 +131,12 @@ monitor_with_wrong_params(struct ocf_ctx *ctx, const struct err *wrong)
     (void)!load_params(ctx, &is_usable, &ignored);
     if (is_running && !is_usable) {
         ocf_report(ctx, LOG_WARNING, "running, not monitored", wrong);
-        return OCF_EXIT_DEGRADED;
+        return PCMK_OCF_DEGRADED;
     }
     code = ocf_monitor(ctx);
-    if (is_running && code == OCF_EXIT_SUCCESS) {
+    if (is_running && code == PCMK_OCF_OK) {
         ocf_report(ctx, LOG_WARNING, prefix, wrong);
-        return OCF_EXIT_DEGRADED;
+        return PCMK_OCF_DEGRADED;
     }
     return code;
 }
@@ -157,7 +158,7 @@ run_with_wrong_params(struct ocf_ctx *ctx, const struct err *wrong)
         return result_exit_code_of_error(wrong->code);
     case OCF_OP_RELOAD:
         ocf_report(ctx, LOG_WARNING, "active with its old parameters", wrong);
-        return OCF_EXIT_SUCCESS;
+        return PCMK_OCF_OK;
     case OCF_OP_STOP:
         log_warning("stop: %s", wrong->text);
         if (ocf_restore_params(ctx)) {
@@ -262,9 +263,9 @@ static int
 exit_code_without_memory(const struct ocf_ctx *ctx)
 {
     if (ctx->operation == OCF_OP_MONITOR) {
-        return ctx->role_stopped ? OCF_EXIT_NOT_RUNNING : OCF_EXIT_DEGRADED;
+        return ctx->role_stopped ? PCMK_OCF_NOT_RUNNING : PCMK_OCF_DEGRADED;
     }
-    return ctx->operation == OCF_OP_RELOAD ? OCF_EXIT_SUCCESS : OCF_EXIT_ERR_GENERIC;
+    return ctx->operation == OCF_OP_RELOAD ? PCMK_OCF_OK : PCMK_OCF_UNKNOWN_ERROR;
 }
 
 static int
@@ -279,7 +280,7 @@ run_action(const struct ocf_agent *agent, const struct handler *handler, int can
                           .role_stopped = is_role_stopped(),
                           .deadline = action_deadline(agent, handler->name, cancel_fd)};
     char entity[256];
-    int code = OCF_EXIT_ERR_GENERIC;
+    int code = PCMK_OCF_UNKNOWN_ERROR;
 
     /* A probe is a monitor for which Pacemaker sets no interval. */
     if (ctx.operation == OCF_OP_MONITOR &&
@@ -310,9 +311,9 @@ print(int (*write_text)(const struct metadata_agent *, struct buf *), const stru
     if (write_text(&agent->metadata, &text) < 0 || fputs(buf_str(&text), stdout) == EOF ||
         fflush(stdout) == EOF) {
         ocf_print_line(OCF_REASON_PREFIX "cannot print: %s", strerror(errno));
-        return OCF_EXIT_ERR_GENERIC;
+        return PCMK_OCF_UNKNOWN_ERROR;
     }
-    return OCF_EXIT_SUCCESS;
+    return PCMK_OCF_OK;
 }
 
 int
@@ -337,5 +338,5 @@ ocf_main(const struct ocf_agent *agent, int argc, char **argv)
     }
     ocf_print_line(OCF_REASON_PREFIX "unknown action \"%.40s\": try \"%s usage\"",
                    argc > 1 ? action : "(none)", agent->metadata.name);
-    return argc > 1 ? OCF_EXIT_ERR_UNIMPLEMENTED : OCF_EXIT_ERR_ARGS;
+    return argc > 1 ? PCMK_OCF_UNIMPLEMENT_FEATURE : PCMK_OCF_INVALID_PARAM;
 }

@@ -9,6 +9,7 @@
 #include "base/program.h"
 #include "ocf/actions.h"
 
+#include <crm/common/agents.h>
 #include <string.h>
 
 #define LIMIT_MS          5000
@@ -99,7 +100,7 @@ cib_is_for_ec2(const struct xml_node *n)
 {
     const char *type = cib_attribute(n, "type");
 
-    return strcmp(cib_attribute(n, "class"), "stonith") == 0 &&
+    return strcmp(cib_attribute(n, "class"), PCMK_RESOURCE_CLASS_STONITH) == 0 &&
            (strcmp(type, "fence_ec2_instance") == 0 || strcmp(type, "fence_aws") == 0);
 }
 

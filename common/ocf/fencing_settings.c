@@ -8,6 +8,7 @@
 #include "ocf/cib.h"
 #include "ocf/fencing_trial.h"
 
+#include <crm/common/agents.h>
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
@@ -22,7 +23,7 @@
 static bool
 is_fence_device(const struct xml_node *resource)
 {
-    return strcmp(cib_attribute(resource, "class"), "stonith") == 0 &&
+    return strcmp(cib_attribute(resource, "class"), PCMK_RESOURCE_CLASS_STONITH) == 0 &&
            strcmp(cib_attribute(resource, "type"), "fence_kdump") != 0;
 }
 

@@ -12,6 +12,7 @@
 #include "base/sha256.h"
 #include "ocf/cluster_nodes.h"
 
+#include <crm/common/agents.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -120,7 +121,7 @@ has_device(const struct trial *t, const char *node)
     char ignored[AWS_ID_MAX];
 
     for (const struct xml_node *d = xml_first(t->cib->resources); d != NULL; d = xml_next(d)) {
-        if (strcmp(cib_attribute(d, "class"), "stonith") == 0 && fences_node(d, node, ignored)) {
+        if (strcmp(cib_attribute(d, "class"), PCMK_RESOURCE_CLASS_STONITH) == 0 && fences_node(d, node, ignored)) {
             return true;
         }
     }
@@ -331,7 +332,7 @@ check_node(struct trial *t, const struct cluster_node *node)
         bool finds_it = strcmp(cib_attribute(d, "type"), "fence_ec2_instance") == 0;
         char id[AWS_ID_MAX];
 
-        if (strcmp(cib_attribute(d, "class"), "stonith") != 0 || !fences_node(d, node->name, id)) {
+        if (strcmp(cib_attribute(d, "class"), PCMK_RESOURCE_CLASS_STONITH) != 0 || !fences_node(d, node->name, id)) {
             continue;
         }
         if (!cib_is_for_ec2(d)) {
@@ -440,7 +441,7 @@ digest(const struct trial *t, char ret[SHA256_HEX_SIZE])
     OCF_BUF struct buf text = BUF_INIT_SECRET(FENCING_TRIAL_MAX);
 
     for (const struct xml_node *d = xml_first(t->cib->resources); d != NULL; d = xml_next(d)) {
-        if (strcmp(cib_attribute(d, "class"), "stonith") == 0) {
+        if (strcmp(cib_attribute(d, "class"), PCMK_RESOURCE_CLASS_STONITH) == 0) {
             buf_addf(&text, "%s %s\n", cib_attribute(d, "id"), cib_attribute(d, "type"));
             add_settings(xml_first(d), &text);
         }

@@ -6,6 +6,7 @@
 #include "base/log.h"
 #include "ocf/actions.h"
 
+#include <crm/common/results.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -55,12 +56,12 @@ report_unknown(struct ocf_ctx *ctx, const struct ocf_probe *p)
                                 (enum on_unknown)ctx->aws_params->on_unknown);
 
     if (p->why.code == -ERR_CANCELLED) {
-        code = OCF_EXIT_ERR_GENERIC;
+        code = PCMK_OCF_UNKNOWN_ERROR;
     } else if (ocf_is_role_stopped(ctx)) {
-        code = OCF_EXIT_NOT_RUNNING; /* the resource was stopped, and nothing shows it active */
+        code = PCMK_OCF_NOT_RUNNING; /* the resource was stopped, and nothing shows it active */
     } else if (ctx->operation == OCF_OP_MONITOR && is_unknown_too_long(ctx)) {
         ocf_report(ctx, LOG_ERR, "unknown for longer than unknown_limit", &p->why);
-        return OCF_EXIT_ERR_GENERIC;
+        return PCMK_OCF_UNKNOWN_ERROR;
     }
     ocf_report(ctx, LOG_WARNING, prefix, &p->why);
     return code;

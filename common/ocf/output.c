@@ -7,6 +7,7 @@
 #include "base/text.h"
 #include "ocf/actions.h"
 
+#include <crm/common/results.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
@@ -133,7 +134,7 @@ ocf_finding(struct ocf_ctx *ctx, int code, const char *format, ...)
     va_start(args, format);
     (void)vsnprintf(text, sizeof(text), format, args);
     va_end(args);
-    ocf_print_line("%s: %s", exit_code == OCF_EXIT_SUCCESS ? "ok" : "ERROR", text);
+    ocf_print_line("%s: %s", exit_code == PCMK_OCF_OK ? "ok" : "ERROR", text);
     if (exit_code <= ctx->worst.exit_code) {
         return false;
     }

@@ -8,6 +8,7 @@
 #include "base/state.h"
 #include "ocf/actions.h"
 
+#include <crm/common/results.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -52,7 +53,7 @@ remove_failure(const struct ocf_ctx *ctx, const char *interval)
                    "//node_state[@uname='%s'][not(transient_attributes//nvpair"
                    "[starts-with(@name,'fail-count-%s#')])]"
                    "//lrm_rsc_op[@id='%s_last_failure_0'][@rc-code='%d']%s%s%s",
-                   node, ctx->instance, ctx->instance, OCF_EXIT_DEGRADED,
+                   node, ctx->instance, ctx->instance, PCMK_OCF_DEGRADED,
                    interval == NULL ? "" : "[@interval='", interval == NULL ? "" : interval,
                    interval == NULL ? "" : "']");
     (void)snprintf(text, sizeof(text),
@@ -86,18 +87,18 @@ ocf_end_past_warning(const struct ocf_ctx *ctx, int exit_code)
     OCF_BUF struct buf key = BUF_INIT(OCF_KEY_MAX);
     bool had_any = had_warning(ctx, "", &any_key);
 
-    if (ctx->operation == OCF_OP_STOP && exit_code == OCF_EXIT_SUCCESS && had_any) {
+    if (ctx->operation == OCF_OP_STOP && exit_code == PCMK_OCF_OK && had_any) {
         (void)remove_failure(ctx, NULL);
         cache_drop(&ctx->cache, buf_str(&any_key));
     }
     if (ctx->operation != OCF_OP_MONITOR || interval == NULL) {
         return;
     }
-    if (exit_code == OCF_EXIT_DEGRADED) {
+    if (exit_code == PCMK_OCF_DEGRADED) {
         (void)had_warning(ctx, interval, &key);
         (void)!state_touch(&ctx->cache, buf_str(&any_key), NULL);
         (void)!state_touch(&ctx->cache, buf_str(&key), NULL);
-    } else if (exit_code == OCF_EXIT_SUCCESS && had_warning(ctx, interval, &key) &&
+    } else if (exit_code == PCMK_OCF_OK && had_warning(ctx, interval, &key) &&
                remove_failure(ctx, interval)) {
         /*
          * Keep the entry while there was something to remove: Pacemaker may record the last

@@ -5,6 +5,7 @@
  */
 #include "ocf/result.h"
 
+#include <crm/common/results.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -13,13 +14,13 @@ unknown_monitor(enum on_unknown on_unknown)
 {
     switch (on_unknown) {
     case ON_UNKNOWN_DEGRADED:
-        return OCF_EXIT_DEGRADED;
+        return PCMK_OCF_DEGRADED;
     case ON_UNKNOWN_OK:
-        return OCF_EXIT_SUCCESS;
+        return PCMK_OCF_OK;
     case ON_UNKNOWN_FAIL:
-        return OCF_EXIT_ERR_GENERIC;
+        return PCMK_OCF_UNKNOWN_ERROR;
     }
-    return OCF_EXIT_DEGRADED;
+    return PCMK_OCF_DEGRADED;
 }
 
 static int
@@ -29,16 +30,16 @@ unknown_probe(enum ocf_state local)
     case OCF_ACTIVE:
     case OCF_PROPAGATING:
     case OCF_DEGRADED:
-        return OCF_EXIT_SUCCESS;
+        return PCMK_OCF_OK;
     case OCF_FAILED:
-        return OCF_EXIT_ERR_GENERIC;
+        return PCMK_OCF_UNKNOWN_ERROR;
     case OCF_ELSEWHERE:
     case OCF_INACTIVE:
-        return OCF_EXIT_NOT_RUNNING;
+        return PCMK_OCF_NOT_RUNNING;
     case OCF_UNKNOWN:
-        return OCF_EXIT_ERR_GENERIC;
+        return PCMK_OCF_UNKNOWN_ERROR;
     }
-    return OCF_EXIT_ERR_GENERIC;
+    return PCMK_OCF_UNKNOWN_ERROR;
 }
 
 int
@@ -50,33 +51,33 @@ result_exit_code(enum ocf_state v, enum ocf_operation operation, enum ocf_state 
     switch (v) {
     case OCF_ACTIVE:
     case OCF_PROPAGATING:
-        return OCF_EXIT_SUCCESS;
+        return PCMK_OCF_OK;
     case OCF_DEGRADED:
-        return recurring ? OCF_EXIT_DEGRADED : OCF_EXIT_SUCCESS;
+        return recurring ? PCMK_OCF_DEGRADED : PCMK_OCF_OK;
     case OCF_FAILED:
-        return OCF_EXIT_ERR_GENERIC;
+        return PCMK_OCF_UNKNOWN_ERROR;
     case OCF_ELSEWHERE:
     case OCF_INACTIVE:
-        return OCF_EXIT_NOT_RUNNING;
+        return PCMK_OCF_NOT_RUNNING;
     case OCF_UNKNOWN:
         return recurring ? unknown_monitor(on_unknown) : unknown_probe(local);
     }
-    return OCF_EXIT_ERR_GENERIC;
+    return PCMK_OCF_UNKNOWN_ERROR;
 }
 
 int
 result_exit_code_of_error(int code)
 {
     if (code == -ERR_PARAM_LOCAL) {
-        return OCF_EXIT_ERR_ARGS;
+        return PCMK_OCF_INVALID_PARAM;
     }
     switch (err_class(code)) {
     case ERR_CLASS_NONE:
-        return OCF_EXIT_SUCCESS;
+        return PCMK_OCF_OK;
     case ERR_CLASS_CONFIG:
-        return OCF_EXIT_ERR_CONFIGURED;
+        return PCMK_OCF_NOT_CONFIGURED;
     case ERR_CLASS_DENIED:
-        return OCF_EXIT_ERR_PERM;
+        return PCMK_OCF_INSUFFICIENT_PRIV;
     case ERR_CLASS_ENVIRONMENT:
     case ERR_CLASS_AUTH:
     case ERR_CLASS_NOT_FOUND:
@@ -87,9 +88,9 @@ result_exit_code_of_error(int code)
     case ERR_CLASS_PROTOCOL:
     case ERR_CLASS_DEADLINE:
     case ERR_CLASS_BUG:
-        return OCF_EXIT_ERR_GENERIC;
+        return PCMK_OCF_UNKNOWN_ERROR;
     }
-    return OCF_EXIT_ERR_GENERIC;
+    return PCMK_OCF_UNKNOWN_ERROR;
 }
 
 const char *

@@ -5,19 +5,6 @@
 #include "base/error.h"
 #include "ocf/aws_params.h"
 
-/* The exit codes of an OCF resource agent, with the numbers of the OCF standard and of Pacemaker.
- */
-enum ocf_exit_code {
-    OCF_EXIT_SUCCESS = 0,
-    OCF_EXIT_ERR_GENERIC = 1,
-    OCF_EXIT_ERR_ARGS = 2, /* a parameter is wrong for this node */
-    OCF_EXIT_ERR_UNIMPLEMENTED = 3,
-    OCF_EXIT_ERR_PERM = 4,
-    OCF_EXIT_ERR_CONFIGURED = 6, /* a parameter is wrong for every node */
-    OCF_EXIT_NOT_RUNNING = 7,
-    OCF_EXIT_DEGRADED = 190, /* running, but a part has a fault */
-};
-
 /* The state of a resource, as a probe finds it. */
 enum ocf_state {
     OCF_ACTIVE,      /* active on this node */

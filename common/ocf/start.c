@@ -6,6 +6,8 @@
 #include "base/log.h"
 #include "ocf/actions.h"
 
+#include <crm/common/results.h>
+
 /* The pause between two probes doubles each time, from POLL_FIRST_MS to POLL_MAX_MS. */
 #define POLL_FIRST_MS 200
 #define POLL_MAX_MS   2000
@@ -227,7 +229,7 @@ ocf_start(struct ocf_ctx *ctx)
     ocf_forget_unknown(ctx); /* forget failures to reach AWS from before this start */
     log_notice("start: active after %llu ms",
                (unsigned long long)(deadline_now_ms(ctx->deadline) - begun_ms));
-    return OCF_EXIT_SUCCESS;
+    return PCMK_OCF_OK;
 }
 
 /*
@@ -249,7 +251,7 @@ ocf_reload(struct ocf_ctx *ctx)
     ocf_probe(ctx, &p);
     if (p.local == OCF_INACTIVE) {
         ocf_report(ctx, LOG_ERR, "not serving", &p.why);
-        return OCF_EXIT_NOT_RUNNING;
+        return PCMK_OCF_NOT_RUNNING;
     }
     if (p.state == OCF_UNKNOWN) {
         why = p.why; /* this probe may have used up the time, so that no other finds the cause */
@@ -261,5 +263,5 @@ ocf_reload(struct ocf_ctx *ctx)
     } else {
         log_notice("reload-agent: the new parameters are in effect");
     }
-    return OCF_EXIT_SUCCESS;
+    return PCMK_OCF_OK;
 }

@@ -6,6 +6,8 @@
 #include "base/log.h"
 #include "ocf/actions.h"
 
+#include <crm/common/results.h>
+
 #define RELEASE_REMOTE_MS 10000 /* maximum wait for AWS, so that the stop does not time out */
 
 /*
@@ -20,7 +22,7 @@ release_remote(struct ocf_ctx *ctx, struct err *e)
     if (ctx->agent->release_remote == NULL) {
         return 0;
     }
-    no_memory_exits_with(OCF_EXIT_SUCCESS);
+    no_memory_exits_with(PCMK_OCF_OK);
     ctx->deadline = deadline_cap(ctx->deadline, RELEASE_REMOTE_MS);
     rc = ctx->agent->release_remote(ctx, e);
     if (rc < 0 && rc != -ERR_CANCELLED) {
@@ -39,9 +41,9 @@ ocf_stop(struct ocf_ctx *ctx)
     rc = rc < 0 ? rc : release_remote(ctx, &e);
     if (rc < 0) {
         ocf_report(ctx, LOG_ERR, "stop failed", &e);
-        return OCF_EXIT_ERR_GENERIC;
+        return PCMK_OCF_UNKNOWN_ERROR;
     }
     ocf_forget_params(ctx);
     log_notice("stop: released");
-    return OCF_EXIT_SUCCESS;
+    return PCMK_OCF_OK;
 }

@@ -7,6 +7,7 @@
 #include "base/text.h"
 #include "ocf/actions.h"
 
+#include <crm/common/results.h>
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
@@ -112,7 +113,7 @@ ocf_validate(struct ocf_ctx *ctx)
     ocf_check_cluster(ctx);
     if (ctx->agent->preflight != NULL) {
         ctx->agent->preflight(ctx);
-        if (ctx->worst.exit_code != OCF_EXIT_SUCCESS) {
+        if (ctx->worst.exit_code != PCMK_OCF_OK) {
             ocf_print_reason(ctx->worst.text);
         }
     }

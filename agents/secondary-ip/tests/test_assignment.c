@@ -3,6 +3,8 @@
 
 #include "../assignment.h"
 
+#include <crm/common/results.h>
+
 #define V4S FAKE_MACS "local-ipv4s"
 #define V6S FAKE_MACS "ipv6s"
 
@@ -505,7 +507,7 @@ secondary_preflight_tells_all_findings(void **state)
                               "ERROR: ec2:UnassignPrivateIpAddresses: IAM denies "
                               "ec2:UnassignPrivateIpAddresses; allow it in the IAM policy\n"
                               "ok: ec2:AssignPrivateIpAddresses" NOT_DENIED);
-    assert_int_equal(ctx.worst.exit_code, OCF_EXIT_ERR_PERM);
+    assert_int_equal(ctx.worst.exit_code, PCMK_OCF_INSUFFICIENT_PRIV);
     /* Neither what this node has nor what it could have is touched. */
     assert_int_equal(fake_count(f, "ssignPrivateIpAddresses"), 2);
     assert_int_equal(fake_count(f, "&PrivateIpAddress.1=127.0.0.1"), 2);
@@ -533,7 +535,7 @@ secondary_preflight_asks_for_the_families_in_use(void **state)
     assert_string_equal(text, "ok: ec2:DescribeNetworkInterfaces\n"
                               "ok: 2001:db8::100 lies inside " FAKE_SUBNET "\n"
                               "ok: ec2:AssignIpv6Addresses, ec2:UnassignIpv6Addresses" NOT_DENIED);
-    assert_int_equal(ctx.worst.exit_code, OCF_EXIT_SUCCESS);
+    assert_int_equal(ctx.worst.exit_code, PCMK_OCF_OK);
 }
 
 static void
@@ -552,7 +554,7 @@ secondary_preflight_without_the_read_says_so(void **state)
     preflight(&ctx, &s, text);
     assert_string_equal(text, "ERROR: ec2:DescribeNetworkInterfaces: IAM denies "
                               "ec2:DescribeNetworkInterfaces; allow it in the IAM policy\n");
-    assert_int_equal(ctx.worst.exit_code, OCF_EXIT_ERR_PERM);
+    assert_int_equal(ctx.worst.exit_code, PCMK_OCF_INSUFFICIENT_PRIV);
 }
 
 int

@@ -2,6 +2,7 @@
 #include "tests/fake_instance.h"
 #include "tests/fake_program.h"
 
+#include <crm/common/results.h>
 #include <json-c/json.h>
 #include <signal.h>
 #include <sys/prctl.h>
@@ -351,19 +352,19 @@ static void
 ocf_stop_releases_then_lets_go(void **state)
 {
     (void)state;
-    assert_int_equal(run(&agent, "stop", "30000"), OCF_EXIT_SUCCESS);
+    assert_int_equal(run(&agent, "stop", "30000"), PCMK_OCF_OK);
     assert_int_equal(the.n_releases, 1);
     assert_int_equal(the.n_let_gos, 1);
     assert_int_equal(the.n_probes, 0);
     assert_string_equal(told, "");
     /* What is left at AWS costs a stop ten seconds at most. */
     assert_true(the.let_go_left_ms > 0 && the.let_go_left_ms <= 10000);
-    assert_int_equal(run(&keeps_all, "stop", "30000"), OCF_EXIT_SUCCESS);
+    assert_int_equal(run(&keeps_all, "stop", "30000"), PCMK_OCF_OK);
     assert_int_equal(the.n_releases, 1);
     assert_int_equal(the.n_let_gos, 0);
     assert_string_equal(told, "");
     /* And never more than there is. */
-    assert_int_equal(run(&agent, "stop", "3000"), OCF_EXIT_SUCCESS);
+    assert_int_equal(run(&agent, "stop", "3000"), PCMK_OCF_OK);
     assert_true(the.let_go_left_ms <= 2500);
 }
 
@@ -382,7 +383,7 @@ ocf_stop_that_cannot_let_go_is_a_success_with_a_warning(void **state)
         if (codes[i] == -ERR_CANCELLED) {
             continue;
         }
-        assert_int_equal(run(&agent, "stop", "30000"), OCF_EXIT_SUCCESS);
+        assert_int_equal(run(&agent, "stop", "30000"), PCMK_OCF_OK);
         assert_int_equal(the.n_let_gos, 1);
         assert_int_equal(strncmp(told, LEFT, strlen(LEFT)), 0);
         assert_ptr_equal(strchr(told, '\n'), told + strlen(told) - 1); /* one line */
@@ -396,7 +397,7 @@ ocf_stop_ended_by_a_signal_fails(void **state)
     (void)state;
     the.terminate = true;
     the.release_remote = (struct answer){.code = -ERR_CANCELLED, .text = "ended by a signal"};
-    assert_int_equal(run(&agent, "stop", "30000"), OCF_EXIT_ERR_GENERIC);
+    assert_int_equal(run(&agent, "stop", "30000"), PCMK_OCF_UNKNOWN_ERROR);
     assert_string_equal(told, "ocf-exit-reason:stop failed: ended by a signal\n");
 }
 
@@ -405,7 +406,7 @@ ocf_stop_that_cannot_release_fails_and_lets_nothing_go(void **state)
 {
     (void)state;
     the.release_local = (struct answer){.code = -ERR_SYSTEM, .text = "cannot remove it"};
-    assert_int_equal(run(&agent, "stop", "30000"), OCF_EXIT_ERR_GENERIC);
+    assert_int_equal(run(&agent, "stop", "30000"), PCMK_OCF_UNKNOWN_ERROR);
     assert_int_equal(the.n_releases, 1);
     assert_int_equal(the.n_let_gos, 0);
     assert_string_equal(told, "ocf-exit-reason:stop failed: cannot remove it\n");
@@ -417,11 +418,11 @@ ocf_stop_with_a_wrong_parameter_releases_all_the_same(void **state)
 {
     (void)state;
     assert_int_equal(setenv("OCF_RESKEY_api_timeout", "soon", 1), 0);
-    assert_int_equal(run(&agent, "stop", "30000"), OCF_EXIT_SUCCESS);
+    assert_int_equal(run(&agent, "stop", "30000"), PCMK_OCF_OK);
     assert_int_equal(the.n_releases, 1);
     assert_int_equal(the.n_let_gos, 1);
     assert_int_equal(setenv("OCF_RESKEY_endpoint_url", "nowhere", 1), 0);
-    assert_int_equal(run(&agent, "start", "30000"), OCF_EXIT_ERR_CONFIGURED);
+    assert_int_equal(run(&agent, "start", "30000"), PCMK_OCF_NOT_CONFIGURED);
     assert_int_equal(the.n_probes, 0);
     assert_non_null(strstr(told, "configuration: endpoint_url=\"nowhere\""));
 }
@@ -437,12 +438,12 @@ ocf_start_uses_the_default_of_what_only_tunes(void **state)
     the.probes[0] = (struct answer){.verdict = OCF_ACTIVE, .text = ""};
     the.local = OCF_ACTIVE;
     assert_int_equal(setenv("OCF_RESKEY_api_timeout", "soon", 1), 0);
-    assert_int_equal(run(&agent, "validate-all", "30000"), OCF_EXIT_ERR_CONFIGURED);
-    assert_int_equal(run(&agent, "start", "30000"), OCF_EXIT_SUCCESS);
+    assert_int_equal(run(&agent, "validate-all", "30000"), PCMK_OCF_NOT_CONFIGURED);
+    assert_int_equal(run(&agent, "start", "30000"), PCMK_OCF_OK);
     assert_non_null(strstr(told, "WARNING: default used: api_timeout=\"soon\": allowed is "));
     assert_int_equal(the.api_timeout_ms, 5000);
     assert_int_equal(setenv("OCF_RESKEY_api_timeout", "soon", 1), 0);
-    assert_int_equal(run(&agent, "monitor", "30000"), OCF_EXIT_DEGRADED);
+    assert_int_equal(run(&agent, "monitor", "30000"), PCMK_OCF_DEGRADED);
     assert_int_equal(strncmp(told, reason, strlen(reason)), 0);
     assert_int_equal(the.api_timeout_ms, 5000);
 }
@@ -461,7 +462,7 @@ start_and_misspell(void)
     the.probes[0] = is_active;
     the.local = OCF_ACTIVE;
     assert_int_equal(setenv(TIMEOUT_PARAM, "7s", 1), 0);
-    assert_int_equal(run(&agent, "start", "30000"), OCF_EXIT_SUCCESS);
+    assert_int_equal(run(&agent, "start", "30000"), PCMK_OCF_OK);
     assert_int_equal(setenv(TIMEOUT_PARAM, "soon", 1), 0);
 }
 
@@ -471,18 +472,18 @@ ocf_monitor_goes_on_with_the_old_parameters(void **state)
 {
     (void)state;
     start_and_misspell();
-    assert_int_equal(run(&agent, "reload-agent", "30000"), OCF_EXIT_SUCCESS);
+    assert_int_equal(run(&agent, "reload-agent", "30000"), PCMK_OCF_OK);
     assert_int_equal(strncmp(told, OLD_PARAMS, strlen(OLD_PARAMS)), 0);
     assert_int_equal(setenv(TIMEOUT_PARAM, "soon", 1), 0);
-    assert_int_equal(run(&agent, "monitor", "30000"), OCF_EXIT_DEGRADED);
+    assert_int_equal(run(&agent, "monitor", "30000"), PCMK_OCF_DEGRADED);
     assert_int_equal(strncmp(told, OLD_PARAMS, strlen(OLD_PARAMS)), 0);
     assert_int_equal(the.n_probes, 1);
     assert_int_equal(the.api_timeout_ms, 7000);
     assert_int_equal(setenv(TIMEOUT_PARAM, "soon", 1), 0);
-    assert_int_equal(run(&agent, "probe", "30000"), OCF_EXIT_SUCCESS);
+    assert_int_equal(run(&agent, "probe", "30000"), PCMK_OCF_OK);
     assert_int_equal(the.api_timeout_ms, 7000);
     assert_int_equal(setenv(TIMEOUT_PARAM, "9s", 1), 0);
-    assert_int_equal(run(&agent, "monitor", "30000"), OCF_EXIT_SUCCESS);
+    assert_int_equal(run(&agent, "monitor", "30000"), PCMK_OCF_OK);
     assert_int_equal(the.api_timeout_ms, 9000);
     assert_string_equal(told, "");
 }
@@ -494,7 +495,7 @@ ocf_monitor_with_a_wrong_parameter_still_sees_a_failure(void **state)
     start_and_misspell();
     the.probes[0] = (struct answer){OCF_INACTIVE, -ERR_NOT_FOUND, "somebody removed it"};
     the.local = OCF_INACTIVE;
-    assert_int_equal(run(&agent, "monitor", "30000"), OCF_EXIT_NOT_RUNNING);
+    assert_int_equal(run(&agent, "monitor", "30000"), PCMK_OCF_NOT_RUNNING);
     assert_non_null(strstr(told, "somebody removed it"));
 }
 
@@ -503,11 +504,11 @@ ocf_stop_with_a_wrong_parameter_releases_what_was_started(void **state)
 {
     (void)state;
     start_and_misspell();
-    assert_int_equal(run(&agent, "stop", "30000"), OCF_EXIT_SUCCESS);
+    assert_int_equal(run(&agent, "stop", "30000"), PCMK_OCF_OK);
     assert_int_equal(the.api_timeout_ms, 7000);
     /* What was stopped has no old parameters. */
     assert_int_equal(setenv(TIMEOUT_PARAM, "soon", 1), 0);
-    assert_int_equal(run(&agent, "stop", "30000"), OCF_EXIT_SUCCESS);
+    assert_int_equal(run(&agent, "stop", "30000"), PCMK_OCF_OK);
     assert_int_equal(the.api_timeout_ms, 5000);
 }
 
@@ -518,12 +519,12 @@ ocf_monitor_without_old_parameters_keeps_the_resource(void **state)
     (void)state;
     the.probes[0] = (struct answer){OCF_INACTIVE, -ERR_NOT_FOUND, "not looked for"};
     assert_int_equal(setenv(TIMEOUT_PARAM, "soon", 1), 0);
-    assert_int_equal(run(&agent, "monitor", "30000"), OCF_EXIT_DEGRADED);
+    assert_int_equal(run(&agent, "monitor", "30000"), PCMK_OCF_DEGRADED);
     assert_int_equal(the.n_probes, 0);
     assert_non_null(strstr(told, "running, not monitored: api_timeout=\"soon\""));
     /* A joining node probes: nothing runs there, and it must not ban the resource. */
     the.local = OCF_INACTIVE;
-    assert_int_equal(run(&agent, "probe", "30000"), OCF_EXIT_NOT_RUNNING);
+    assert_int_equal(run(&agent, "probe", "30000"), PCMK_OCF_NOT_RUNNING);
 }
 
 /* The first release took these addresses, and a route table takes them too. */
@@ -534,19 +535,19 @@ ocf_monitor_of_a_doubtful_address_warns_and_sees_a_failure(void **state)
     the.probes[0] = is_active;
     the.local = OCF_ACTIVE;
     assert_int_equal(setenv("OCF_RESKEY_ip", "169.254.10.10", 1), 0);
-    assert_int_equal(run(&agent, "validate-all", "30000"), OCF_EXIT_ERR_CONFIGURED);
-    assert_int_equal(run(&agent, "start", "30000"), OCF_EXIT_SUCCESS);
+    assert_int_equal(run(&agent, "validate-all", "30000"), PCMK_OCF_NOT_CONFIGURED);
+    assert_int_equal(run(&agent, "start", "30000"), PCMK_OCF_OK);
     assert_non_null(strstr(told, "WARNING: used all the same: ip=\"169.254.10.10\""));
-    assert_int_equal(run(&agent, "monitor", "30000"), OCF_EXIT_DEGRADED);
+    assert_int_equal(run(&agent, "monitor", "30000"), PCMK_OCF_DEGRADED);
     assert_non_null(strstr(told, "ocf-exit-reason:active: ip=\"169.254.10.10\""));
     the.probes[0] = (struct answer){OCF_INACTIVE, -ERR_NOT_FOUND, "somebody removed it"};
     the.local = OCF_INACTIVE;
-    assert_int_equal(run(&agent, "monitor", "30000"), OCF_EXIT_NOT_RUNNING);
+    assert_int_equal(run(&agent, "monitor", "30000"), PCMK_OCF_NOT_RUNNING);
     /* This one is the metadata service's, and this one the host's own. */
     assert_int_equal(setenv("OCF_RESKEY_ip", "169.254.169.254", 1), 0);
-    assert_int_equal(run(&agent, "start", "30000"), OCF_EXIT_ERR_CONFIGURED);
+    assert_int_equal(run(&agent, "start", "30000"), PCMK_OCF_NOT_CONFIGURED);
     assert_int_equal(setenv("OCF_RESKEY_ip", "127.0.0.1", 1), 0);
-    assert_int_equal(run(&agent, "start", "30000"), OCF_EXIT_ERR_CONFIGURED);
+    assert_int_equal(run(&agent, "start", "30000"), PCMK_OCF_NOT_CONFIGURED);
 }
 
 /* --- a warning that lasts --------------------------------------------------------------------- */
@@ -591,7 +592,7 @@ ocf_monitor_says_a_lasting_fault_once(void **state)
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         print_message("  %s\n", cases[i].text);
         the.probes[0] = (struct answer){OCF_DEGRADED, -ERR_CONFLICT, cases[i].text};
-        assert_int_equal(run(&agent, "monitor", "30000"), OCF_EXIT_DEGRADED);
+        assert_int_equal(run(&agent, "monitor", "30000"), PCMK_OCF_DEGRADED);
         assert_int_equal(strstr(told, cases[i].text) != NULL, cases[i].is_said);
         assert_int_equal(told[0] != '\0', cases[i].is_said);
         pass_one_interval();
@@ -603,10 +604,10 @@ ocf_monitor_after_a_start_says_the_fault_again(void **state)
 {
     (void)state;
     the.probes[0] = (struct answer){OCF_DEGRADED, -ERR_CONFLICT, "one route"};
-    assert_int_equal(run(&agent, "monitor", "30000"), OCF_EXIT_DEGRADED);
+    assert_int_equal(run(&agent, "monitor", "30000"), PCMK_OCF_DEGRADED);
     pass_one_interval();
-    assert_int_equal(run(&agent, "stop", "30000"), OCF_EXIT_SUCCESS);
-    assert_int_equal(run(&agent, "monitor", "30000"), OCF_EXIT_DEGRADED);
+    assert_int_equal(run(&agent, "stop", "30000"), PCMK_OCF_OK);
+    assert_int_equal(run(&agent, "monitor", "30000"), PCMK_OCF_DEGRADED);
     assert_non_null(strstr(told, "one route"));
 }
 
@@ -617,7 +618,7 @@ ocf_monitor_out_of_turn_says_the_fault_again(void **state)
     (void)state;
     the.probes[0] = (struct answer){OCF_DEGRADED, -ERR_CONFLICT, "one route"};
     for (int i = 0; i < 2; i++) {
-        assert_int_equal(run(&agent, "monitor", "30000"), OCF_EXIT_DEGRADED);
+        assert_int_equal(run(&agent, "monitor", "30000"), PCMK_OCF_DEGRADED);
         assert_non_null(strstr(told, "one route"));
     }
 }
@@ -643,18 +644,18 @@ static void
 ocf_monitor_removes_a_warning_whose_cause_has_ended(void **state)
 {
     (void)state;
-    monitor(OCF_ACTIVE, OCF_EXIT_SUCCESS);
-    monitor(OCF_DEGRADED, OCF_EXIT_DEGRADED);
+    monitor(OCF_ACTIVE, PCMK_OCF_OK);
+    monitor(OCF_DEGRADED, PCMK_OCF_DEGRADED);
     assert_string_equal(fake_program_arguments(), "");
     fake_program("cibadmin", "exit 0");
-    monitor(OCF_ACTIVE, OCF_EXIT_SUCCESS);
+    monitor(OCF_ACTIVE, PCMK_OCF_OK);
     assert_begins(fake_program_arguments(), FAILURE "[@interval='10000']" CHANGED);
     assert_string_equal(told, "");
     /* Again until it is gone, and not once more. */
     fake_program("cibadmin", "exit 105");
-    monitor(OCF_ACTIVE, OCF_EXIT_SUCCESS);
+    monitor(OCF_ACTIVE, PCMK_OCF_OK);
     assert_begins(fake_program_arguments(), FAILURE "[@interval='10000']" CHANGED);
-    monitor(OCF_ACTIVE, OCF_EXIT_SUCCESS);
+    monitor(OCF_ACTIVE, PCMK_OCF_OK);
     assert_string_equal(fake_program_arguments(), "");
 }
 
@@ -664,12 +665,12 @@ ocf_monitor_keeps_the_warning_of_another_monitor(void **state)
 {
     (void)state;
     the.interval = "600000";
-    monitor(OCF_DEGRADED, OCF_EXIT_DEGRADED);
+    monitor(OCF_DEGRADED, PCMK_OCF_DEGRADED);
     the.interval = NULL;
-    monitor(OCF_ACTIVE, OCF_EXIT_SUCCESS);
+    monitor(OCF_ACTIVE, PCMK_OCF_OK);
     assert_string_equal(fake_program_arguments(), "");
     the.interval = "600000";
-    monitor(OCF_ACTIVE, OCF_EXIT_SUCCESS);
+    monitor(OCF_ACTIVE, PCMK_OCF_OK);
     assert_begins(fake_program_arguments(), FAILURE "[@interval='600000']" CHANGED);
 }
 
@@ -677,10 +678,10 @@ static void
 ocf_stop_removes_the_warnings_of_what_it_stops(void **state)
 {
     (void)state;
-    monitor(OCF_DEGRADED, OCF_EXIT_DEGRADED);
-    assert_int_equal(run(&agent, "stop", "30000"), OCF_EXIT_SUCCESS);
+    monitor(OCF_DEGRADED, PCMK_OCF_DEGRADED);
+    assert_int_equal(run(&agent, "stop", "30000"), PCMK_OCF_OK);
     assert_begins(fake_program_arguments(), FAILURE CHANGED);
-    assert_int_equal(run(&agent, "stop", "30000"), OCF_EXIT_SUCCESS);
+    assert_int_equal(run(&agent, "stop", "30000"), PCMK_OCF_OK);
     assert_string_equal(fake_program_arguments(), "");
 }
 
@@ -703,7 +704,7 @@ ocf_start_settling_at_the_deadline_is_a_success_with_a_warning(void **state)
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         print_message("  %s\n", cases[i].name);
         memcpy(the.probes, cases[i].probes, sizeof(the.probes));
-        assert_int_equal(run(&agent, "start", WAITS), OCF_EXIT_SUCCESS);
+        assert_int_equal(run(&agent, "start", WAITS), PCMK_OCF_OK);
         assert_true(the.n_probes >= 2);
         assert_int_equal(the.n_acquires, 0);
         assert_ptr_equal(strstr(told, "WARNING: started: change C1 is PENDING"), told);
@@ -711,7 +712,7 @@ ocf_start_settling_at_the_deadline_is_a_success_with_a_warning(void **state)
     }
     /* Nor does it wait for what it has no time for. */
     memcpy(the.probes, cases[0].probes, sizeof(the.probes));
-    assert_int_equal(run(&agent, "start", HARDLY), OCF_EXIT_SUCCESS);
+    assert_int_equal(run(&agent, "start", HARDLY), PCMK_OCF_OK);
     assert_int_equal(the.n_probes, 1);
     assert_string_equal(told, "WARNING: started: change C1 is PENDING\n");
 }
@@ -722,7 +723,7 @@ ocf_start_settling_then_here_has_no_warning(void **state)
     (void)state;
     the.probes[0] = (struct answer){OCF_PROPAGATING, -ERR_CONFLICT, "PENDING"};
     the.probes[1] = (struct answer){OCF_ACTIVE, 0, ""};
-    assert_int_equal(run(&agent, "start", WAITS), OCF_EXIT_SUCCESS);
+    assert_int_equal(run(&agent, "start", WAITS), PCMK_OCF_OK);
     assert_int_equal(the.n_probes, 2);
     assert_int_equal(the.n_acquires, 0);
     assert_string_equal(told, "");
@@ -735,7 +736,7 @@ ocf_start_settling_then_lost_is_acquired_again(void **state)
     (void)state;
     the.probes[0] = (struct answer){OCF_PROPAGATING, -ERR_CONFLICT, "PENDING"};
     the.probes[1] = (struct answer){OCF_ELSEWHERE, -ERR_NOT_FOUND, "another value"};
-    assert_int_equal(run(&agent, "start", WAITS), OCF_EXIT_ERR_GENERIC);
+    assert_int_equal(run(&agent, "start", WAITS), PCMK_OCF_UNKNOWN_ERROR);
     assert_int_equal(the.n_acquires, 1);
     assert_string_equal(told, "ocf-exit-reason:not started in time: another value\n");
 }
@@ -746,7 +747,7 @@ ocf_start_settling_then_denied_fails_at_once(void **state)
     (void)state;
     the.probes[0] = (struct answer){OCF_PROPAGATING, -ERR_CONFLICT, "PENDING"};
     the.probes[1] = (struct answer){OCF_UNKNOWN, -ERR_DENIED, "not any more"};
-    assert_int_equal(run(&agent, "start", "180000"), OCF_EXIT_ERR_PERM);
+    assert_int_equal(run(&agent, "start", "180000"), PCMK_OCF_INSUFFICIENT_PRIV);
     assert_int_equal(the.n_probes, 2);
     assert_null(strstr(told, "WARNING"));
 }
@@ -757,7 +758,7 @@ ocf_start_settling_ended_by_a_signal_fails(void **state)
     (void)state;
     the.terminate = true;
     the.probes[0] = (struct answer){OCF_PROPAGATING, -ERR_CONFLICT, "PENDING"};
-    assert_int_equal(run(&agent, "start", "180000"), OCF_EXIT_ERR_GENERIC);
+    assert_int_equal(run(&agent, "start", "180000"), PCMK_OCF_UNKNOWN_ERROR);
     assert_int_equal(the.n_probes, 1);
     assert_null(strstr(told, "WARNING"));
     assert_non_null(strstr(told, "ocf-exit-reason:"));
@@ -775,15 +776,15 @@ ocf_start_that_wrote_nothing_writes_as_soon_as_it_sees_why(void **state)
     the.probes[1] = (struct answer){OCF_ELSEWHERE, -ERR_NOT_FOUND, "it leads to another"};
     the.probes[2] = (struct answer){OCF_ACTIVE, 0, ""};
     the.nothing_to_write = true;
-    assert_int_equal(run(&agent, "start", "180000"), OCF_EXIT_SUCCESS);
+    assert_int_equal(run(&agent, "start", "180000"), PCMK_OCF_OK);
     assert_int_equal(the.n_acquires, 2);
     the.nothing_to_write = false;
-    assert_int_equal(run(&agent, "start", "180000"), OCF_EXIT_SUCCESS);
+    assert_int_equal(run(&agent, "start", "180000"), PCMK_OCF_OK);
     assert_int_equal(the.n_acquires, 1);
     /* It does not ask without a pause for what does not come. */
     the.nothing_to_write = true;
     the.probes[2] = (struct answer){OCF_ELSEWHERE, -ERR_NOT_FOUND, "it leads to another"};
-    assert_int_equal(run(&agent, "start", WAITS), OCF_EXIT_ERR_GENERIC);
+    assert_int_equal(run(&agent, "start", WAITS), PCMK_OCF_UNKNOWN_ERROR);
     assert_in_range(the.n_acquires, 2, ANSWERS_MAX);
 }
 
@@ -794,14 +795,14 @@ ocf_start_whose_writes_stay_open_pauses_and_tells_why(void **state)
     (void)state;
     the.probes[0] = (struct answer){OCF_ELSEWHERE, -ERR_NOT_FOUND, "it leads to another"};
     the.acquire = (struct answer){OCF_UNKNOWN, -ERR_UNCERTAIN, "the answer was lost"};
-    assert_int_equal(run(&agent, "start", WAITS), OCF_EXIT_ERR_GENERIC);
+    assert_int_equal(run(&agent, "start", WAITS), PCMK_OCF_UNKNOWN_ERROR);
     assert_in_range(the.n_acquires, 3, ANSWERS_MAX);
     assert_non_null(strstr(told, "ocf-exit-reason:not started in time: the answer was lost"));
     /* One that was looked for and not found is repeated at once. */
     the.acquire_next = (struct answer){OCF_UNKNOWN, 0, "accepted"};
     the.probes[1] = the.probes[0];
     the.probes[2] = (struct answer){OCF_ACTIVE, 0, ""};
-    assert_int_equal(run(&agent, "start", "180000"), OCF_EXIT_SUCCESS);
+    assert_int_equal(run(&agent, "start", "180000"), PCMK_OCF_OK);
     assert_int_equal(the.n_acquires, 2);
 }
 
@@ -814,14 +815,14 @@ ocf_start_anew_is_over_when_its_write_is_accepted(void **state)
     the.local = OCF_INACTIVE;
     the.probes[0] = (struct answer){OCF_INACTIVE, -ERR_NOT_FOUND, "not on this node"};
     the.probes[1] = (struct answer){OCF_ACTIVE, 0, ""};
-    assert_int_equal(run(&agent, "start", "180000"), OCF_EXIT_SUCCESS);
+    assert_int_equal(run(&agent, "start", "180000"), PCMK_OCF_OK);
     assert_int_equal(the.n_acquires, 1);
     assert_int_equal(the.n_rewrites, 1);
 
     the.local = OCF_INACTIVE;
     the.acquire = (struct answer){OCF_UNKNOWN, -ERR_UNCERTAIN, "the answer was lost"};
     the.acquire_next = (struct answer){OCF_UNKNOWN, 0, "accepted"};
-    assert_int_equal(run(&agent, "start", "180000"), OCF_EXIT_SUCCESS);
+    assert_int_equal(run(&agent, "start", "180000"), PCMK_OCF_OK);
     assert_int_equal(the.n_acquires, 2);
     assert_int_equal(the.n_rewrites, 2);
     assert_null(strstr(told, "WARNING"));
@@ -837,7 +838,7 @@ ocf_start_whose_rewrites_have_no_answer_believes_a_new_read(void **state)
     the.probes[0] = (struct answer){OCF_INACTIVE, -ERR_NOT_FOUND, "not on this node"};
     the.probes[1] = (struct answer){OCF_ACTIVE, 0, ""};
     the.acquire = (struct answer){OCF_UNKNOWN, -ERR_UNCERTAIN, "the answer was lost"};
-    assert_int_equal(run(&agent, "start", "180000"), OCF_EXIT_SUCCESS);
+    assert_int_equal(run(&agent, "start", "180000"), PCMK_OCF_OK);
     assert_true(the.n_acquires > 1);
     assert_non_null(strstr(told, "WARNING: active according to AWS; writing it again failed"));
     assert_non_null(strstr(told, "the answer was lost"));
@@ -851,15 +852,15 @@ ocf_start_confirms_what_aws_does_not_show(void **state)
     the.may_be_stale = true;
     the.probes[0] = (struct answer){OCF_INACTIVE, -ERR_NOT_FOUND, "nowhere"};
     the.acquire = (struct answer){.code = -ERR_PARAM, .text = "no route"};
-    assert_int_equal(run(&agent, "start", "180000"), OCF_EXIT_ERR_CONFIGURED);
+    assert_int_equal(run(&agent, "start", "180000"), PCMK_OCF_NOT_CONFIGURED);
     assert_int_equal(the.n_acquires, 4);
     assert_non_null(strstr(told, "ocf-exit-reason:not started: no route"));
     /* Without the time for it the fault is not certain. */
-    assert_int_equal(run(&agent, "start", HARDLY), OCF_EXIT_ERR_GENERIC);
+    assert_int_equal(run(&agent, "start", HARDLY), PCMK_OCF_UNKNOWN_ERROR);
     assert_non_null(strstr(told, "no route"));
     the.acquire_next = (struct answer){OCF_UNKNOWN, 0, "accepted"};
     the.probes[2] = (struct answer){OCF_ACTIVE, 0, ""};
-    assert_int_equal(run(&agent, "start", "180000"), OCF_EXIT_SUCCESS);
+    assert_int_equal(run(&agent, "start", "180000"), PCMK_OCF_OK);
     assert_int_equal(the.n_acquires, 2);
 }
 
@@ -873,7 +874,7 @@ ocf_start_anew_that_may_not_write_believes_what_it_sees(void **state)
     the.probes[0] = (struct answer){OCF_INACTIVE, -ERR_NOT_FOUND, "not on this node"};
     the.probes[1] = (struct answer){OCF_ACTIVE, 0, ""};
     the.acquire = (struct answer){OCF_UNKNOWN, -ERR_THROTTLED, "slow down"};
-    assert_int_equal(run(&agent, "start", "180000"), OCF_EXIT_SUCCESS);
+    assert_int_equal(run(&agent, "start", "180000"), PCMK_OCF_OK);
     assert_int_equal(the.n_acquires, 1);
     assert_non_null(strstr(told, "WARNING: active according to AWS; writing it again failed"));
 
@@ -881,7 +882,7 @@ ocf_start_anew_that_may_not_write_believes_what_it_sees(void **state)
     the.probes[1] = (struct answer){OCF_ELSEWHERE, -ERR_NOT_FOUND, "it leads to another"};
     the.probes[2] = (struct answer){OCF_ACTIVE, 0, ""};
     the.acquire_next = (struct answer){OCF_UNKNOWN, 0, "accepted"};
-    assert_int_equal(run(&agent, "start", WAITS), OCF_EXIT_SUCCESS);
+    assert_int_equal(run(&agent, "start", WAITS), PCMK_OCF_OK);
     assert_int_equal(the.n_acquires, 2);
     assert_int_equal(the.n_rewrites, 1);
 }
@@ -892,15 +893,15 @@ ocf_validate_warns_of_an_endpoint_without_tls(void **state)
 {
     (void)state;
     assert_int_equal(setenv("OCF_RESKEY_endpoint_url", "http://ec2.example", 1), 0);
-    assert_int_equal(run(&agent, "validate-all", "30000"), OCF_EXIT_SUCCESS);
+    assert_int_equal(run(&agent, "validate-all", "30000"), PCMK_OCF_OK);
     assert_non_null(strstr(told, "WARNING: endpoint_url=\"http://ec2.example\": "));
     assert_null(strstr(told, "ocf-exit-reason:"));
     assert_int_equal(setenv("OCF_RESKEY_endpoint_url", "https://ec2.example", 1), 0);
     assert_int_equal(setenv("AWS_ENDPOINT_URL", "http://ec2.example", 1), 0);
-    assert_int_equal(run(&agent, "validate-all", "30000"), OCF_EXIT_SUCCESS);
+    assert_int_equal(run(&agent, "validate-all", "30000"), PCMK_OCF_OK);
     assert_string_equal(told, "");
     (void)unsetenv("OCF_RESKEY_endpoint_url");
-    assert_int_equal(run(&agent, "validate-all", "30000"), OCF_EXIT_SUCCESS);
+    assert_int_equal(run(&agent, "validate-all", "30000"), PCMK_OCF_OK);
     assert_non_null(strstr(told, "WARNING: AWS_ENDPOINT_URL=\"http://ec2.example\": "));
 }
 
@@ -909,7 +910,7 @@ ocf_start_unknown_at_the_deadline_fails(void **state)
 {
     (void)state;
     the.probes[0] = (struct answer){OCF_UNKNOWN, -ERR_CONNECT, "nobody there"};
-    assert_int_equal(run(&agent, "start", HARDLY), OCF_EXIT_ERR_GENERIC);
+    assert_int_equal(run(&agent, "start", HARDLY), PCMK_OCF_UNKNOWN_ERROR);
     assert_int_equal(the.n_acquires, 0);
     assert_non_null(strstr(told, "ocf-exit-reason:not started in time: nobody there"));
 }
@@ -922,11 +923,11 @@ ocf_start_uncertain_looks_before_it_writes_again(void **state)
     the.probes[0] = (struct answer){OCF_INACTIVE, -ERR_NOT_FOUND, "nowhere"};
     the.probes[1] = (struct answer){OCF_ACTIVE, 0, ""};
     the.acquire = (struct answer){.code = -ERR_UNCERTAIN, .text = "lost"};
-    assert_int_equal(run(&agent, "start", "180000"), OCF_EXIT_SUCCESS);
+    assert_int_equal(run(&agent, "start", "180000"), PCMK_OCF_OK);
     assert_int_equal(the.n_acquires, 1);
     assert_int_equal(the.n_probes, 2);
     the.acquire = (struct answer){.code = -ERR_DENIED, .text = "not you"};
-    assert_int_equal(run(&agent, "start", "180000"), OCF_EXIT_ERR_PERM);
+    assert_int_equal(run(&agent, "start", "180000"), PCMK_OCF_INSUFFICIENT_PRIV);
     assert_int_equal(the.n_acquires, 1);
 }
 
@@ -937,7 +938,7 @@ ocf_start_without_time_for_another_look_tells_what_it_saw(void **state)
     (void)state;
     the.probes[0] = (struct answer){OCF_UNKNOWN, -ERR_CONNECT, "cannot connect"};
     the.probes[1] = (struct answer){OCF_UNKNOWN, -ERR_DEADLINE, "no turn in time"};
-    assert_int_equal(run(&agent, "start", WAITS), OCF_EXIT_ERR_GENERIC);
+    assert_int_equal(run(&agent, "start", WAITS), PCMK_OCF_UNKNOWN_ERROR);
     assert_true(the.n_probes > 1);
     assert_non_null(strstr(told, "cannot connect"));
     assert_null(strstr(told, "no turn in time"));
@@ -951,9 +952,9 @@ ocf_monitor_settling_is_here(void **state)
     (void)state;
     the.probes[0] = (struct answer){OCF_PROPAGATING, -ERR_CONFLICT, "PENDING"};
     the.local = OCF_ACTIVE;
-    assert_int_equal(run(&agent, "monitor", "30000"), OCF_EXIT_SUCCESS);
+    assert_int_equal(run(&agent, "monitor", "30000"), PCMK_OCF_OK);
     assert_string_equal(told, "");
-    assert_int_equal(run(&agent, "probe", "30000"), OCF_EXIT_SUCCESS);
+    assert_int_equal(run(&agent, "probe", "30000"), PCMK_OCF_OK);
     assert_int_equal(the.n_probes, 1);
     assert_int_equal(the.n_acquires, 0);
 }
@@ -971,7 +972,7 @@ ocf_monitor_absent_here_whatever_aws_says(void **state)
     the.local = OCF_INACTIVE;
     for (size_t i = 0; i < ARRAY_LEN(answers); i++) {
         the.probes[0] = answers[i];
-        assert_int_equal(run(&agent, "monitor", "30000"), OCF_EXIT_NOT_RUNNING);
+        assert_int_equal(run(&agent, "monitor", "30000"), PCMK_OCF_NOT_RUNNING);
         assert_string_equal(
             told, "ocf-exit-reason:not serving: inactive on this node; the cluster recovers it\n");
     }
@@ -985,7 +986,7 @@ ocf_monitor_ended_by_a_signal_before_a_loss_is_confirmed_fails(void **state)
     the.terminate = true;
     the.local = OCF_ACTIVE;
     the.probes[0] = (struct answer){OCF_ELSEWHERE, -ERR_NOT_FOUND, "it leads to another"};
-    assert_int_equal(run(&agent, "monitor", "30000"), OCF_EXIT_ERR_GENERIC);
+    assert_int_equal(run(&agent, "monitor", "30000"), PCMK_OCF_UNKNOWN_ERROR);
     assert_int_equal(the.n_probes, 1);
     assert_non_null(strstr(told, "ended by a signal before a loss was confirmed"));
 }
@@ -1000,17 +1001,17 @@ ocf_monitor_without_time_to_confirm_a_loss_cannot_tell(void **state)
     the.local = OCF_ACTIVE;
     for (size_t i = 0; i < ARRAY_LEN(lost); i++) {
         the.probes[0] = (struct answer){lost[i], -ERR_NOT_FOUND, "it leads to another"};
-        assert_int_equal(run(&agent, "monitor", "2000"), OCF_EXIT_DEGRADED);
+        assert_int_equal(run(&agent, "monitor", "2000"), PCMK_OCF_DEGRADED);
         assert_string_equal(told, "ocf-exit-reason:may be lost: no time to read again, raise the "
                                   "monitor's timeout: it leads to another\n");
         assert_int_equal(the.n_probes, 1);
         /* Time for one more look, and the loss is one; so it is with the timeout we advise. */
-        assert_int_equal(run(&agent, "monitor", WAITS), OCF_EXIT_NOT_RUNNING);
+        assert_int_equal(run(&agent, "monitor", WAITS), PCMK_OCF_NOT_RUNNING);
         assert_int_equal(the.n_probes, 2);
     }
-    assert_int_equal(run(&agent, "monitor", "30000"), OCF_EXIT_NOT_RUNNING);
+    assert_int_equal(run(&agent, "monitor", "30000"), PCMK_OCF_NOT_RUNNING);
     assert_int_equal(the.n_probes, 4);
-    assert_int_equal(run(&agent, "probe", "2000"), OCF_EXIT_SUCCESS);
+    assert_int_equal(run(&agent, "probe", "2000"), PCMK_OCF_OK);
 }
 
 /* It was confirmed once; that there is no time for another read does not make it unknown. */
@@ -1021,14 +1022,14 @@ ocf_monitor_confirmed_loss_outlasts_a_read_that_is_cut_short(void **state)
     the.local = OCF_ACTIVE;
     the.probes[0] = the.probes[1] = (struct answer){OCF_ELSEWHERE, -ERR_NOT_FOUND, "led away"};
     the.probes[2] = (struct answer){OCF_UNKNOWN, -ERR_DEADLINE, "no time"};
-    assert_int_equal(run(&agent, "monitor", "30000"), OCF_EXIT_NOT_RUNNING);
+    assert_int_equal(run(&agent, "monitor", "30000"), PCMK_OCF_NOT_RUNNING);
     assert_string_equal(told, "ocf-exit-reason:not serving: led away; the cluster recovers it\n");
     assert_int_equal(setenv("OCF_RESKEY_CRM_meta_on_fail", "stop", 1), 0);
-    assert_int_equal(run(&agent, "monitor", "30000"), OCF_EXIT_NOT_RUNNING);
+    assert_int_equal(run(&agent, "monitor", "30000"), PCMK_OCF_NOT_RUNNING);
     assert_string_equal(told, "ocf-exit-reason:not serving: led away\n");
     assert_int_equal(unsetenv("OCF_RESKEY_CRM_meta_on_fail"), 0);
     the.probes[1] = the.probes[2];
-    assert_int_equal(run(&agent, "monitor", "30000"), OCF_EXIT_DEGRADED);
+    assert_int_equal(run(&agent, "monitor", "30000"), PCMK_OCF_DEGRADED);
 }
 
 /* A start reads what AWS has, so a silence before it is over: it may be of the week before. */
@@ -1039,15 +1040,15 @@ ocf_monitor_counts_no_silence_from_before_a_start(void **state)
     assert_int_equal(setenv("OCF_RESKEY_unknown_limit", "1s", 1), 0);
     the.local = OCF_ACTIVE;
     the.probes[0] = (struct answer){OCF_UNKNOWN, -ERR_CONNECT, "nobody there"};
-    assert_int_equal(run(&agent, "monitor", "30000"), OCF_EXIT_DEGRADED);
-    assert_int_equal(run(&agent, "stop", "30000"), OCF_EXIT_SUCCESS);
+    assert_int_equal(run(&agent, "monitor", "30000"), PCMK_OCF_DEGRADED);
+    assert_int_equal(run(&agent, "stop", "30000"), PCMK_OCF_OK);
     assert_int_equal(usleep(1100000), 0);
     the.probes[0] = (struct answer){OCF_ACTIVE, 0, ""};
-    assert_int_equal(run(&agent, "start", "30000"), OCF_EXIT_SUCCESS);
+    assert_int_equal(run(&agent, "start", "30000"), PCMK_OCF_OK);
     the.probes[0] = (struct answer){OCF_UNKNOWN, -ERR_CONNECT, "nobody there"};
-    assert_int_equal(run(&agent, "monitor", "30000"), OCF_EXIT_DEGRADED);
+    assert_int_equal(run(&agent, "monitor", "30000"), PCMK_OCF_DEGRADED);
     assert_int_equal(usleep(1100000), 0);
-    assert_int_equal(run(&agent, "monitor", "30000"), OCF_EXIT_ERR_GENERIC);
+    assert_int_equal(run(&agent, "monitor", "30000"), PCMK_OCF_UNKNOWN_ERROR);
     assert_non_null(
         strstr(told, "ocf-exit-reason:unknown for longer than unknown_limit: nobody there"));
 }
@@ -1064,7 +1065,7 @@ ocf_monitor_of_role_stopped_that_cannot_tell_is_not_running(void **state)
     assert_int_equal(setenv("OCF_RESKEY_CRM_meta_role", "Stopped", 1), 0);
     for (size_t i = 0; i < ARRAY_LEN(policies); i++) {
         assert_int_equal(setenv("OCF_RESKEY_on_unknown", policies[i], 1), 0);
-        assert_int_equal(run(&agent, "monitor", "30000"), OCF_EXIT_NOT_RUNNING);
+        assert_int_equal(run(&agent, "monitor", "30000"), PCMK_OCF_NOT_RUNNING);
         assert_string_equal(told, "ocf-exit-reason:status unknown: cannot look\n");
     }
 }
@@ -1083,18 +1084,18 @@ ocf_monitor_finishes_what_a_start_left(void **state)
         unsigned n_finishes;
         int code;
     } cases[] = {
-        {"all is here", "monitor", NULL, NULL, OCF_ACTIVE, OCF_ACTIVE, 1, OCF_EXIT_SUCCESS},
-        {"some was left", "monitor", NULL, NULL, OCF_DEGRADED, OCF_ACTIVE, 1, OCF_EXIT_SUCCESS},
+        {"all is here", "monitor", NULL, NULL, OCF_ACTIVE, OCF_ACTIVE, 1, PCMK_OCF_OK},
+        {"some was left", "monitor", NULL, NULL, OCF_DEGRADED, OCF_ACTIVE, 1, PCMK_OCF_OK},
         {"some is left still", "monitor", NULL, NULL, OCF_DEGRADED, OCF_DEGRADED, 1,
-         OCF_EXIT_DEGRADED},
-        {"found by finish", "monitor", NULL, NULL, OCF_ACTIVE, OCF_DEGRADED, 1, OCF_EXIT_DEGRADED},
-        {"AWS silent", "monitor", NULL, NULL, OCF_UNKNOWN, OCF_UNKNOWN, 1, OCF_EXIT_DEGRADED},
+         PCMK_OCF_DEGRADED},
+        {"found by finish", "monitor", NULL, NULL, OCF_ACTIVE, OCF_DEGRADED, 1, PCMK_OCF_DEGRADED},
+        {"AWS silent", "monitor", NULL, NULL, OCF_UNKNOWN, OCF_UNKNOWN, 1, PCMK_OCF_DEGRADED},
         {"role Stopped", "monitor", "OCF_RESKEY_CRM_meta_role", "Stopped", OCF_DEGRADED, OCF_ACTIVE,
-         0, OCF_EXIT_DEGRADED},
-        {"probe", "probe", NULL, NULL, OCF_DEGRADED, OCF_FAILED, 0, OCF_EXIT_SUCCESS},
-        {"start", "start", NULL, NULL, OCF_ACTIVE, OCF_FAILED, 0, OCF_EXIT_SUCCESS},
-        {"reload", "reload-agent", NULL, NULL, OCF_ACTIVE, OCF_FAILED, 0, OCF_EXIT_SUCCESS},
-        {"stop", "stop", NULL, NULL, OCF_ACTIVE, OCF_FAILED, 0, OCF_EXIT_SUCCESS},
+         0, PCMK_OCF_DEGRADED},
+        {"probe", "probe", NULL, NULL, OCF_DEGRADED, OCF_FAILED, 0, PCMK_OCF_OK},
+        {"start", "start", NULL, NULL, OCF_ACTIVE, OCF_FAILED, 0, PCMK_OCF_OK},
+        {"reload", "reload-agent", NULL, NULL, OCF_ACTIVE, OCF_FAILED, 0, PCMK_OCF_OK},
+        {"stop", "stop", NULL, NULL, OCF_ACTIVE, OCF_FAILED, 0, PCMK_OCF_OK},
     };
 
     (void)state;
@@ -1127,7 +1128,7 @@ ocf_reload_reports_the_error_of_its_first_read(void **state)
     the.local = OCF_ACTIVE;
     the.probes[0] = (struct answer){OCF_UNKNOWN, -ERR_TIMEOUT, "no answer in time: host"};
     the.probes[1] = (struct answer){OCF_UNKNOWN, -ERR_DEADLINE, "deadline reached"};
-    assert_int_equal(run(&agent, "reload-agent", HARDLY), OCF_EXIT_SUCCESS);
+    assert_int_equal(run(&agent, "reload-agent", HARDLY), PCMK_OCF_OK);
     assert_string_equal(told,
                         "ocf-exit-reason:active, not reloaded: no answer in time: host; check "
                         "network and security group\n");
@@ -1141,12 +1142,12 @@ ocf_reload_does_not_wait_long_for_a_silent_aws(void **state)
     the.local = OCF_ACTIVE;
     the.probes[0] = (struct answer){OCF_UNKNOWN, -ERR_RESOLVE, "cannot resolve host"};
     the.probes[1] = (struct answer){OCF_ACTIVE, 0, "active"};
-    assert_int_equal(run(&agent, "reload-agent", "60000"), OCF_EXIT_SUCCESS);
+    assert_int_equal(run(&agent, "reload-agent", "60000"), PCMK_OCF_OK);
     assert_true(the.probe_left_ms > 0 && the.probe_left_ms <= 15000);
 
     the.n_probes = 0;
     the.probes[0] = the.probes[1];
-    assert_int_equal(run(&agent, "reload-agent", "60000"), OCF_EXIT_SUCCESS);
+    assert_int_equal(run(&agent, "reload-agent", "60000"), PCMK_OCF_OK);
     assert_true(the.probe_left_ms > 15000);
 }
 
@@ -1160,10 +1161,10 @@ ocf_monitor_repairs_what_finish_does_not(void **state)
     the.probes[1] = (struct answer){OCF_ACTIVE, 0, ""};
     assert_int_equal(setenv("OCF_RESKEY_on_drift", "repair", 1), 0);
     the.write_deferred = (struct answer){OCF_DEGRADED, -ERR_NOT_FOUND, "changed by others"};
-    assert_int_equal(run(&finishes, "monitor", "30000"), OCF_EXIT_SUCCESS);
+    assert_int_equal(run(&finishes, "monitor", "30000"), PCMK_OCF_OK);
     assert_int_equal(the.n_acquires, 1);
     the.write_deferred = (struct answer){OCF_ACTIVE, 0, ""};
-    assert_int_equal(run(&finishes, "monitor", "30000"), OCF_EXIT_SUCCESS);
+    assert_int_equal(run(&finishes, "monitor", "30000"), PCMK_OCF_OK);
     assert_int_equal(the.n_finishes, 1);
     assert_int_equal(the.n_acquires, 0);
 }
@@ -1177,11 +1178,11 @@ ocf_monitor_repairs_nothing_where_it_is_kept_stopped(void **state)
     the.probes[0] = (struct answer){OCF_DEGRADED, -ERR_NOT_FOUND, "in part"};
     assert_int_equal(setenv("OCF_RESKEY_on_drift", "repair", 1), 0);
     assert_int_equal(setenv("OCF_RESKEY_CRM_meta_role", "Stopped", 1), 0);
-    assert_int_equal(run(&keeps_all, "monitor", "30000"), OCF_EXIT_DEGRADED);
+    assert_int_equal(run(&keeps_all, "monitor", "30000"), PCMK_OCF_DEGRADED);
     assert_int_equal(the.n_acquires, 0);
     assert_string_equal(told, "ocf-exit-reason:active here, but in part\n");
     assert_int_equal(unsetenv("OCF_RESKEY_CRM_meta_role"), 0);
-    assert_int_equal(run(&keeps_all, "probe", "30000"), OCF_EXIT_SUCCESS);
+    assert_int_equal(run(&keeps_all, "probe", "30000"), PCMK_OCF_OK);
     assert_int_equal(the.n_acquires, 0);
 }
 
@@ -1195,13 +1196,13 @@ ocf_monitor_looks_again_after_a_repair(void **state)
     the.probes[0] = (struct answer){OCF_DEGRADED, -ERR_NOT_FOUND, "found"};
     the.probes[1] = (struct answer){OCF_ELSEWHERE, -ERR_NOT_FOUND, "stale"};
     the.probes[2] = (struct answer){OCF_ACTIVE, 0, ""};
-    assert_int_equal(run(&keeps_all, "monitor", "30000"), OCF_EXIT_SUCCESS);
+    assert_int_equal(run(&keeps_all, "monitor", "30000"), PCMK_OCF_OK);
     assert_int_equal(the.n_acquires, 1);
     the.probes[1] = (struct answer){OCF_ACTIVE, 0, ""};
     the.acquire = (struct answer){OCF_UNKNOWN, -ERR_UNCERTAIN, "answer lost"};
-    assert_int_equal(run(&keeps_all, "monitor", "30000"), OCF_EXIT_SUCCESS);
+    assert_int_equal(run(&keeps_all, "monitor", "30000"), PCMK_OCF_OK);
     the.acquire = (struct answer){OCF_UNKNOWN, -ERR_DENIED, "denied"};
-    assert_int_equal(run(&keeps_all, "monitor", "30000"), OCF_EXIT_DEGRADED);
+    assert_int_equal(run(&keeps_all, "monitor", "30000"), PCMK_OCF_DEGRADED);
 }
 
 /* --- what the user sees, and the set-up ------------------------------------------------------- */
@@ -1442,7 +1443,7 @@ ocf_main_leaves_no_copy_of_its_memory(void **state)
     (void)state;
     assert_int_equal(setenv("SSLKEYLOGFILE", "/nonexistent/keys", 1), 0);
     assert_int_equal(prctl(PR_SET_DUMPABLE, 1, 0, 0, 0), 0);
-    assert_int_equal(run(&agent, "stop", WAITS), OCF_EXIT_SUCCESS);
+    assert_int_equal(run(&agent, "stop", WAITS), PCMK_OCF_OK);
     assert_int_equal(prctl(PR_GET_DUMPABLE, 0, 0, 0, 0), 0);
     assert_int_equal(getrlimit(RLIMIT_CORE, &core), 0);
     assert_int_equal(core.rlim_max, 0);

@@ -3,10 +3,12 @@
 
 #include "ocf/result.h"
 
-#define OK       OCF_EXIT_SUCCESS
-#define GENERIC  OCF_EXIT_ERR_GENERIC
-#define STOPPED  OCF_EXIT_NOT_RUNNING
-#define DEGRADED OCF_EXIT_DEGRADED
+#include <crm/common/results.h>
+
+#define OK       PCMK_OCF_OK
+#define GENERIC  PCMK_OCF_UNKNOWN_ERROR
+#define STOPPED  PCMK_OCF_NOT_RUNNING
+#define DEGRADED PCMK_OCF_DEGRADED
 
 /* The numbers are Pacemaker's interface: a header that changed them would change what we mean. */
 static void
@@ -15,9 +17,9 @@ result_exit_code_numbers_are_ocf(void **state)
     (void)state;
     assert_int_equal(OK, 0);
     assert_int_equal(GENERIC, 1);
-    assert_int_equal(OCF_EXIT_ERR_ARGS, 2);
-    assert_int_equal(OCF_EXIT_ERR_PERM, 4);
-    assert_int_equal(OCF_EXIT_ERR_CONFIGURED, 6);
+    assert_int_equal(PCMK_OCF_INVALID_PARAM, 2);
+    assert_int_equal(PCMK_OCF_INSUFFICIENT_PRIV, 4);
+    assert_int_equal(PCMK_OCF_NOT_CONFIGURED, 6);
     assert_int_equal(STOPPED, 7);
     assert_int_equal(DEGRADED, 190);
 }
@@ -89,10 +91,10 @@ result_exit_code_of_error_every_class(void **state)
         int exit_code;
     } cases[] = {
         {ERR_NONE, OK},
-        {ERR_PARAM, OCF_EXIT_ERR_CONFIGURED},
-        {ERR_PARAM_DOUBTFUL, OCF_EXIT_ERR_CONFIGURED},
-        {ERR_PARAM_LOCAL, OCF_EXIT_ERR_ARGS},
-        {ERR_DENIED, OCF_EXIT_ERR_PERM},
+        {ERR_PARAM, PCMK_OCF_NOT_CONFIGURED},
+        {ERR_PARAM_DOUBTFUL, PCMK_OCF_NOT_CONFIGURED},
+        {ERR_PARAM_LOCAL, PCMK_OCF_INVALID_PARAM},
+        {ERR_DENIED, PCMK_OCF_INSUFFICIENT_PRIV},
         {ERR_PROFILE, GENERIC},
         {ERR_NOMEM, GENERIC},
         {ERR_SYSTEM, GENERIC},

@@ -3,6 +3,8 @@
 
 #include "vip/routes.h"
 
+#include <crm/common/results.h>
+
 #define OURS  "eni-0123456789abcdef0"
 #define OTHER "eni-00000000"
 #define VPC   "vpc-00000001"
@@ -779,7 +781,7 @@ route_plan_preflight_writes_nothing_and_finds_the_worst(void **state)
                             .answer = INTERFACE("false")});
         }
         route_plan_preflight(&ctx, &p, &params, OURS);
-        assert_int_equal(ctx.worst.exit_code, turn == 2 ? OCF_EXIT_ERR_PERM : OCF_EXIT_SUCCESS);
+        assert_int_equal(ctx.worst.exit_code, turn == 2 ? PCMK_OCF_INSUFFICIENT_PRIV : PCMK_OCF_OK);
     }
     for (size_t i = 0; i < f->n_requests; i++) {
         assert_true(strstr(f->requests[i].body, "DryRun=true") != NULL ||
@@ -802,7 +804,7 @@ route_plan_preflight_tells_missing_route_and_check(void **state)
     assert_int_equal(route_plan_make(&w.in, &p), 0);
     FAKE_SCRIPT(f, {.status = 200, .answer = INTERFACE("true")});
     route_plan_preflight(&ctx, &p, &params, OURS);
-    assert_int_equal(ctx.worst.exit_code, OCF_EXIT_ERR_CONFIGURED);
+    assert_int_equal(ctx.worst.exit_code, PCMK_OCF_NOT_CONFIGURED);
     assert_non_null(strstr(ctx.worst.text, "create-route"));
     route_plan_done(&p);
 }
