@@ -17,6 +17,7 @@ BuildRequires:  pkgconfig(libmnl)
 BuildRequires:  pkgconfig(libqb)
 BuildRequires:  pkgconfig(libssl)
 BuildRequires:  pkgconfig(libxml-2.0)
+BuildRequires:  pkgconfig(pacemaker) >= 2.1
 BuildRequires:  /usr/bin/xsltproc
 Requires:       pacemaker >= 2.1
 

@@ -22,8 +22,11 @@ IMPORTS = {
     "chaos": ("harness", "lab"),
 }
 
-# The files that may include each library. Pacemaker's libraries change their names with each major
-# version, so an agent that needs one would not start after an upgrade.
+# The headers of Pacemaker that give constants. Only .c files include them: from Pacemaker 3.0 on,
+# results.h brings all of GLib with it.
+PACEMAKER_HEADERS = ("crm/common/agents.h", "crm/common/results.h")
+
+# The files that may include each library.
 LIBRARY_USERS = {
     "curl/": {"http.c", "http_addresses.c", "http_addresses.h"},
     "crm/": set(),
@@ -58,6 +61,8 @@ def _only(names: set[str]) -> str:
 
 def _library_problem(name: str, header: str) -> str | None:
     """Return what is wrong with an include of a library's header; None if nothing is."""
+    if header in PACEMAKER_HEADERS:
+        return None if name.endswith(".c") else f"no header may include <{header}>"
     for prefix, users in LIBRARY_USERS.items():
         if header.startswith(prefix) and name not in users:
             return f"{_only(users)} may include <{header}>"

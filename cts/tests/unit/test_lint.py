@@ -54,8 +54,13 @@ def messages(check, name: str, text: str) -> list[str]:
         ),
         (
             "agents/x/x.c",
+            "#include <crm/common/util.h>\n",
+            "1: no file may include <crm/common/util.h>",
+        ),
+        (
+            "common/ocf/result.h",
             "#include <crm/common/results.h>\n",
-            "1: no file may include <crm/common/results.h>",
+            "1: no header may include <crm/common/results.h>",
         ),
         ("agents/x/x.c", '#include "../y/y.h"\n', '1: "../y/y.h" is in no layer'),
         ("common/aws/ec2.c", '#include "call.h"\n', '1: "call.h" is in no layer'),
