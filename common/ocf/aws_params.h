@@ -33,35 +33,17 @@ struct aws_params {
     int on_drift;
 };
 
-/*!
- * \brief The table of parameters for struct aws_params
- *
- * To use this table in a struct param_table, set `base` to the offset of struct aws_params in the
- * agent's struct.
+/*
+ * Tables of parameters for struct aws_params. In a struct param_table, `base` is the offset of
+ * struct aws_params in the agent's struct.
  */
-extern const struct param aws_params_rows[];
+extern const struct param aws_params_rows[];          /* all but on_drift */
+extern const struct param aws_params_drift_rows[];    /* on_drift, for agents that can repair */
+extern const struct param aws_params_metadata_rows[]; /* metadata_url, for agents without AWS */
 
-/*!
- * \brief The table with the parameter on_drift, for agents that can repair a part of the resource
- *
- * To use this table in a struct param_table, set `base` to the offset of struct aws_params in the
- * agent's struct.
- */
-extern const struct param aws_params_drift_rows[];
-
-/*!
- * \brief The table with only the parameter metadata_url, for agents that do not call AWS
- *
- * To use this table in a struct param_table, set `base` to the offset of struct aws_params in the
- * agent's struct.
- */
-extern const struct param aws_params_metadata_rows[];
-
-/*!
- * \brief The table with the parameter `interface`
- *
- * To use this table in a struct param_table, set `base` to the offset of a const char * in the
- * agent's struct. This pointer is NULL for the primary interface.
+/*
+ * The table with the parameter `interface`. `base` is the offset of a const char * in the agent's
+ * struct. This pointer is NULL for the primary interface.
  */
 extern const struct param aws_params_interface_rows[];
 

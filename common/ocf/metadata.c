@@ -2,177 +2,107 @@
 /* Write an agent's metadata and usage text from the tables of its parameters and actions. */
 #include "ocf/metadata.h"
 
-#include <stdarg.h>
-#include <stdio.h>
-#include <string.h>
-
-#define LONG_MAX_LEN 2048 /* maximum length of a longdesc in bytes, including the default value */
-
 /*
- * Output to a buffer. `rc` keeps the first error, so that callers check for errors only at the end.
- */
-struct out {
-    struct buf *buf;
-    int rc;
-};
-
-static void put(struct out *o, const char *format, ...) OCF_PRINTF(2, 3);
-
-static void
-put(struct out *o, const char *format, ...)
-{
-    OCF_FREE char *text = NULL;
-    va_list args;
-
-    va_start(args, format);
-    if (o->rc == 0 && vasprintf(&text, format, args) < 0) {
-        text = NULL;
-        o->rc = -ERR_NOMEM;
-    }
-    va_end(args);
-    if (o->rc == 0) {
-        o->rc = buf_adds(o->buf, text);
-    }
-}
-
-static void
-put_text(struct out *o, const char *text)
-{
-    if (o->rc == 0) {
-        o->rc = buf_add_xml(o->buf, text);
-    }
-}
-
-/*
- * Append an element with a text. If the text is missing (NULL), leave out the element, because NULL
- * would crash the agent; a unit test fails if a parameter has no text.
+ * Append an element with a text. A text that is missing (NULL) must not crash the agent, so its
+ * element is left out; a unit test fails if a parameter has no text.
+ *
+ * A longdesc ends with the default value, because pcs shows the default value only there.
  */
 static void
-put_element(struct out *o, const char *indent, const char *element, const char *lang,
-            const char *text)
+add_text(struct buf *out, const char *indent, const char *element, const char *lang,
+         const char *text, const char *default_text)
 {
+    bool is_english = strcmp(lang, "en") == 0;
+
     if (text == NULL) {
         return;
     }
-    put(o, "%s<%s lang=\"%s\">", indent, element, lang);
-    put_text(o, text);
-    put(o, "</%s>\n", element);
-}
-
-static void
-put_texts(struct out *o, const char *element, const struct param_text *t)
-{
-    put_element(o, "      ", element, "en", t->en);
-    put_element(o, "      ", element, "ja", t->ja);
-}
-
-/*
- * Append a longdesc that ends with the default value, because pcs shows the default value only as a
- * part of the longdesc.
- */
-static void
-put_long(struct out *o, const struct param_text *t, const char *default_text)
-{
-    char en[LONG_MAX_LEN];
-    char ja[LONG_MAX_LEN];
-    struct param_text whole = *t;
-
-    if (default_text != NULL && t->en != NULL) {
-        (void)snprintf(en, sizeof(en), "%s Default: %s.", t->en, default_text);
-        whole.en = en;
+    buf_addf(out, "%s<%s lang=\"%s\">", indent, element, lang);
+    buf_add_xml(out, text);
+    if (default_text != NULL) {
+        buf_adds(out, is_english ? " Default: " : "既定値: ");
+        buf_add_xml(out, default_text);
+        buf_adds(out, is_english ? "." : "。");
     }
-    if (default_text != NULL && t->ja != NULL) {
-        (void)snprintf(ja, sizeof(ja), "%s既定値: %s。", t->ja, default_text);
-        whole.ja = ja;
+    buf_addf(out, "</%s>\n", element);
+}
+
+static const char *
+content_type(enum param_type type)
+{
+    if (type == PARAM_BOOLEAN) {
+        return "boolean";
     }
-    put_texts(o, "longdesc", &whole);
+    return type == PARAM_PORT ? "integer" : "string";
 }
 
 static void
-put_param(struct out *o, const struct param *p)
+add_param(struct buf *out, const struct param *p)
 {
-    put(o, "    <parameter name=\"%s\" required=\"%d\" unique=\"%d\"", p->name,
-        (p->flags & PARAM_REQUIRED) != 0, p->unique_group != NULL);
+    buf_addf(out, "    <parameter name=\"%s\" required=\"%d\" unique=\"%d\"", p->name,
+             (p->flags & PARAM_REQUIRED) != 0, p->unique_group != NULL);
     if (p->unique_group != NULL) {
-        put(o, " unique-group=\"%s\"", p->unique_group);
+        buf_addf(out, " unique-group=\"%s\"", p->unique_group);
     }
-    put(o, " reloadable=\"%d\">\n", (p->flags & PARAM_RELOADABLE) != 0);
-    put_long(o, &p->longdesc, p->default_text);
-    put_texts(o, "shortdesc", &p->shortdesc);
-    put(o, "      <content type=\"%s\"", param_content_type(p->type));
+    buf_addf(out, " reloadable=\"%d\">\n", (p->flags & PARAM_RELOADABLE) != 0);
+    add_text(out, "      ", "longdesc", "en", p->longdesc.en, p->default_text);
+    add_text(out, "      ", "longdesc", "ja", p->longdesc.ja, p->default_text);
+    add_text(out, "      ", "shortdesc", "en", p->shortdesc.en, NULL);
+    add_text(out, "      ", "shortdesc", "ja", p->shortdesc.ja, NULL);
+    buf_addf(out, "      <content type=\"%s\"", content_type(p->type));
     if (p->default_text != NULL) {
-        put(o, " default=\"");
-        put_text(o, p->default_text);
-        put(o, "\"");
+        buf_adds(out, " default=\"");
+        buf_add_xml(out, p->default_text);
+        buf_adds(out, "\"");
     }
-    put(o, "/>\n    </parameter>\n");
-}
-
-static void
-put_action(struct out *o, const struct metadata_action *a)
-{
-    put(o, "    <action name=\"%s\" timeout=\"%us\"", a->name, a->timeout_s);
-    if (a->interval_s > 0) {
-        put(o, " interval=\"%us\"", a->interval_s);
-    }
-    if (a->depth > 0 || a->interval_s > 0) {
-        put(o, " depth=\"%u\"", a->depth);
-    }
-    put(o, "/>\n");
+    buf_adds(out, "/>\n    </parameter>\n");
 }
 
 int
 metadata_xml(const struct metadata_agent *a, struct buf *ret)
 {
-    struct out o = {.buf = ret};
-
-    put(&o, "<?xml version=\"1.0\"?>\n"
-            "<!DOCTYPE resource-agent SYSTEM \"ra-api-1.dtd\">\n");
-    put(&o, "<resource-agent name=\"%s\" version=\"%s\">\n  <version>1.1</version>\n", a->name,
-        OCF_AWS_VERSION);
-    put_element(&o, "  ", "longdesc", "en", a->longdesc);
-    put_element(&o, "  ", "shortdesc", "en", a->shortdesc);
-    put(&o, "  <parameters>\n");
-    for (const struct param_table *t = a->tables; t->rows != NULL; t++) {
-        for (const struct param *p = t->rows; p->name != NULL; p++) {
-            put_param(&o, p);
-        }
+    buf_addf(ret,
+             "<?xml version=\"1.0\"?>\n<!DOCTYPE resource-agent SYSTEM \"ra-api-1.dtd\">\n"
+             "<resource-agent name=\"%s\" version=\"%s\">\n  <version>1.1</version>\n",
+             a->name, OCF_AWS_VERSION);
+    add_text(ret, "  ", "longdesc", "en", a->longdesc, NULL);
+    add_text(ret, "  ", "shortdesc", "en", a->shortdesc, NULL);
+    buf_adds(ret, "  <parameters>\n");
+    for (struct param_walk w = {.table = a->tables}; param_next(&w);) {
+        add_param(ret, w.p);
     }
-    put(&o, "  </parameters>\n  <actions>\n");
+    buf_adds(ret, "  </parameters>\n  <actions>\n");
     for (const struct metadata_action *action = a->actions; action->name != NULL; action++) {
-        put_action(&o, action);
+        buf_addf(ret, "    <action name=\"%s\" timeout=\"%us\"", action->name, action->timeout_s);
+        if (action->interval_s > 0) {
+            buf_addf(ret, " interval=\"%us\" depth=\"%u\"", action->interval_s, action->depth);
+        }
+        buf_adds(ret, "/>\n");
     }
-    put(&o, "  </actions>\n</resource-agent>\n");
-    return o.rc;
-}
-
-static void
-put_usage(struct out *o, const struct param *p)
-{
-    put(o, "  %-26s %s%s%s%s\n", p->name, p->shortdesc.en == NULL ? "" : p->shortdesc.en,
-        (p->flags & PARAM_REQUIRED) != 0 ? " (required)" : "",
-        p->default_text != NULL ? "; default " : "",
-        p->default_text != NULL ? p->default_text : "");
+    return buf_adds(ret, "  </actions>\n</resource-agent>\n");
 }
 
 int
 metadata_usage(const struct metadata_agent *a, struct buf *ret)
 {
-    struct out o = {.buf = ret};
-
-    put(&o, "usage: %s ACTION\n\n%s\n\nActions:", a->name, a->shortdesc);
+    buf_addf(ret, "usage: %s ACTION\n\n%s\n\nActions:", a->name, a->shortdesc);
     for (const struct metadata_action *action = a->actions; action->name != NULL; action++) {
         if (metadata_action(a, action->name) == action) {
-            put(&o, " %s", action->name);
+            buf_addf(ret, " %s", action->name);
         }
     }
-    put(&o, "\n\nParameters, from the environment as " PARAM_PREFIX "NAME:\n");
-    for (const struct param_table *t = a->tables; t->rows != NULL; t++) {
-        for (const struct param *p = t->rows; p->name != NULL; p++) {
-            put_usage(&o, p);
+    buf_adds(ret, "\n\nParameters, from the environment as " PARAM_PREFIX "NAME:\n");
+    for (struct param_walk w = {.table = a->tables}; param_next(&w);) {
+        const struct param *p = w.p;
+
+        buf_addf(ret, "  %-26s %s%s", p->name, p->shortdesc.en == NULL ? "" : p->shortdesc.en,
+                 (p->flags & PARAM_REQUIRED) != 0 ? " (required)" : "");
+        if (p->default_text != NULL) {
+            buf_addf(ret, "; default %s", p->default_text);
         }
+        buf_adds(ret, "\n");
     }
-    return o.rc;
+    return ret->overflowed ? -ERR_TOO_BIG : 0;
 }
 
 const struct metadata_action *

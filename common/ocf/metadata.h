@@ -12,7 +12,7 @@ struct metadata_action {
     const char *name;
     unsigned timeout_s;
     unsigned interval_s;
-    unsigned depth;
+    unsigned depth; /* OCF_CHECK_LEVEL of an action with an interval */
 };
 
 struct metadata_agent {

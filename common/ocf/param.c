@@ -5,197 +5,75 @@
  */
 #include "ocf/param.h"
 
+#include "base/buffer.h"
 #include "base/text.h"
 
-#include <errno.h>
 #include <stdio.h>
-#include <string.h>
 #include <strings.h>
+#include <sys/param.h>
 
-#define SEPARATORS " \t\n,"
-#define NAME_SIZE  64
-
+#define SEPARATORS      " \t\n,"
+#define ONLY_ONCE       "a list with each item only once"
 #define VALUE_SHOWN_MAX 60
+#define ALLOWED_MAX     128
 
-/*
- * Report an invalid value, as NAME="VALUE": allowed is ALLOWED. The user and password in a URL are
- * left out.
- */
-static int
-refuse(const struct param *p, const char *value, const char *allowed, struct err *e)
+bool
+param_next(struct param_walk *w)
 {
-    const char *after = p->type == PARAM_URL ? text_after_userinfo(value) : NULL;
+    w->p = w->p == NULL ? w->table->rows : w->p + 1;
+    while (w->p != NULL && w->p->name == NULL) {
+        w->table++;
+        w->p = w->table->rows;
+    }
+    if (w->p != NULL) {
+        (void)snprintf(w->variable, sizeof(w->variable), PARAM_PREFIX "%s", w->p->name);
+    }
+    return w->p != NULL;
+}
+
+/* --- the types -------------------------------------------------------------------------------- */
+
+/* A value on its way into the agent's struct. */
+struct setting {
+    const struct param *p;
+    const char *value;
+    void *member;
+    struct err *e;
+};
+
+/* Report NAME="VALUE": allowed is ALLOWED. The user and password in a URL are left out. */
+static int OCF_PRINTF(2, 3) refuse(struct setting s, const char *format, ...)
+{
+    const char *after = s.p->type == PARAM_URL ? text_after_userinfo(s.value) : NULL;
     char shown[VALUE_SHOWN_MAX + 1];
+    char allowed[ALLOWED_MAX];
+    va_list args;
 
-    text_one_line(after == NULL ? value : after, shown, sizeof(shown));
-    return err_set(e, ERR_PARAM, "%s=\"%s%s\": allowed is %s", p->name, after == NULL ? "" : "...@",
-                   shown, allowed);
+    va_start(args, format);
+    (void)vsnprintf(allowed, sizeof(allowed), format, args);
+    va_end(args);
+    text_one_line(after == NULL ? s.value : after, shown, sizeof(shown));
+    return err_set(s.e, ERR_PARAM, "%s=\"%s%s\": allowed is %s", s.p->name,
+                   after == NULL ? "" : "...@", shown, allowed);
 }
 
+/* Report that the words "a|b|c" are allowed, as "a, b or c". `more` follows the words. */
 static int
-set_string(const struct param *p, const char *value, void *ret, struct err *e)
+refuse_with_words(struct setting s, const char *more)
 {
-    char allowed[64];
+    OCF_BUF struct buf words = BUF_INIT(ALLOWED_MAX);
 
-    if (*value == '\0' && (p->flags & PARAM_REQUIRED) != 0) {
-        return refuse(p, value, "a non-empty text", e);
-    }
-    if (p->max > 0 && strlen(value) > p->max) {
-        (void)snprintf(allowed, sizeof(allowed), "a text of at most %llu characters",
-                       (unsigned long long)p->max);
-        return refuse(p, value, allowed, e);
-    }
-    for (const char *c = value; *c != '\0'; c++) {
-        if ((unsigned char)*c < ' ' || *c == 0x7f) {
-            return refuse(p, value, "a text without control characters", e);
+    for (const char *c = s.p->allowed; *c != '\0'; c++) {
+        if (*c != '|') {
+            buf_add(&words, c, 1);
+        } else {
+            buf_adds(&words, strchr(c + 1, '|') != NULL ? ", " : " or ");
         }
     }
-    *(const char **)ret = value;
-    return 0;
+    return refuse(s, "%s%s", buf_str(&words), more);
 }
 
-static int
-set_url(const struct param *p, const char *value, void *ret, struct err *e)
-{
-    size_t scheme = strncmp(value, "https://", 8) == 0  ? 8
-                    : strncmp(value, "http://", 7) == 0 ? 7
-                                                        : 0;
-
-    if (scheme == 0 || value[scheme] == '\0' || strpbrk(value, " \t\r\n?#@") != NULL) {
-        return refuse(p, value, "http://HOST[:PORT][/PATH] or https://...", e);
-    }
-    *(const char **)ret = value;
-    return 0;
-}
-
-static int
-set_boolean(const struct param *p, const char *value, void *ret, struct err *e)
-{
-    static const char *const yes[] = {"true", "yes", "on", "y", "1"};
-    static const char *const no[] = {"false", "no", "off", "n", "0"};
-
-    for (size_t i = 0; i < ARRAY_LEN(yes); i++) {
-        if (strcasecmp(value, yes[i]) == 0) {
-            *(bool *)ret = true;
-            return 0;
-        }
-        if (strcasecmp(value, no[i]) == 0) {
-            *(bool *)ret = false;
-            return 0;
-        }
-    }
-    return refuse(p, value, "true or false", e);
-}
-
-static int
-set_duration(const struct param *p, const char *value, void *ret, struct err *e)
-{
-    char allowed[128];
-    char range[64];
-    uint64_t ms = 0;
-
-    if (!parse_duration(value, &ms) || ms < p->min || (p->max > 0 && ms > p->max)) {
-        (void)snprintf(range, sizeof(range),
-                       p->max > 0 ? "from %llums to %llus" : "of at least %llums",
-                       (unsigned long long)p->min, (unsigned long long)(p->max / MS_PER_S));
-        (void)snprintf(allowed, sizeof(allowed), "a duration %s, like 5s, 500ms or 2min", range);
-        return refuse(p, value, allowed, e);
-    }
-    *(uint64_t *)ret = ms;
-    return 0;
-}
-
-static int
-set_port(const struct param *p, const char *value, void *ret, struct err *e)
-{
-    uint64_t port = 0;
-
-    if (!parse_number(value, &port) || port < 1 || port > 65535) {
-        return refuse(p, value, "a port number from 1 to 65535", e);
-    }
-    *(uint16_t *)ret = (uint16_t)port;
-    return 0;
-}
-
-/*
- * Copy the next word of a list to `out`, and move *rest behind the word. Returns false at the end
- * of the list, or if the word is too long.
- */
-static bool
-next_word(const char **rest, char *out, size_t size, bool *ret_too_long)
-{
-    size_t len = 0;
-
-    *rest += strspn(*rest, SEPARATORS);
-    len = strcspn(*rest, SEPARATORS);
-    *ret_too_long = len >= size;
-    if (len == 0 || *ret_too_long) {
-        return false;
-    }
-    memcpy(out, *rest, len);
-    out[len] = '\0';
-    *rest += len;
-    return true;
-}
-
-/*
- * Whether a route table accepts a route to this address, although hosts may not send packets there.
- * The first release took such addresses, so a resource may run with one.
- */
-static bool
-is_doubtful(const struct addr *a)
-{
-    struct addr link_local;
-    struct addr reserved;
-
-    return addr_parse_cidr("169.254.0.0/16", &link_local) && addr_contains(&link_local, a) &&
-           addr_parse_cidr("169.254.168.0/22", &reserved) && !addr_contains(&reserved, a);
-}
-
-/*
- * Refuse an address that other hosts cannot reach. The caller stores it all the same, because a
- * stop must remove it.
- */
-static int
-check_reachable(const struct param *p, const struct addr *a, const char *value, struct err *e)
-{
-    const char *why = (p->flags & PARAM_ANY_ADDRESS) != 0 ? NULL : addr_unreachable(a);
-    char allowed[128];
-    int rc = 0;
-
-    if (why == NULL) {
-        return 0;
-    }
-    (void)snprintf(allowed, sizeof(allowed), "an address that other hosts can reach, not %s", why);
-    rc = refuse(p, value, allowed, e);
-    if (is_doubtful(a)) {
-        rc = -ERR_PARAM_DOUBTFUL;
-        if (e != NULL) {
-            e->code = rc;
-        }
-    }
-    return rc;
-}
-
-static int
-set_address(const struct param *p, const char *value, void *ret, struct err *e)
-{
-    char allowed[64];
-    struct addr a;
-
-    if (!addr_parse(value, &a) || (p->allowed != NULL && a.family != AF_INET)) {
-        (void)snprintf(allowed, sizeof(allowed), "one %s address like 10.1.0.10",
-                       p->allowed == NULL ? "IPv4 or IPv6" : p->allowed);
-        return refuse(p, value, allowed, e);
-    }
-    *(struct addr *)ret = a;
-    return check_reachable(p, &a, value, e);
-}
-
-/*
- * The position of a value in a list of words like "a|b|c", beginning with 1. Returns 0 if the value
- * is not in the list.
- */
+/* The position, from 1, of a value in a list of words like "a|b|c"; 0: it is not in the list. */
 static int
 position_in(const char *words, const char *value)
 {
@@ -210,134 +88,234 @@ position_in(const char *words, const char *value)
     return 0;
 }
 
-/* Convert "a|b|c" to "a, b or c". */
-static void
-words_text(const char *words, char *out, size_t size)
-{
-    const char *last = strrchr(words, '|');
-    size_t used = 0;
-
-    for (; *words != '\0' && used < size - 5; words++) {
-        const char letter[] = {*words, '\0'};
-
-        used += (size_t)snprintf(out + used, size - used, "%s",
-                                 words == last   ? " or "
-                                 : *words == '|' ? ", "
-                                                 : letter);
-    }
-}
-
 static int
-refuse_addresses(const struct param *p, const char *value, struct err *e)
+set_choice(struct setting s)
 {
-    char words[64] = "";
-    char allowed[128];
+    int position = position_in(s.p->allowed, s.value);
 
-    if (p->type == PARAM_CIDRS) {
-        return refuse(p, value, "networks like 192.168.0.0/24 or 2001:db8::/64, without host bits",
-                      e);
+    if (position == 0) {
+        return refuse_with_words(s, "");
     }
-    if (p->allowed == NULL) {
-        return refuse(p, value, "IPv4 or IPv6 addresses like 10.1.0.10, without a prefix length",
-                      e);
-    }
-    words_text(p->allowed, words, sizeof(words));
-    (void)snprintf(allowed, sizeof(allowed), "%s, or IPv4 or IPv6 addresses like 10.1.0.10", words);
-    return refuse(p, value, allowed, e);
-}
-
-static int
-set_addresses(const struct param *p, const char *value, void *ret, struct err *e)
-{
-    struct param_addresses *list = ret;
-    struct param_addresses found = {.word = position_in(p->allowed, value)};
-    const char *rest = found.word > 0 ? "" : value;
-    char word[ADDR_TEXT_MAX];
-    bool too_long = false;
-    int rc = 0;
-
-    while (next_word(&rest, word, sizeof(word), &too_long)) {
-        struct addr a;
-
-        if (!(p->type == PARAM_CIDRS ? addr_parse_cidr(word, &a) : addr_parse(word, &a))) {
-            return refuse_addresses(p, value, e);
-        }
-        if (rc == 0 && p->type == PARAM_ADDRESSES) {
-            rc = check_reachable(p, &a, word, e);
-        }
-        for (size_t i = 0; i < found.n; i++) {
-            if (addr_equal(&found.items[i], &a)) {
-                return refuse(p, value, "a list with each item only once", e);
-            }
-        }
-        if (found.n == PARAM_LIST_MAX) {
-            return refuse(p, value, "a list of at most 32 addresses", e);
-        }
-        found.items[found.n++] = a;
-    }
-    if (too_long || (found.n == 0 && found.word == 0 &&
-                     ((p->flags & PARAM_REQUIRED) != 0 || p->allowed != NULL))) {
-        return refuse_addresses(p, value, e);
-    }
-    *list = found;
-    return rc;
-}
-
-static int
-set_id(const struct param *p, const char *value, void *ret, struct err *e)
-{
-    char allowed[96];
-
-    if (!resource_id_is(value, p->allowed)) {
-        (void)snprintf(allowed, sizeof(allowed), "one id like %s-0123456789abcdef0", p->allowed);
-        return refuse(p, value, allowed, e);
-    }
-    memcpy(ret, value, strlen(value) + 1);
+    *(int *)s.member = position - 1;
     return 0;
 }
 
-static bool
-is_item(const struct param *p, const char *word)
-{
-    return p->type == PARAM_REGIONS ? region_name_is_valid(word) : resource_id_is(word, p->allowed);
-}
-
 static int
-refuse_ids(const struct param *p, const char *value, struct err *e)
+set_string(struct setting s)
 {
-    char allowed[96];
-
-    if (p->type == PARAM_REGIONS) {
-        return refuse(p, value, "region names like ap-northeast-1", e);
+    if (*s.value == '\0' && (s.p->flags & PARAM_REQUIRED) != 0) {
+        return refuse(s, "a non-empty text");
     }
-    (void)snprintf(allowed, sizeof(allowed), "ids like %s-0123456789abcdef0, at most %d",
-                   p->allowed, PARAM_IDS_MAX);
-    return refuse(p, value, allowed, e);
+    if (s.p->max > 0 && strlen(s.value) > s.p->max) {
+        return refuse(s, "a text of at most %llu characters", (unsigned long long)s.p->max);
+    }
+    for (const char *c = s.value; *c != '\0'; c++) {
+        if ((unsigned char)*c < ' ' || *c == 0x7f) {
+            return refuse(s, "a text without control characters");
+        }
+    }
+    *(const char **)s.member = s.value;
+    return 0;
 }
 
 static int
-set_ids(const struct param *p, const char *value, void *ret, struct err *e)
+set_url(struct setting s)
+{
+    const char *scheme = strncmp(s.value, "https", 5) == 0 ? "https://" : "http://";
+
+    if (strncmp(s.value, scheme, strlen(scheme)) != 0 || s.value[strlen(scheme)] == '\0' ||
+        strpbrk(s.value, " \t\r\n?#@") != NULL) {
+        return refuse(s, "http://HOST[:PORT][/PATH] or https://...");
+    }
+    *(const char **)s.member = s.value;
+    return 0;
+}
+
+static int
+set_boolean(struct setting s)
+{
+    static const char *const yes[] = {"true", "yes", "on", "y", "1"};
+    static const char *const no[] = {"false", "no", "off", "n", "0"};
+
+    for (size_t i = 0; i < ARRAY_LEN(yes); i++) {
+        bool is_yes = strcasecmp(s.value, yes[i]) == 0;
+
+        if (is_yes || strcasecmp(s.value, no[i]) == 0) {
+            *(bool *)s.member = is_yes;
+            return 0;
+        }
+    }
+    return refuse(s, "true or false");
+}
+
+static int
+set_duration(struct setting s)
+{
+    unsigned long long min_ms = s.p->min;
+    unsigned long long max_ms = s.p->max;
+    uint64_t ms = 0;
+
+    if (parse_duration(s.value, &ms) && ms >= min_ms && (max_ms == 0 || ms <= max_ms)) {
+        *(uint64_t *)s.member = ms;
+        return 0;
+    }
+    if (max_ms == 0) {
+        return refuse(s, "a duration of at least %llums, like 5s, 500ms or 2min", min_ms);
+    }
+    return refuse(s, "a duration from %llums to %llus, like 5s, 500ms or 2min", min_ms,
+                  max_ms / MS_PER_S);
+}
+
+static int
+set_port(struct setting s)
+{
+    uint64_t port = 0;
+
+    if (!parse_number(s.value, &port) || port < 1 || port > 65535) {
+        return refuse(s, "a port number from 1 to 65535");
+    }
+    *(uint16_t *)s.member = (uint16_t)port;
+    return 0;
+}
+
+/*
+ * Refuse an address that other hosts cannot reach. The caller stores it all the same, because a
+ * stop must remove it.
+ *
+ * Most of 169.254.0.0/16 is only doubtful: hosts may not send packets there, but a route table
+ * accepts such a route, and a resource of the first release may run with such an address.
+ */
+static int
+check_reachable(struct setting s, const struct addr *a)
+{
+    static const struct addr link_local = {AF_INET, {.bytes = {169, 254, 0, 0}}, 16};
+    static const struct addr reserved = {AF_INET, {.bytes = {169, 254, 168, 0}}, 22};
+    const char *why = (s.p->flags & PARAM_ANY_ADDRESS) != 0 ? NULL : addr_unreachable(a);
+
+    if (why == NULL) {
+        return 0;
+    }
+    (void)refuse(s, "an address that other hosts can reach, not %s", why);
+    if (addr_contains(&link_local, a) && !addr_contains(&reserved, a)) {
+        s.e->code = -ERR_PARAM_DOUBTFUL;
+    }
+    return s.e->code;
+}
+
+static int
+set_address(struct setting s)
+{
+    struct addr a;
+
+    if (!addr_parse(s.value, &a) || (s.p->allowed != NULL && a.family != AF_INET)) {
+        return refuse(s, "one %s address like 10.1.0.10",
+                      s.p->allowed == NULL ? "IPv4 or IPv6" : s.p->allowed);
+    }
+    *(struct addr *)s.member = a;
+    return check_reachable(s, &a);
+}
+
+static int
+set_id(struct setting s)
+{
+    if (!resource_id_is(s.value, s.p->allowed)) {
+        return refuse(s, "one id like %s-0123456789abcdef0", s.p->allowed);
+    }
+    memcpy(s.member, s.value, strlen(s.value) + 1);
+    return 0;
+}
+
+/* --- lists ------------------------------------------------------------------------------------ */
+
+/* Cut the next word off a list. Returns NULL at the end of the list. */
+static const char *
+next_word(char **rest)
+{
+    return strtok_r(*rest, SEPARATORS, rest);
+}
+
+static int
+refuse_addresses(struct setting s)
+{
+    if (s.p->type == PARAM_CIDRS) {
+        return refuse(s, "networks like 192.168.0.0/24 or 2001:db8::/64, without host bits");
+    }
+    if (s.p->allowed != NULL) {
+        return refuse_with_words(s, ", or IPv4 or IPv6 addresses like 10.1.0.10");
+    }
+    return refuse(s, "IPv4 or IPv6 addresses like 10.1.0.10, without a prefix length");
+}
+
+static int
+set_addresses(struct setting s)
+{
+    struct param_addresses found = {.word = position_in(s.p->allowed, s.value)};
+    OCF_FREE char *copy = must_have(strdup(found.word > 0 ? "" : s.value));
+    bool is_cidrs = s.p->type == PARAM_CIDRS;
+    bool may_be_empty = (s.p->flags & PARAM_REQUIRED) == 0 && s.p->allowed == NULL;
+    struct setting item = s;
+    int unreachable = 0;
+
+    for (char *rest = copy; (item.value = next_word(&rest)) != NULL;) {
+        struct addr a;
+
+        if (!(is_cidrs ? addr_parse_cidr(item.value, &a) : addr_parse(item.value, &a))) {
+            return refuse_addresses(s);
+        }
+        if (unreachable == 0 && !is_cidrs) {
+            unreachable = check_reachable(item, &a);
+        }
+        for (size_t i = 0; i < found.n; i++) {
+            if (addr_equal(&found.items[i], &a)) {
+                return refuse(s, ONLY_ONCE);
+            }
+        }
+        if (found.n == PARAM_LIST_MAX) {
+            return refuse(s, "a list of at most %d addresses", PARAM_LIST_MAX);
+        }
+        found.items[found.n++] = a;
+    }
+    if (found.n == 0 && found.word == 0 && !may_be_empty) {
+        return refuse_addresses(s);
+    }
+    *(struct param_addresses *)s.member = found;
+    return unreachable;
+}
+
+static int
+refuse_ids(struct setting s)
+{
+    if (s.p->type == PARAM_REGIONS) {
+        return refuse(s, "region names like ap-northeast-1");
+    }
+    return refuse(s, "ids like %s-0123456789abcdef0, at most %d", s.p->allowed, PARAM_IDS_MAX);
+}
+
+static int
+set_ids(struct setting s)
 {
     struct param_ids found = {.n = 0};
-    const char *rest = value;
-    char word[AWS_ID_MAX];
-    bool too_long = false;
+    OCF_FREE char *copy = must_have(strdup(s.value));
+    const char *word = NULL;
 
-    while (next_word(&rest, word, sizeof(word), &too_long)) {
-        if (found.n == PARAM_IDS_MAX || !is_item(p, word)) {
-            return refuse_ids(p, value, e);
+    for (char *rest = copy; (word = next_word(&rest)) != NULL;) {
+        bool is_valid = s.p->type == PARAM_REGIONS ? region_name_is_valid(word)
+                                                   : resource_id_is(word, s.p->allowed);
+
+        if (!is_valid || found.n == PARAM_IDS_MAX) {
+            return refuse_ids(s);
         }
         for (size_t i = 0; i < found.n; i++) {
             if (strcmp(found.items[i], word) == 0) {
-                return refuse(p, value, "a list with each item only once", e);
+                return refuse(s, ONLY_ONCE);
             }
         }
-        memcpy(found.items[found.n++], word, sizeof(word));
+        (void)snprintf(found.items[found.n++], AWS_ID_MAX, "%s", word);
     }
-    if (too_long || (found.n == 0 && (p->flags & PARAM_REQUIRED) != 0)) {
-        return refuse_ids(p, value, e);
+    if (found.n == 0 && (s.p->flags & PARAM_REQUIRED) != 0) {
+        return refuse_ids(s);
     }
-    *(struct param_ids *)ret = found;
+    *(struct param_ids *)s.member = found;
     return 0;
 }
 
@@ -345,20 +323,56 @@ set_ids(const struct param *p, const char *value, void *ret, struct err *e)
 static bool
 is_role_arn(const char *text)
 {
-    if (strncmp(text, "arn:aws", 7) != 0) {
+    if (strncmp(text, "arn:aws", 7) != 0 || !text_is_word(text) || text[strlen(text) - 1] == '/') {
         return false;
     }
     text += 4 + strspn(text + 4, "abcdefghijklmnopqrstuvwxyz-");
-    if (strncmp(text, ":iam::", 6) != 0 || strspn(text + 6, "0123456789") != 12 ||
-        strncmp(text + 18, ":role/", 6) != 0) {
-        return false;
+    return strncmp(text, ":iam::", 6) == 0 && strspn(text + 6, "0123456789") == 12 &&
+           strncmp(text + 18, ":role/", 6) == 0;
+}
+
+/* Add an item of a list, "ARN" or "REGION=ARN", to `roles`. */
+static int
+add_role(struct setting item, struct param_roles *roles)
+{
+    const char *equals = is_role_arn(item.value) ? NULL : strchr(item.value, '=');
+    const char *arn = equals == NULL ? item.value : equals + 1;
+    OCF_FREE char *region =
+        must_have(strndup(item.value, equals == NULL ? 0 : equals - item.value));
+
+    if (!is_role_arn(arn) || (equals != NULL && !region_name_is_valid(region))) {
+        return refuse(item,
+                      "ARN or REGION=ARN of a role, like arn:aws:iam::123456789012:role/NAME");
     }
-    for (text += 24; *text > ' ' && *text <= '~'; text++) {
-        if (text[0] != '/' && text[1] == '\0') {
-            return true;
+    if (strlen(arn) >= PARAM_ARN_MAX) {
+        return refuse(item, "ARNs of at most %d characters", PARAM_ARN_MAX - 1);
+    }
+    for (size_t i = 0; i < roles->n; i++) {
+        if (strcmp(roles->items[i].region, region) == 0) {
+            return refuse(item, equals == NULL ? "only one ARN without a region"
+                                               : "only one role for each region");
         }
     }
-    return false;
+    if (roles->n == PARAM_ROLES_MAX) {
+        return refuse(item, "a list of at most %d roles", PARAM_ROLES_MAX);
+    }
+    (void)snprintf(roles->items[roles->n].region, AWS_REGION_MAX, "%s", region);
+    (void)snprintf(roles->items[roles->n++].arn, PARAM_ARN_MAX, "%s", arn);
+    return 0;
+}
+
+static int
+set_roles(struct setting s)
+{
+    struct param_roles found = {.n = 0};
+    OCF_FREE char *copy = must_have(strdup(s.value));
+    struct setting item = s;
+
+    for (char *rest = copy; (item.value = next_word(&rest)) != NULL;) {
+        TRY(add_role(item, &found));
+    }
+    *(struct param_roles *)s.member = found;
+    return 0;
 }
 
 const char *
@@ -386,194 +400,39 @@ param_is_role_of(const char *role_arn, const char *account)
     return strncmp(found, account, len) == 0 && found[len] == ':';
 }
 
-/*
- * Parse an item of the list, "ARN" or "REGION=ARN", and add it to `roles`. Returns NULL if the item
- * is valid; else a text that says what is allowed.
- */
-static const char *
-parse_role(struct param_roles *roles, const char *word)
-{
-    size_t region_len = is_role_arn(word) ? 0 : strcspn(word, "=");
-    const char *arn = word + region_len + (word[region_len] == '=' ? 1 : 0);
-    char region[AWS_REGION_MAX] = "";
-
-    if (region_len < sizeof(region)) {
-        memcpy(region, word, region_len);
-    }
-    if ((arn != word && !region_name_is_valid(region)) || !is_role_arn(arn) ||
-        strlen(arn) >= PARAM_ARN_MAX) {
-        return "ARN or REGION=ARN of a role, like arn:aws:iam::123456789012:role/NAME";
-    }
-    for (size_t i = 0; i < roles->n; i++) {
-        if (strcmp(roles->items[i].region, region) == 0) {
-            return region_len == 0 ? "only one ARN without a region"
-                                   : "only one role for each region";
-        }
-    }
-    if (roles->n == PARAM_ROLES_MAX) {
-        return "a list of at most 40 roles";
-    }
-    memcpy(roles->items[roles->n].region, region, sizeof(region));
-    (void)snprintf(roles->items[roles->n++].arn, PARAM_ARN_MAX, "%s", arn);
-    return NULL;
-}
-
-static int
-set_roles(const struct param *p, const char *value, void *ret, struct err *e)
-{
-    struct param_roles found = {.n = 0};
-    const char *rest = value;
-    char word[AWS_REGION_MAX + PARAM_ARN_MAX];
-    bool too_long = false;
-
-    while (next_word(&rest, word, sizeof(word), &too_long)) {
-        const char *allowed = parse_role(&found, word);
-
-        if (allowed != NULL) {
-            return refuse(p, word, allowed, e);
-        }
-    }
-    if (too_long) {
-        return refuse(p, value, "ARNs of at most 639 characters", e);
-    }
-    *(struct param_roles *)ret = found;
-    return 0;
-}
-
-static int
-set_choice(const struct param *p, const char *value, void *ret, struct err *e)
-{
-    int position = position_in(p->allowed, value);
-    char allowed[96] = "";
-
-    if (position == 0) {
-        words_text(p->allowed, allowed, sizeof(allowed));
-        return refuse(p, value, allowed, e);
-    }
-    *(int *)ret = position - 1;
-    return 0;
-}
+/* --- loading ---------------------------------------------------------------------------------- */
 
 int
 param_set(const struct param *p, const char *value, void *base, struct err *e)
 {
-    void *member = (char *)base + p->offset;
+    static int (*const setters[])(struct setting) = {
+        [PARAM_STRING] = set_string,
+        [PARAM_URL] = set_url,
+        [PARAM_BOOLEAN] = set_boolean,
+        [PARAM_DURATION] = set_duration,
+        [PARAM_PORT] = set_port,
+        [PARAM_ADDRESS] = set_address,
+        [PARAM_ADDRESSES] = set_addresses,
+        [PARAM_CIDRS] = set_addresses,
+        [PARAM_ID] = set_id,
+        [PARAM_IDS] = set_ids,
+        [PARAM_REGIONS] = set_ids,
+        [PARAM_ROLES] = set_roles,
+        [PARAM_CHOICE] = set_choice,
+    };
+    struct err ignored;
 
-    switch (p->type) {
-    case PARAM_STRING:
-        return set_string(p, value, member, e);
-    case PARAM_URL:
-        return set_url(p, value, member, e);
-    case PARAM_BOOLEAN:
-        return set_boolean(p, value, member, e);
-    case PARAM_DURATION:
-        return set_duration(p, value, member, e);
-    case PARAM_PORT:
-        return set_port(p, value, member, e);
-    case PARAM_ADDRESS:
-        return set_address(p, value, member, e);
-    case PARAM_ADDRESSES:
-    case PARAM_CIDRS:
-        return set_addresses(p, value, member, e);
-    case PARAM_ID:
-        return set_id(p, value, member, e);
-    case PARAM_IDS:
-    case PARAM_REGIONS:
-        return set_ids(p, value, member, e);
-    case PARAM_ROLES:
-        return set_roles(p, value, member, e);
-    case PARAM_CHOICE:
-        return set_choice(p, value, member, e);
-    }
-    return err_set(e, ERR_BUG, "%s: unknown parameter type", p->name);
+    return setters[p->type](
+        (struct setting){p, value, (char *)base + p->offset, e != NULL ? e : &ignored});
 }
 
-/*
- * Convert the full-width character at s to ASCII: U+FF01 to '!', and so on. Returns '\0' for any
- * other character.
- */
-static char
-ascii_of_full_width(const char *s)
-{
-    const unsigned char *b = (const unsigned char *)s;
-    unsigned position = 0;
-
-    if (strncmp(s, "\u3000", 3) == 0) {
-        return ' ';
-    }
-    if (b[0] != 0xef || (b[1] != 0xbc && b[1] != 0xbd) || (b[2] & 0xc0) != 0x80) {
-        return '\0';
-    }
-    position = (b[1] - 0xbcU) * 64 + (b[2] & 0x3fU);
-    if (position < 1 || position > '~' - ' ') {
-        return '\0';
-    }
-    return (char)(' ' + position);
-}
-
-/*
- * Remove white space at both ends of a value. If `to_ascii` is true, also convert full-width
- * characters.
- */
-static void
-tidy(char *value, bool to_ascii)
-{
-    char *end = value; /* will point behind the last character that is not a space */
-    char *out = value;
-
-    for (const char *s = value; *s != '\0';) {
-        size_t space_len = *s == '\n' ? 1 : text_blank_len(s);
-        char ascii = '\0';
-        size_t len = 0;
-
-        if (to_ascii) {
-            ascii = ascii_of_full_width(s);
-        }
-        len = ascii != '\0' ? 3 : space_len > 0 ? space_len : 1;
-        if (space_len == 0 || out > value) {
-            if (ascii != '\0') {
-                *out++ = ascii;
-            } else {
-                memmove(out, s, len);
-                out += len;
-            }
-            end = space_len > 0 ? end : out;
-        }
-        s += len;
-    }
-    *end = '\0';
-}
-
-void
-param_tidy_environment(const struct param_table *tables)
-{
-    for (; tables->rows != NULL; tables++) {
-        for (const struct param *p = tables->rows; p->name != NULL; p++) {
-            char name[sizeof(PARAM_PREFIX) + NAME_SIZE];
-            OCF_FREE char *value = NULL;
-            const char *given = NULL;
-
-            (void)snprintf(name, sizeof(name), PARAM_PREFIX "%s", p->name);
-            given = getenv(name);
-            value = given == NULL ? NULL : strdup(given);
-            if (value != NULL) {
-                tidy(value, p->type != PARAM_STRING || (p->flags & PARAM_ASCII) != 0);
-                (void)setenv(name, value, 1);
-            }
-        }
-    }
-}
-
+/* `value` is NULL if the parameter is not set. */
 static int
-load_one(const struct param *p, const char *(*getenv_fn)(const char *), void *base, struct err *e)
+load_one(const struct param *p, const char *value, void *base, struct err *e)
 {
     bool required = (p->flags & PARAM_REQUIRED) != 0;
-    char name[sizeof(PARAM_PREFIX) + NAME_SIZE];
-    const char *value = NULL;
     int rc = 0;
 
-    (void)snprintf(name, sizeof(name), PARAM_PREFIX "%s", p->name);
-    value = getenv_fn(name);
     if (value == NULL && required) {
         return err_set(e, ERR_PARAM, "%s is not set, but required: %s", p->name, p->shortdesc.en);
     }
@@ -591,108 +450,113 @@ int
 param_load(const struct param_table *tables, const char *(*getenv_fn)(const char *), void *ret,
            struct err *e)
 {
-    int first = 0;
+    int worst = 0;
 
-    for (; tables->rows != NULL; tables++) {
-        for (const struct param *p = tables->rows; p->name != NULL; p++) {
-            struct err wrong = {0};
-            int rc = load_one(p, getenv_fn, (char *)ret + tables->base, &wrong);
+    for (struct param_walk w = {.table = tables}; param_next(&w);) {
+        struct err wrong;
+        int rc = load_one(w.p, getenv_fn(w.variable), (char *)ret + w.table->base, &wrong);
 
-            if (rc < 0 && (first == 0 || (first == -ERR_PARAM_DOUBTFUL && rc != first))) {
-                first = rc;
-                if (e != NULL) {
-                    *e = wrong;
-                }
-            }
+        if (rc < 0 && rc != worst && worst != -ERR_PARAM) {
+            worst = rc;
+            *e = wrong;
         }
     }
-    return first;
+    return worst;
 }
 
-bool
-param_known(const struct param_table *tables, const char *name)
+/* --- typing errors ---------------------------------------------------------------------------- */
+
+/* Convert U+3000 to a space, and the full-width characters U+FF01 to U+FF5E to '!' to '~'. */
+static void
+convert_full_width(char *text)
 {
-    for (; tables->rows != NULL; tables++) {
-        for (const struct param *p = tables->rows; p->name != NULL; p++) {
-            if (strcmp(p->name, name) == 0) {
-                return true;
-            }
+    for (const unsigned char *s = (const unsigned char *)text; *s != '\0'; text++) {
+        bool has_3_bytes = (s[0] & 0xf0) == 0xe0 && (s[1] & 0xc0) == 0x80 && (s[2] & 0xc0) == 0x80;
+        int code = has_3_bytes ? (s[0] & 0x0f) << 12 | (s[1] & 0x3f) << 6 | (s[2] & 0x3f) : 0;
+
+        if (code == 0x3000 || (code >= 0xff01 && code <= 0xff5e)) {
+            *text = (char)(code == 0x3000 ? ' ' : code - 0xff01 + '!');
+            s += 3;
+        } else {
+            *text = (char)*s++;
         }
     }
-    return false;
+    *text = '\0';
 }
 
-/*
- * Returns the Levenshtein distance of two names, ignoring case. Returns `too_far` if a name is too
- * long to compare.
- */
-static unsigned
-edit_distance(const char *a, const char *b, unsigned too_far)
+/* Remove white space at both ends of a text. Returns the new beginning. */
+static char *
+trim(char *text)
 {
-    unsigned row[NAME_SIZE + 1];
+    char *begin = NULL;
+    char *end = text;
+
+    while (*text != '\0') {
+        size_t space_len = *text == '\n' ? 1 : text_blank_len(text);
+
+        if (space_len == 0) {
+            begin = begin == NULL ? text : begin;
+            end = ++text;
+        }
+        text += space_len;
+    }
+    *end = '\0';
+    return begin == NULL ? end : begin;
+}
+
+void
+param_tidy_environment(const struct param_table *tables)
+{
+    for (struct param_walk w = {.table = tables}; param_next(&w);) {
+        const char *given = getenv(w.variable);
+
+        if (given != NULL) {
+            OCF_FREE char *value = must_have(strdup(given));
+
+            if (w.p->type != PARAM_STRING || (w.p->flags & PARAM_ASCII) != 0) {
+                convert_full_width(value);
+            }
+            (void)setenv(w.variable, trim(value), 1);
+        }
+    }
+}
+
+/* The Levenshtein distance of two names, ignoring case. */
+static size_t
+edit_distance(const char *a, const char *b)
+{
     size_t n = strlen(b);
+    OCF_FREE size_t *row = NEW(size_t, n + 1);
 
-    if (n > NAME_SIZE || strlen(a) > NAME_SIZE) {
-        return too_far;
-    }
     for (size_t j = 0; j <= n; j++) {
-        row[j] = (unsigned)j;
+        row[j] = j;
     }
-    for (size_t i = 1; a[i - 1] != '\0'; i++) {
-        unsigned diagonal = row[0];
+    for (; *a != '\0'; a++) {
+        size_t diagonal = row[0]++;
 
-        row[0] = (unsigned)i;
         for (size_t j = 1; j <= n; j++) {
-            unsigned best = diagonal + (strncasecmp(&a[i - 1], &b[j - 1], 1) == 0 ? 0 : 1);
+            size_t replaced = diagonal + (strncasecmp(a, &b[j - 1], 1) == 0 ? 0 : 1);
 
             diagonal = row[j];
-            best = row[j] + 1 < best ? row[j] + 1 : best;
-            best = row[j - 1] + 1 < best ? row[j - 1] + 1 : best;
-            row[j] = best;
+            row[j] = MIN(replaced, MIN(row[j], row[j - 1]) + 1);
         }
     }
     return row[n];
 }
 
 const char *
-param_nearest(const struct param_table *tables, const char *unknown)
+param_nearest(const struct param_table *tables, const char *name)
 {
     const char *best = NULL;
-    unsigned best_distance = (unsigned)strlen(unknown) / 2 + 1;
+    size_t best_distance = strlen(name) / 2 + 1;
 
-    for (; tables->rows != NULL; tables++) {
-        for (const struct param *p = tables->rows; p->name != NULL; p++) {
-            unsigned d = edit_distance(unknown, p->name, best_distance);
+    for (struct param_walk w = {.table = tables}; param_next(&w);) {
+        size_t distance = edit_distance(name, w.p->name);
 
-            if (d < best_distance) {
-                best_distance = d;
-                best = p->name;
-            }
+        if (distance < best_distance) {
+            best_distance = distance;
+            best = w.p->name;
         }
     }
     return best;
-}
-
-const char *
-param_content_type(enum param_type type)
-{
-    switch (type) {
-    case PARAM_BOOLEAN:
-        return "boolean";
-    case PARAM_PORT:
-        return "integer";
-    case PARAM_STRING:
-    case PARAM_URL:
-    case PARAM_DURATION:
-    case PARAM_ADDRESS:
-    case PARAM_ADDRESSES:
-    case PARAM_CIDRS:
-    case PARAM_ID:
-    case PARAM_IDS:
-    case PARAM_REGIONS:
-    case PARAM_ROLES:
-    case PARAM_CHOICE:
-        return "string";
-    }
-    return "string";
 }

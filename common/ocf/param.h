@@ -100,6 +100,16 @@ struct param_table {
     size_t base;              /* added to each `offset` to find the value in the agent's struct */
 };
 
+/* A position in a list of tables: for (struct param_walk w = {.table = list}; param_next(&w);) */
+struct param_walk {
+    const struct param_table *table;
+    const struct param *p;
+    char variable[80]; /* the parameter's environment variable */
+};
+
+/*! \brief Go to the next parameter. Returns false after the last one. */
+bool param_next(struct param_walk *w);
+
 /*!
  * \brief Store the values of all parameters in the agent's struct
  *
@@ -110,6 +120,7 @@ struct param_table {
  * \param[in]  tables     list of tables; the last table has no rows
  * \param[in]  getenv_fn  reads the environment; the values of strings point into the environment
  * \param[out] ret        the agent's struct, which the caller has filled with zeros
+ * \param[out] e          must not be NULL
  *
  * \return 0; -ERR_PARAM, with the first invalid parameter, its value and the allowed values in \p
  *         e; -ERR_PARAM_DOUBTFUL, with the same: all parameters are set, but hosts may not be able
@@ -127,16 +138,14 @@ int param_load(const struct param_table *tables, const char *(*getenv_fn)(const 
  */
 void param_tidy_environment(const struct param_table *tables);
 
-/*! \brief Check a value, and store it at \p base plus p->offset. Returns 0 or -ERR_PARAM. */
+/*! \brief Check a value, and store it at \p base plus p->offset. Returns as param_load(). */
 int param_set(const struct param *p, const char *value, void *base, struct err *e) OCF_MUST_CHECK;
 
-/*! \brief Whether the tables have a parameter of this name. */
-bool param_known(const struct param_table *tables, const char *name);
-
-/*! \brief The parameter with the most similar name, for "did you mean"; NULL if none is similar. */
-const char *param_nearest(const struct param_table *tables, const char *unknown);
-
-/*! \brief The content type in the metadata: "string", "boolean" or "integer". */
-const char *param_content_type(enum param_type type);
+/*!
+ * \brief The name of the parameter that is most similar to \p name; NULL if none is similar
+ *
+ * The result is equal to \p name if the tables have such a parameter.
+ */
+const char *param_nearest(const struct param_table *tables, const char *name);
 
 #endif

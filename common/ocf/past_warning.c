@@ -10,7 +10,6 @@
 
 #include <crm/common/results.h>
 #include <stdio.h>
-#include <stdlib.h>
 
 #define KEY      "degraded" /* never change this name, see base/state.h */
 #define LIMIT_MS 2000       /* a stop must not wait longer */

@@ -1,11 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* Print a fault that lasts only when it begins, changes and ends, instead of in each monitor. */
+#include "base/fields.h"
 #include "base/log.h"
 #include "ocf/actions.h"
-
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 
 /*
  * Name of the entry of the last monitor that had a fault: a line "TIME INTERVAL CODE", with both
@@ -19,28 +16,22 @@
  * Append a text, with "#" in place of all parts that differ in each monitor: whole numbers, such as
  * a number of seconds, and the ids of requests.
  */
-static int
+static void
 add_comparable(struct buf *ret, const char *text)
 {
     bool is_id = false;
-    int rc = 0;
 
-    while (rc == 0 && *text != '\0') {
+    while (*text != '\0') {
         size_t len = strcspn(text, " ;\n");
-        size_t digits = strspn(text, "0123456789");
+        bool differs = is_id || (len > 0 && strspn(text, "0123456789") == len);
 
-        if (is_id || (digits > 0 && digits == len)) {
-            rc = buf_adds(ret, "#");
-        } else {
-            rc = buf_add(ret, text, len);
-        }
+        buf_add(ret, differs ? "#" : text, differs ? 1 : len);
         is_id = len == strlen("request") && strncmp(text, "request", len) == 0;
         text += len;
-        if (rc == 0 && *text != '\0') {
-            rc = buf_add(ret, text++, 1);
+        if (*text != '\0') {
+            buf_add(ret, text++, 1);
         }
     }
-    return rc;
 }
 
 /*
@@ -48,22 +39,15 @@ add_comparable(struct buf *ret, const char *text)
  * fault or another interval, or another action has run since.
  */
 static uint64_t
-read_last(const struct ocf_ctx *ctx, const char *interval, struct buf *ret_key, struct buf *ret)
+read_last(const struct ocf_ctx *ctx, const char *interval, struct buf *ret)
 {
     uint64_t now_ms = deadline_now_ms(ctx->deadline);
+    const char *text = ocf_entry_get(ctx, KEY, ret) ? buf_str(ret) : "";
+    char fields[FIELDS_MAX][FIELD_MAX];
     uint64_t at_ms = 0;
-    size_t len = 0;
-    char number[24];
 
-    if (buf_addf(ret_key, KEY " %s %s", ctx->agent->metadata.name, ctx->instance) < 0 ||
-        !cache_get(&ctx->cache, buf_str(ret_key), ret)) {
-        return 0;
-    }
-    len = strcspn(buf_str(ret), " ");
-    (void)snprintf(number, sizeof(number), "%.*s", (int)len, buf_str(ret));
-    if (!parse_number(number, &at_ms) || at_ms >= now_ms || interval == NULL ||
-        strncmp(buf_str(ret) + len + 1, interval, strlen(interval)) != 0 ||
-        buf_str(ret)[len + 1 + strlen(interval)] != ' ') {
+    if (fields_next_line(&text, fields) != 3 || !parse_number(fields[0], &at_ms) ||
+        at_ms >= now_ms || strcmp(fields[1], interval) != 0) {
         return 0;
     }
     return now_ms - at_ms;
@@ -78,10 +62,9 @@ interval_of_monitor(const struct ocf_ctx *ctx)
 void
 ocf_hold_repeated_warning(const struct ocf_ctx *ctx)
 {
-    OCF_BUF struct buf key = BUF_INIT(OCF_KEY_MAX);
     OCF_BUF struct buf last = BUF_INIT(TEXT_MAX);
     const char *interval = interval_of_monitor(ctx);
-    uint64_t ago_ms = interval == NULL ? 0 : read_last(ctx, interval, &key, &last);
+    uint64_t ago_ms = interval == NULL ? 0 : read_last(ctx, interval, &last);
     uint64_t interval_ms = 0;
 
     /*
@@ -98,38 +81,28 @@ ocf_hold_repeated_warning(const struct ocf_ctx *ctx)
 void
 ocf_end_repeated_warning(const struct ocf_ctx *ctx, int exit_code)
 {
-    OCF_BUF struct buf key = BUF_INIT(OCF_KEY_MAX);
     OCF_BUF struct buf last = BUF_INIT(TEXT_MAX);
     OCF_BUF struct buf said = BUF_INIT(TEXT_MAX);
     const char *interval = interval_of_monitor(ctx);
-    unsigned long long now_ms = deadline_now_ms(ctx->deadline);
-    bool had_warning = read_last(ctx, interval, &key, &last) > 0;
+    bool had_warning = interval != NULL && read_last(ctx, interval, &last) > 0;
     bool is_same = false;
-    const char *before = NULL;
-    const char *text = NULL;
 
     if (interval == NULL) { /* after another action, the next monitor prints everything */
-        if (last.len > 0 && ctx->operation != OCF_OP_VALIDATE) {
-            cache_drop(&ctx->cache, buf_str(&key));
+        if (ctx->operation != OCF_OP_VALIDATE && ocf_entry_get(ctx, KEY, &last)) {
+            ocf_entry_drop(ctx, KEY);
         }
-        ocf_release_output(true);
-        return;
-    }
-    if (buf_addf(&said, "%llu %s %d\n", now_ms, interval, exit_code) < 0 ||
-        add_comparable(&said, ocf_output()) < 0) {
-        buf_clear(&said);
-    }
-    text = strchr(buf_str(&said), ' ');
-    before = strchr(buf_str(&last), ' ');
-    is_same = had_warning && text != NULL && before != NULL && strcmp(text, before) == 0;
-    if (ocf_output()[0] != '\0') {
-        cache_put(&ctx->cache, buf_str(&key), buf_str(&said), said.len);
+    } else if (ocf_output()[0] != '\0') {
+        buf_addf(&said, "%llu %s %d\n", (unsigned long long)deadline_now_ms(ctx->deadline),
+                 interval, exit_code);
+        add_comparable(&said, ocf_output());
+        ocf_entry_put(ctx, KEY, &said);
+        /* The comparison begins behind the time. */
+        is_same = had_warning && !said.overflowed &&
+                  strcmp(strchrnul(said.data, ' '), strchrnul(last.data, ' ')) == 0;
     } else if (had_warning) {
-        cache_drop(&ctx->cache, buf_str(&key));
-    }
-    log_release(!is_same);
-    if (had_warning && ocf_output()[0] == '\0') {
+        ocf_entry_drop(ctx, KEY);
         log_notice("monitor: active again without a fault");
     }
+    log_release(!is_same);
     ocf_release_output(!is_same);
 }

@@ -5,82 +5,51 @@
  */
 #include "ocf/actions.h"
 
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-
-#define KEY "parameters" /* never change this name, see base/state.h */
-
-#define VARIABLE_MAX 128
-
-/* Append "NAME=VALUE" and a NUL: a value may contain line breaks. */
-static int
-add_variable(struct buf *text, const char *name, const char *value)
-{
-    int rc = buf_adds(text, name);
-
-    rc = rc < 0 ? rc : buf_adds(text, "=");
-    rc = rc < 0 ? rc : buf_adds(text, value);
-    return rc < 0 ? rc : buf_add(text, "", 1);
-}
-
-/* Append the parameters that are set, or remove them from the environment. */
-static int
-collect(const struct ocf_ctx *ctx, struct buf *text, bool unset)
-{
-    int rc = 0;
-
-    for (const struct param_table *t = ctx->agent->metadata.tables; t->rows != NULL; t++) {
-        for (const struct param *p = t->rows; rc == 0 && p->name != NULL; p++) {
-            char name[VARIABLE_MAX];
-            const char *value = NULL;
-
-            (void)snprintf(name, sizeof(name), PARAM_PREFIX "%s", p->name);
-            value = getenv(name);
-            if (unset) {
-                (void)unsetenv(name);
-            } else if (value != NULL) {
-                rc = add_variable(text, name, value);
-            }
-        }
-    }
-    return rc;
-}
+/*
+ * Name of the entry. It has "NAME=VALUE" and a NUL for each variable, because a value may contain
+ * line breaks. Never change this name, see base/state.h.
+ */
+#define KEY "parameters"
 
 void
 ocf_keep_params(const struct ocf_ctx *ctx)
 {
-    OCF_BUF struct buf key = BUF_INIT(OCF_KEY_MAX);
     OCF_BUF struct buf kept = BUF_INIT_SECRET(CACHE_ENTRY_MAX);
     OCF_BUF struct buf text = BUF_INIT_SECRET(CACHE_ENTRY_MAX);
 
-    if (ocf_key(ctx, KEY, &key, NULL) < 0 || collect(ctx, &text, false) < 0) {
-        return;
+    for (struct param_walk w = {.table = ctx->agent->metadata.tables}; param_next(&w);) {
+        const char *value = getenv(w.variable);
+
+        if (value != NULL) {
+            buf_addf(&text, "%s=", w.variable);
+            buf_add(&text, value, strlen(value) + 1);
+        }
     }
-    if (!cache_get(&ctx->cache, buf_str(&key), &kept) || kept.len != text.len ||
-        (text.len > 0 && memcmp(kept.data, text.data, text.len) != 0)) {
-        cache_put(&ctx->cache, buf_str(&key), buf_str(&text), text.len);
+    if (!ocf_entry_get(ctx, KEY, &kept) || kept.len != text.len ||
+        memcmp(buf_str(&kept), buf_str(&text), text.len) != 0) {
+        ocf_entry_put(ctx, KEY, &text);
     }
 }
 
 bool
 ocf_restore_params(const struct ocf_ctx *ctx)
 {
-    OCF_BUF struct buf key = BUF_INIT(OCF_KEY_MAX);
     OCF_BUF struct buf kept = BUF_INIT_SECRET(CACHE_ENTRY_MAX);
 
-    if (ocf_key(ctx, KEY, &key, NULL) < 0 || !cache_get(&ctx->cache, buf_str(&key), &kept)) {
+    if (!ocf_entry_get(ctx, KEY, &kept)) {
         return false;
     }
-    (void)collect(ctx, NULL, true);
-    for (size_t at = 0; at < kept.len; at += strlen(kept.data + at) + 1) {
-        char *name = kept.data + at;
-        char *value = strchr(name, '=');
+    for (struct param_walk w = {.table = ctx->agent->metadata.tables}; param_next(&w);) {
+        (void)unsetenv(w.variable);
+    }
+    for (size_t at = 0; at < kept.len;) {
+        char *value = kept.data + at;
+        const char *name = NULL;
 
+        at += strlen(value) + 1;
+        name = strsep(&value, "=");
         if (value != NULL) {
-            *value = '\0';
-            (void)setenv(name, value + 1, 1);
-            *value = '=';
+            (void)setenv(name, value, 1);
         }
     }
     return true;
@@ -89,9 +58,5 @@ ocf_restore_params(const struct ocf_ctx *ctx)
 void
 ocf_forget_params(const struct ocf_ctx *ctx)
 {
-    OCF_BUF struct buf key = BUF_INIT(OCF_KEY_MAX);
-
-    if (ocf_key(ctx, KEY, &key, NULL) == 0) {
-        cache_drop(&ctx->cache, buf_str(&key));
-    }
+    ocf_entry_drop(ctx, KEY);
 }

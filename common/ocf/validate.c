@@ -9,8 +9,13 @@
 
 #include <crm/common/results.h>
 #include <stdio.h>
-#include <string.h>
 #include <strings.h>
+
+static bool
+begins_with(const char *text, const char *prefix)
+{
+    return strncmp(text, prefix, strlen(prefix)) == 0;
+}
 
 /* Whether a variable is set by Pacemaker or the OCF standard, and not by the user. */
 static bool
@@ -20,7 +25,7 @@ is_foreign(const char *name)
                                         "trace_ra",  "trace_file",      "__"};
 
     for (size_t i = 0; i < ARRAY_LEN(names); i++) {
-        if (strncmp(name, names[i], strlen(names[i])) == 0) {
+        if (begins_with(name, names[i])) {
             return true;
         }
     }
@@ -32,33 +37,19 @@ is_foreign(const char *name)
  * silently.
  */
 static void
-warn_of_unknown(const struct ocf_agent *agent)
+warn_of_unknown(const struct metadata_agent *agent, const char *name, const char *value)
 {
-    for (char **entry = environ; *entry != NULL; entry++) {
-        const char *name = *entry + strlen(PARAM_PREFIX);
-        struct err text = {0};
-        char bare[64];
-        const char *near = NULL;
+    const char *near = param_nearest(agent->tables, name);
 
-        if (strncmp(*entry, PARAM_PREFIX, strlen(PARAM_PREFIX)) != 0 || is_foreign(name)) {
-            continue;
-        }
-        (void)snprintf(bare, sizeof(bare), "%.*s", (int)strcspn(name, "="), name);
-        if (param_known(agent->metadata.tables, bare)) {
-            continue;
-        }
-        near = param_nearest(agent->metadata.tables, bare);
-        if (near == NULL) { /* do not print the value: it may be another program's secret */
-            (void)err_set(&text, ERR_PARAM, "%s: %s has no such parameter", bare,
-                          agent->metadata.name);
-        } else {
-            (void)err_set(
-                &text, ERR_PARAM, "%s=\"%.60s\": %s has no such parameter; did you mean %s?", bare,
-                strchr(name, '=') == NULL ? "" : strchr(name, '=') + 1, agent->metadata.name, near);
-        }
-        ocf_print_line("WARNING: %s", text.text);
-        log_warning("validate-all: %s has no parameter %s", agent->metadata.name, bare);
+    if (near == NULL) { /* do not print the value: it may be another program's secret */
+        ocf_print_line("WARNING: %s: %s has no such parameter", name, agent->name);
+    } else if (strcmp(near, name) != 0) {
+        ocf_print_line("WARNING: %s=\"%.60s\": %s has no such parameter; did you mean %s?", name,
+                       value, agent->name, near);
+    } else {
+        return;
     }
+    log_warning("validate-all: %s has no parameter %s", agent->name, name);
 }
 
 /*
@@ -78,35 +69,31 @@ warn_of_clear_url(const char *name, const char *url)
     }
 }
 
-/*
- * Warn of endpoint URLs without TLS. The URLs come from the parameter endpoint_url. If this
- * parameter is not set, the environment may have one URL for each service.
- */
-static void
-warn_of_clear_text(const struct ocf_ctx *ctx)
-{
-    static const char prefix[] = "AWS_ENDPOINT_URL";
-
-    if (ctx->aws_params->endpoint_url != NULL) {
-        warn_of_clear_url("endpoint_url", ctx->aws_params->endpoint_url);
-        return;
-    }
-    for (char **entry = environ; *entry != NULL; entry++) {
-        const char *value = strchr(*entry, '=');
-        char name[64];
-
-        if (value != NULL && strncmp(*entry, prefix, strlen(prefix)) == 0) {
-            (void)snprintf(name, sizeof(name), "%.*s", (int)(value - *entry), *entry);
-            warn_of_clear_url(name, value + 1);
-        }
-    }
-}
-
 int
 ocf_validate(struct ocf_ctx *ctx)
 {
-    warn_of_unknown(ctx->agent);
-    warn_of_clear_text(ctx);
+    const char *url = ctx->aws_params->endpoint_url;
+
+    for (char **entry = environ; *entry != NULL; entry++) {
+        const char *value = strchr(*entry, '=');
+        char variable[80];
+        const char *name = variable + strlen(PARAM_PREFIX);
+
+        if (value == NULL) {
+            continue;
+        }
+        (void)snprintf(variable, sizeof(variable), "%.*s", (int)(value - *entry), *entry);
+        if (begins_with(variable, PARAM_PREFIX) && !is_foreign(name)) {
+            warn_of_unknown(&ctx->agent->metadata, name, value + 1);
+        }
+        /* Without the parameter endpoint_url, the environment may have a URL for each service. */
+        if (url == NULL && begins_with(variable, "AWS_ENDPOINT_URL")) {
+            warn_of_clear_url(variable, value + 1);
+        }
+    }
+    if (url != NULL) {
+        warn_of_clear_url("endpoint_url", url);
+    }
     if (ctx->depth < 10) {
         return ctx->worst.exit_code;
     }

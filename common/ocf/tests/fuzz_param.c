@@ -157,5 +157,5 @@ fuzz_run(const char *text, size_t len, struct buf *trace)
     value = text;
     load(v, trace);
     nearest = param_nearest(tables, text);
-    FUZZ_CHECK(nearest == NULL || param_known(tables, nearest));
+    FUZZ_CHECK(nearest == NULL || param_nearest(tables, nearest) == nearest);
 }

@@ -125,6 +125,7 @@ metadata_xml_well_formed_with_every_attribute(void **state)
         {"string(//parameter[@name='flag']/content/@type)", "boolean"},
         {"string(//parameter[@name='text']/content/@default)", "a \"quoted\" <& default>"},
         {"count(//parameter[@name='more'])", "1"},
+        {"count(//content[@type!='string'])", "2"}, /* not URLs, durations, roles or choices */
         {"count(//parameter[@name='region'])", "1"},
         {"count(//action)", "4"},
         {"string(//action[@name='start']/@timeout)", "180s"},

@@ -601,7 +601,7 @@ param_load_wrong_value_leaves_the_default(void **state)
     (void)state;
     fake_env("OCF_RESKEY_api_timeout", "soon");
     fake_env("OCF_RESKEY_on_drift", "pray");
-    assert_int_equal(param_load(shared, fake_getenv, &p, NULL), -ERR_PARAM);
+    assert_int_equal(param_load(shared, fake_getenv, &p, &(struct err){0}), -ERR_PARAM);
     assert_int_equal(p.api_timeout_ms, 5000);
     assert_int_equal(p.on_drift, ON_DRIFT_REPORT);
 }
@@ -624,7 +624,7 @@ param_load_several_tables_each_at_its_base(void **state)
     fake_env("OCF_RESKEY_ip", "10.1.0.10");
     fake_env("OCF_RESKEY_region", "eu-west-1");
     fake_env("OCF_RESKEY_on_drift", "repair");
-    assert_int_equal(param_load(both, fake_getenv, &p, NULL), 0);
+    assert_int_equal(param_load(both, fake_getenv, &p, &(struct err){0}), 0);
     assert_int_equal(p.own.addresses.n, 1);
     assert_string_equal(p.aws.region, "eu-west-1");
     assert_int_equal(p.aws.api_timeout_ms, 5000);
@@ -639,6 +639,8 @@ param_nearest_of_unknown_names(void **state)
         const char *unknown;
         const char *nearest;
     } cases[] = {
+        {"ip", "ip"},
+        {"on_unknown", "on_unknown"},
         {"ipp", "ip"},
         {"IP", "ip"},
         {"route_table", "route_tables"},
@@ -663,18 +665,6 @@ param_nearest_of_unknown_names(void **state)
             assert_string_equal(nearest, cases[i].nearest);
         }
     }
-}
-
-static void
-param_known_exact_names(void **state)
-{
-    (void)state;
-    assert_true(param_known(tables, "ip"));
-    assert_true(param_known(tables, "on_unknown"));
-    assert_false(param_known(tables, "IP"));
-    assert_false(param_known(tables, "i"));
-    assert_false(param_known(tables, "ip2"));
-    assert_false(param_known(tables, ""));
 }
 
 /* The defaults of the shared parameters must be valid values. */
@@ -712,25 +702,6 @@ param_set_one_address_and_one_id(void **state)
     assert_string_equal(addr_text(&p.address, text), "52.9.0.12");
     assert_int_equal(set(ID_ONE, "eipalloc-0123456789abcdef0", &p, NULL), 0);
     assert_string_equal(p.id, "eipalloc-0123456789abcdef0");
-}
-
-static void
-param_content_type_of_every_type(void **state)
-{
-    (void)state;
-    assert_string_equal(param_content_type(PARAM_STRING), "string");
-    assert_string_equal(param_content_type(PARAM_URL), "string");
-    assert_string_equal(param_content_type(PARAM_BOOLEAN), "boolean");
-    assert_string_equal(param_content_type(PARAM_DURATION), "string");
-    assert_string_equal(param_content_type(PARAM_PORT), "integer");
-    assert_string_equal(param_content_type(PARAM_ADDRESSES), "string");
-    assert_string_equal(param_content_type(PARAM_ADDRESS), "string");
-    assert_string_equal(param_content_type(PARAM_CIDRS), "string");
-    assert_string_equal(param_content_type(PARAM_ID), "string");
-    assert_string_equal(param_content_type(PARAM_IDS), "string");
-    assert_string_equal(param_content_type(PARAM_REGIONS), "string");
-    assert_string_equal(param_content_type(PARAM_ROLES), "string");
-    assert_string_equal(param_content_type(PARAM_CHOICE), "string");
 }
 
 static void
@@ -805,11 +776,9 @@ main(void)
         FAKE_TEST(param_load_wrong_value_leaves_the_default),
         FAKE_TEST(param_load_several_tables_each_at_its_base),
         FAKE_TEST(param_nearest_of_unknown_names),
-        FAKE_TEST(param_known_exact_names),
         FAKE_TEST(param_defaults_of_the_shared_rows_are_valid),
         FAKE_TEST(param_set_one_address_and_one_id),
         FAKE_TEST(param_set_word_in_the_place_of_addresses),
-        FAKE_TEST(param_content_type_of_every_type),
     };
 
     return cmocka_run_group_tests_name("param", tests, NULL, NULL);
