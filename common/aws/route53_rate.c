@@ -6,11 +6,11 @@
 #include "aws/route53_rate.h"
 
 #include "base/log.h"
+#include "base/parse.h"
 
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
-#include <string.h>
 #include <sys/file.h>
 
 /*
@@ -26,84 +26,54 @@
 #define FUTURE_MAX_MS 3600000
 #define NUMBER_LEN    20 /* digits of the number in the file, with leading zeros */
 
-/*
- * Open and lock the file of a rate limit. Returns the file's descriptor, or -1 after logging the
- * error. Closing the descriptor unlocks the file.
- */
-static int
-open_locked(const struct cache *cache, const char *name, struct deadline d)
+static bool
+lock(int fd, struct deadline d)
 {
-    char file[64];
-    int fd = -1;
-
-    (void)snprintf(file, sizeof(file), "pace-%s", name);
-    fd = openat(cache->dir_fd, file, O_RDWR | O_CREAT | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC, 0600);
-    for (unsigned i = 0; fd >= 0 && flock(fd, LOCK_EX | LOCK_NB) < 0; i++) {
-        int error = errno;
-
-        if ((error == EWOULDBLOCK || error == EINTR) && i < LOCK_TRIES &&
-            deadline_sleep(d, LOCK_PAUSE_MS) == 0) {
-            continue;
+    for (unsigned i = 0; flock(fd, LOCK_EX | LOCK_NB) < 0; i++) {
+        if (errno != EWOULDBLOCK || i == LOCK_TRIES || deadline_sleep(d, LOCK_PAUSE_MS) < 0) {
+            return false;
         }
-        (void)close(fd);
-        fd = -1;
-        errno = error;
     }
-    if (fd < 0) {
-        log_debug("%s/%s: %s; calling without a rate limit", cache->dir, file, strerror(errno));
-    }
-    return fd;
+    return true;
 }
 
 /*
- * Read from the file the time up to which earlier calls have reserved all time slots. Returns the
- * current time when that time has passed or the file is not valid.
+ * Read the time up to which earlier calls have reserved all time slots. Returns the current time if
+ * that time has passed or the file is not valid.
  */
 static uint64_t
 read_used(int fd, uint64_t now_ms)
 {
-    char text[NUMBER_LEN];
+    char text[NUMBER_LEN + 1] = "";
     uint64_t used_ms = 0;
+    bool is_valid = pread(fd, text, NUMBER_LEN, 0) == NUMBER_LEN && strlen(text) == NUMBER_LEN &&
+                    parse_number(text, &used_ms) && used_ms <= now_ms + FUTURE_MAX_MS;
 
-    if (pread(fd, text, sizeof(text), 0) != (ssize_t)sizeof(text)) {
-        return now_ms;
-    }
-    for (size_t i = 0; i < sizeof(text); i++) {
-        if (text[i] < '0' || text[i] > '9') {
-            return now_ms;
-        }
-        used_ms = used_ms * 10 + (uint64_t)(text[i] - '0');
-        if (used_ms > now_ms + FUTURE_MAX_MS) {
-            return now_ms;
-        }
-    }
-    return used_ms < now_ms ? now_ms : used_ms;
+    return is_valid && used_ms > now_ms ? used_ms : now_ms;
 }
 
 /*
- * Reserve the next time slot for a call, and store in *ret_wait_ms how long to wait for it. Returns
- * 0, or -ERR_DEADLINE when the slot begins after the deadline.
+ * Reserve the next time slot in a file, and return how many ms to wait for it. A slot that begins
+ * after the deadline is not reserved.
  */
-static int
-reserve(int fd, struct route53_rate rate, struct deadline d, uint64_t *ret_wait_ms)
+static uint64_t
+reserve(const struct cache *cache, const char *file, struct route53_rate rate, struct deadline d)
 {
-    uint64_t each_ms = (MS_PER_S + rate.per_second - 1) / rate.per_second;
-    uint64_t ahead_ms = each_ms * (rate.burst > 0 ? rate.burst - 1 : 0);
-    uint64_t now_ms = deadline_now_ms(d);
-    uint64_t used_ms = read_used(fd, now_ms);
-    uint64_t wait_ms = used_ms - now_ms > ahead_ms ? used_ms - now_ms - ahead_ms : 0;
-    unsigned long long next_ms = used_ms + each_ms;
-    char text[NUMBER_LEN + 2];
+    OCF_CLOSE int fd =
+        openat(cache->dir_fd, file, O_RDWR | O_CREAT | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC, 0600);
 
-    if (wait_ms > 0 && wait_ms >= deadline_left_ms(d)) {
-        return -ERR_DEADLINE;
+    if (fd >= 0 && lock(fd, d)) {
+        uint64_t each_ms = (MS_PER_S + rate.per_second - 1) / rate.per_second;
+        uint64_t ahead_ms = each_ms * (rate.burst > 0 ? rate.burst - 1 : 0);
+        uint64_t now_ms = deadline_now_ms(d);
+        unsigned long long used_ms = read_used(fd, now_ms);
+        uint64_t wait_ms = used_ms - now_ms > ahead_ms ? used_ms - now_ms - ahead_ms : 0;
+
+        if (wait_ms >= deadline_left_ms(d) || dprintf(fd, "%020llu\n", used_ms + each_ms) > 0) {
+            return wait_ms;
+        }
     }
-    (void)snprintf(text, sizeof(text), "%020llu\n", next_ms);
-    if (pwrite(fd, text, sizeof(text) - 1, 0) != (ssize_t)sizeof(text) - 1) {
-        log_debug("cannot write the rate limit: %s; calling without it", strerror(errno));
-        wait_ms = 0;
-    }
-    *ret_wait_ms = wait_ms;
+    log_debug("%s/%s: %s; calling without a rate limit", cache->dir, file, strerror(errno));
     return 0;
 }
 
@@ -112,24 +82,19 @@ route53_rate_wait(const struct cache *cache, const char *name, struct route53_ra
                   struct deadline d, struct err *e)
 {
     uint64_t wait_ms = 0;
-    int fd = -1;
+    char file[64];
     int rc = 0;
 
     if (rate.per_second == 0 || cache == NULL || cache->dir_fd < 0) {
         return 0;
     }
-    fd = open_locked(cache, name, d);
-    if (fd < 0) {
-        return 0;
+    (void)snprintf(file, sizeof(file), "pace-%s", name);
+    wait_ms = reserve(cache, file, rate, d);
+    rc = wait_ms == 0 ? 0 : deadline_sleep(d, wait_ms);
+    if (rc < 0) {
+        return err_set(e, (enum err_code) - rc,
+                       "timed out waiting for the rate limit of %s (%u requests/s on this node)",
+                       name, rate.per_second);
     }
-    rc = reserve(fd, rate, d, &wait_ms);
-    (void)close(fd);
-    if (rc == 0 && wait_ms > 0) {
-        rc = deadline_sleep(d, wait_ms);
-    }
-    return rc < 0
-               ? err_set(e, (enum err_code) - rc,
-                         "timed out waiting for the rate limit of %s (%u requests/s on this node)",
-                         name, rate.per_second)
-               : 0;
+    return 0;
 }
