@@ -6,7 +6,9 @@
 #include "base/xml.h"
 
 #include <libxml/parser.h>
+#include <libxml/xpath.h>
 #include <limits.h>
+#include <stdio.h>
 #include <string.h>
 
 #define PARSE_OPTIONS                                                                              \
@@ -196,4 +198,58 @@ xml_is(const struct xml_node *n, const char *path, const char *text)
     const char *found = xml_text(n, path);
 
     return found != NULL && strcmp(found, text) == 0;
+}
+
+static const struct xml_node **select_all(const struct xml_node *n, const char *format,
+                                          va_list args) OCF_PRINTF(2, 0);
+
+static const struct xml_node **
+select_all(const struct xml_node *n, const char *format, va_list args)
+{
+    xmlNodePtr from = (xmlNodePtr)(uintptr_t)n;
+    xmlXPathContextPtr context = must_have(xmlXPathNewContext(n == NULL ? NULL : from->doc));
+    OCF_FREE char *path = NULL;
+    xmlXPathObjectPtr found = NULL;
+    const struct xml_node **ret = NULL;
+    int n_found = 0;
+
+    if (vasprintf(&path, format, args) < 0) {
+        no_memory();
+    }
+    found = xmlXPathNodeEval(from, (const xmlChar *)path, context);
+    if (context->lastError.code == XML_ERR_NO_MEMORY) {
+        no_memory();
+    }
+    n_found = found == NULL ? 0 : xmlXPathNodeSetGetLength(found->nodesetval);
+    ret = NEW(const struct xml_node *, (size_t)n_found + 1);
+    for (int i = 0; i < n_found; i++) {
+        ret[i] = (const struct xml_node *)found->nodesetval->nodeTab[i];
+    }
+    xmlXPathFreeObject(found);
+    xmlXPathFreeContext(context);
+    return ret;
+}
+
+const struct xml_node **
+xml_select_all(const struct xml_node *n, const char *format, ...)
+{
+    const struct xml_node **ret = NULL;
+    va_list args;
+
+    va_start(args, format);
+    ret = select_all(n, format, args);
+    va_end(args);
+    return ret;
+}
+
+const struct xml_node *
+xml_select(const struct xml_node *n, const char *format, ...)
+{
+    OCF_FREE const struct xml_node **all = NULL;
+    va_list args;
+
+    va_start(args, format);
+    all = select_all(n, format, args);
+    va_end(args);
+    return all[0];
 }

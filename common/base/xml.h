@@ -71,6 +71,23 @@ const char *xml_attribute(const struct xml_node *n, const char *name);
 /*! \brief Whether the element at \p path has exactly this text. */
 bool xml_is(const struct xml_node *n, const char *path, const char *text);
 
+/*!
+ * \brief Find elements by an XPath expression, which is formatted as by printf()
+ *
+ * For documents of Pacemaker: the names in an expression do not match those in a namespace. A text
+ * that is put into quotes must not contain this quote, else nothing is found.
+ *
+ * \param[in] n  the element at which a relative path begins; NULL: nothing is found
+ *
+ * \return the elements in document order, and NULL after the last one; free with free()
+ */
+const struct xml_node **xml_select_all(const struct xml_node *n, const char *format, ...)
+    OCF_PRINTF(2, 3);
+
+/*! \brief The first element that xml_select_all() would find; NULL: there is none. */
+const struct xml_node *xml_select(const struct xml_node *n, const char *format, ...)
+    OCF_PRINTF(2, 3);
+
 static inline void
 xml_free_p(struct xml_document **x)
 {

@@ -248,6 +248,23 @@ xml_wipe_every_text_is_gone(void **state)
     xml_wipe(NULL);
 }
 
+static void
+xml_select_finds_elements_in_document_order(void **state)
+{
+    OCF_XML struct xml_document *x = parse("<r><a id='1'><b id='2'/></a><b id='3'/></r>");
+    const struct xml_node *r = xml_root(x, "r");
+    OCF_FREE const struct xml_node **all = xml_select_all(r, ".//%s", "b");
+
+    (void)state;
+    assert_ptr_equal(all[0], xml_find(r, "a/b"));
+    assert_ptr_equal(all[1], xml_find(r, "b"));
+    assert_null(all[2]);
+    assert_ptr_equal(xml_select(r, "*[@id='%d']", 3), all[1]);
+    assert_null(xml_select(r, "*[@id='%d']", 2));
+    assert_null(xml_select(r, "*[@id='%s']", "it's"));
+    assert_null(xml_select(NULL, "*"));
+}
+
 int
 main(void)
 {
@@ -261,6 +278,7 @@ main(void)
         cmocka_unit_test(xml_text_escapes_and_cdata_read_as_text),
         cmocka_unit_test(xml_text_between_elements_is_none),
         cmocka_unit_test(xml_attribute_values),
+        cmocka_unit_test(xml_select_finds_elements_in_document_order),
         cmocka_unit_test(xml_wipe_every_text_is_gone),
     };
 
