@@ -8,246 +8,126 @@
 #include "base/netlink.h"
 
 #include <errno.h>
-#include <linux/if_addr.h>
-#include <linux/rtnetlink.h>
 #include <stdio.h>
-#include <string.h>
-#include <strings.h>
-#include <sys/socket.h>
-#include <sys/time.h>
-
-/*
- * Maximum number of attempts to read all links or all addresses. A list that changed while it was
- * read is read again.
- */
-#define DUMP_TRIES 10
 
 #define LINKS_PER_MAC_MAX 64
+#define NAMES_MAX         160 /* length of the list of all links in a message */
 #define REMOVALS_MAX      64
 #define MAC_LEN           6
 #define LIFETIME_FOREVER  UINT32_MAX
 
 /* Links -------------------------------------------------------------------------------------- */
 
-struct link_match {
+struct stacked_link {
     struct netif_link link;
-    int lower;      /* index of the link below this link, such as the parent of a VLAN; 0: none */
-    int master;     /* index of the bond or bridge that contains this link; 0: none */
-    bool elsewhere; /* `lower` is an index in another network namespace */
+    int lower;  /* index of the link below this link, such as the parent of a VLAN; 0: none */
+    int master; /* index of the bond or bridge that contains this link; 0: none */
 };
 
-struct link_query {
-    const char *name; /* name or alternative name to find; NULL: find a link by `mac` */
-    const char *mac;  /* MAC address to find; NULL: find a link by `name` */
-    struct link_match match[LINKS_PER_MAC_MAX];
-    size_t n;
-    char names[160]; /* names of all links, for messages */
-};
-
-static bool
-read_index(const struct nlattr *attr, int *ret)
+static struct stacked_link
+read_link(struct netlink *n, int index)
 {
-    if (mnl_attr_validate(attr, MNL_TYPE_U32) < 0) {
-        return false;
+    const struct nlattr *name = netlink_attr(n, IFLA_IFNAME, MNL_TYPE_NUL_STRING);
+    const struct nlattr *mac = netlink_attr(n, IFLA_ADDRESS, MNL_TYPE_BINARY);
+    struct stacked_link l = {.link.index = index,
+                             .lower = netlink_index(n, IFLA_LINK),
+                             .master = netlink_index(n, IFLA_MASTER)};
+
+    if (name == NULL || snprintf(l.link.name, IFNAMSIZ, "%s", mnl_attr_get_str(name)) >= IFNAMSIZ) {
+        n->malformed = true;
     }
-    *ret = (int)mnl_attr_get_u32(attr);
-    return true;
+    /* A link that is not Ethernet has an address of another length. */
+    if (mac != NULL && mnl_attr_get_payload_len(mac) == MAC_LEN) {
+        const uint8_t *b = mnl_attr_get_payload(mac);
+
+        (void)snprintf(l.link.mac, NETIF_MAC_LEN, "%02x:%02x:%02x:%02x:%02x:%02x", b[0], b[1], b[2],
+                       b[3], b[4], b[5]);
+    }
+    /* IFLA_LINK may also be the link itself, or an index in another network namespace. */
+    if (l.lower == index || netlink_attr(n, IFLA_LINK_NETNSID, MNL_TYPE_BINARY) != NULL) {
+        l.lower = 0;
+    }
+    return l;
 }
 
+/* Whether `wanted` is a name of the current link. Adds all its names to the list `all`. */
 static bool
-read_name(const struct nlattr *attr, char ret[IFNAMSIZ])
+has_name(struct netlink *n, const char *first_name, const char *wanted, struct buf *all)
 {
-    if (mnl_attr_validate(attr, MNL_TYPE_NUL_STRING) < 0 ||
-        mnl_attr_get_payload_len(attr) > IFNAMSIZ) {
-        return false;
-    }
-    memcpy(ret, mnl_attr_get_str(attr), mnl_attr_get_payload_len(attr));
-    return true;
-}
-
-/*
- * Store the MAC address in `ret`. The address of a link that is not Ethernet has another length,
- * and is not stored.
- */
-static bool
-read_mac(const struct nlattr *attr, char ret[NETIF_MAC_LEN])
-{
-    const uint8_t *mac = mnl_attr_get_payload(attr);
-
-    if (mnl_attr_get_payload_len(attr) == MAC_LEN) {
-        (void)snprintf(ret, NETIF_MAC_LEN, "%02x:%02x:%02x:%02x:%02x:%02x", mac[0], mac[1], mac[2],
-                       mac[3], mac[4], mac[5]);
-    }
-    return true;
-}
-
-static bool
-read_link_attr(const struct nlattr *attr, struct link_match *m)
-{
-    switch (mnl_attr_get_type(attr)) {
-    case IFLA_IFNAME:
-        return read_name(attr, m->link.name);
-    case IFLA_ADDRESS:
-        return read_mac(attr, m->link.mac);
-    case IFLA_LINK:
-        return read_index(attr, &m->lower);
-    case IFLA_MASTER:
-        return read_index(attr, &m->master);
-    case IFLA_LINK_NETNSID:
-        m->elsewhere = true;
-        return true;
-    default:
-        return true;
-    }
-}
-
-static bool
-read_link(const struct nlmsghdr *h, struct link_match *ret)
-{
-    const struct ifinfomsg *info = mnl_nlmsg_get_payload(h);
-    const struct nlattr *attr = NULL;
-
-    if (h->nlmsg_type != RTM_NEWLINK || mnl_nlmsg_get_payload_len(h) < sizeof(*info)) {
-        return false;
-    }
-    ret->link.index = info->ifi_index;
-    ret->link.up = (info->ifi_flags & IFF_UP) != 0;
-    mnl_attr_for_each(attr, h, sizeof(*info))
-    {
-        if (!read_link_attr(attr, ret)) {
-            return false;
-        }
-    }
-    return true;
-}
-
-/* Append a name to a comma-separated list such as "lo, eth0". The list is cut if it is too long. */
-static void
-add_name(struct link_query *q, const char *name)
-{
-    size_t used = strlen(q->names);
-
-    (void)snprintf(q->names + used, sizeof(q->names) - used, "%s%s", used > 0 ? ", " : "", name);
-}
-
-/*
- * Add the alternative names of a link to the list for messages. Returns whether one of them is the
- * name to find.
- */
-static bool
-add_alternative_names(const struct nlmsghdr *h, struct link_query *q)
-{
-    const struct nlattr *attr = NULL;
+    const struct nlattr *others = netlink_attr(n, IFLA_PROP_LIST, MNL_TYPE_NESTED);
     const struct nlattr *name = NULL;
-    bool found = false;
+    bool found = strcmp(first_name, wanted) == 0;
 
-    mnl_attr_for_each(attr, h, sizeof(struct ifinfomsg))
+    buf_addf(all, "%s%s", all->len > 0 ? ", " : "", first_name);
+    if (others == NULL) {
+        return found;
+    }
+    mnl_attr_for_each_nested(name, others)
     {
-        if (mnl_attr_get_type(attr) != IFLA_PROP_LIST) {
-            continue;
-        }
-        mnl_attr_for_each_nested(name, attr)
-        {
-            if (mnl_attr_get_type(name) == IFLA_ALT_IFNAME &&
-                mnl_attr_validate(name, MNL_TYPE_NUL_STRING) >= 0) {
-                add_name(q, mnl_attr_get_str(name));
-                found = found || (q->name != NULL && strcmp(q->name, mnl_attr_get_str(name)) == 0);
-            }
+        if (mnl_attr_get_type(name) == IFLA_ALT_IFNAME &&
+            mnl_attr_validate(name, MNL_TYPE_NUL_STRING) == 0) {
+            buf_addf(all, ", %s", mnl_attr_get_str(name));
+            found = found || strcmp(mnl_attr_get_str(name), wanted) == 0;
         }
     }
     return found;
 }
 
-static int
-on_link(const struct nlmsghdr *h, void *arg)
-{
-    struct link_query *q = arg;
-    struct link_match m = {.lower = 0};
-    bool found = false;
-
-    if (!read_link(h, &m)) {
-        return netlink_malformed();
-    }
-    add_name(q, m.link.name);
-    found = add_alternative_names(h, q);
-    if (q->name != NULL ? !found && strcmp(q->name, m.link.name) != 0
-                        : strcasecmp(q->mac, m.link.mac) != 0) {
-        return MNL_CB_OK;
-    }
-    if (q->n == LINKS_PER_MAC_MAX) {
-        errno = E2BIG;
-        return MNL_CB_ERROR;
-    }
-    q->match[q->n++] = m;
-    return MNL_CB_OK;
-}
-
-static int
-query_links(const char *name, const char *mac, struct link_query *q, struct err *e)
-{
-    struct netlink_request request;
-    int error = EINTR;
-
-    for (int i = 0; error == EINTR && i < DUMP_TRIES; i++) {
-        struct ifinfomsg *info =
-            netlink_request_init(&request, RTM_GETLINK, NLM_F_DUMP, sizeof(*info));
-
-        info->ifi_family = AF_UNSPEC;
-        *q = (struct link_query){.name = name, .mac = mac};
-        error = netlink_exchange(&request, on_link, q);
-    }
-    if (error != 0) {
-        return err_set(e, ERR_SYSTEM, "cannot list the network interfaces: %s", strerror(error));
-    }
-    return 0;
-}
-
 /*
- * Whether link `a` lies on top of link `b`: a VLAN on `b`, or a bond or bridge that contains `b`.
- */
-static bool
-is_stacked_on(const struct link_match *a, const struct link_match *b)
-{
-    return (a->lower == b->link.index && !a->elsewhere && a != b) || b->master == a->link.index;
-}
-
-/*
- * Returns the matching link that does not lie on top of another matching link. If there are several
- * such links, returns the link with the lowest index, which is the oldest link.
+ * The link that does not lie on top of another one, as a VLAN, a bond or a bridge does. Of several
+ * such links, the oldest: the one with the lowest index.
  */
 static const struct netif_link *
-lowest(const struct link_query *q)
+lowest(const struct stacked_link *links, size_t n)
 {
     const struct netif_link *best = NULL;
 
-    for (size_t i = 0; i < q->n; i++) {
-        bool stacked = false;
+    for (const struct stacked_link *a = links; a < links + n; a++) {
+        bool on_top = false;
 
-        for (size_t j = 0; j < q->n; j++) {
-            stacked = stacked || is_stacked_on(&q->match[i], &q->match[j]);
+        for (const struct stacked_link *b = links; b < links + n; b++) {
+            on_top = on_top || a->lower == b->link.index || b->master == a->link.index;
         }
-        if (!stacked && (best == NULL || q->match[i].link.index < best->index)) {
-            best = &q->match[i].link;
+        if (!on_top && (best == NULL || a->link.index < best->index)) {
+            best = &a->link;
         }
     }
     return best;
 }
 
 static int
-find_link(const char *name, const char *mac, struct netif_link *ret, struct err *e)
+find_link(const char *wanted, bool by_name, struct netif_link *ret, struct err *e)
 {
-    struct link_query q;
+    struct stacked_link matches[LINKS_PER_MAC_MAX];
+    size_t n_matches = 0;
+    OCF_BUF struct buf names = BUF_INIT(NAMES_MAX);
+    OCF_NETLINK struct netlink n;
+    const struct ifinfomsg *info = &(struct ifinfomsg){.ifi_family = AF_UNSPEC};
     const struct netif_link *found = NULL;
-    int rc = query_links(name, mac, &q, e);
+    int error = 0;
 
-    if (rc < 0) {
-        return rc;
+    netlink_init(&n, RTM_GETLINK, NLM_F_DUMP, info, sizeof(*info));
+    error = netlink_send(&n);
+    while (error == 0 && (info = netlink_next(&n)) != NULL) {
+        struct stacked_link l = read_link(&n, info->ifi_index);
+        bool is_named = has_name(&n, l.link.name, wanted, &names);
+        bool is_match = by_name ? is_named : strcasecmp(l.link.mac, wanted) == 0;
+
+        if (n.malformed) {
+            error = EBADMSG;
+        } else if (is_match && n_matches == LINKS_PER_MAC_MAX) {
+            error = E2BIG;
+        } else if (is_match) {
+            matches[n_matches++] = l;
+        }
     }
-    found = lowest(&q);
+    if (error != 0) {
+        return err_set(e, ERR_SYSTEM, "cannot list the network interfaces: %s", strerror(error));
+    }
+    found = lowest(matches, n_matches);
     if (found == NULL) {
         return err_set(e, ERR_NO_LINK, "no network interface %s \"%s\" on this host, only %s",
-                       name != NULL ? "named" : "with MAC address", name != NULL ? name : mac,
-                       q.names);
+                       by_name ? "named" : "with MAC address", wanted, buf_str(&names));
     }
     *ret = *found;
     return 0;
@@ -256,230 +136,161 @@ find_link(const char *name, const char *mac, struct netif_link *ret, struct err 
 int
 netif_by_name(const char *name, struct netif_link *ret, struct err *e)
 {
-    return find_link(name, NULL, ret, e);
+    return find_link(name, true, ret, e);
 }
 
 int
 netif_by_mac(const char *mac, struct netif_link *ret, struct err *e)
 {
-    return find_link(NULL, mac, ret, e);
+    return find_link(mac, false, ret, e);
 }
 
 /* Addresses ---------------------------------------------------------------------------------- */
 
-struct addr_query {
-    const struct addr *addr;
-    int index;   /* index of the link to search; 0: all links */
-    bool usable; /* skip IPv6 addresses that are tentative or failed the duplicate check */
-    bool found;
-    struct netif_hit hit; /* the match with the longest prefix */
-};
-
-/*
- * Find the attribute with this host's address. On a point-to-point link, IFA_LOCAL has the address
- * of this host, and IFA_ADDRESS has the address of the peer.
- */
-static const struct nlattr *
-local_attr(const struct nlmsghdr *h)
-{
-    const struct nlattr *local = NULL;
-    const struct nlattr *attr = NULL;
-
-    mnl_attr_for_each(attr, h, sizeof(struct ifaddrmsg))
-    {
-        uint16_t type = mnl_attr_get_type(attr);
-
-        if (type == IFA_LOCAL || (type == IFA_ADDRESS && local == NULL)) {
-            local = attr;
-        }
-    }
-    return local;
-}
-
+/* Whether the current message is about this address. */
 static bool
-is_sought(const struct addr_query *q, const struct ifaddrmsg *info, const struct nlattr *local)
+is_local(struct netlink *n, const struct addr *a)
 {
-    /*
-     * The flags for tentative and failed addresses fit into the 8 bits of ifa_flags, so the
-     * attribute IFA_FLAGS is not needed.
-     */
-    return info->ifa_family == q->addr->family &&
-           (q->index == 0 || info->ifa_index == (uint32_t)q->index) &&
-           (!q->usable || (info->ifa_flags & (IFA_F_TENTATIVE | IFA_F_DADFAILED)) == 0) &&
-           local != NULL && mnl_attr_get_payload_len(local) == addr_len(q->addr) &&
-           memcmp(mnl_attr_get_payload(local), q->addr->ip.bytes, addr_len(q->addr)) == 0;
+    const struct nlattr *local = netlink_attr(n, IFA_LOCAL, MNL_TYPE_BINARY);
+
+    /* If there is IFA_LOCAL, then IFA_ADDRESS may be the peer of a point-to-point link. */
+    if (local == NULL) {
+        local = netlink_attr(n, IFA_ADDRESS, MNL_TYPE_BINARY);
+    }
+    return local != NULL && mnl_attr_get_payload_len(local) == addr_len(a) &&
+           memcmp(mnl_attr_get_payload(local), a->ip.bytes, addr_len(a)) == 0;
 }
 
+/* As netif_has_addr(), but an address counts as absent if it has one of the flags `unless`. */
 static int
-on_addr(const struct nlmsghdr *h, void *arg)
+find_addr(const struct addr *a, int index, unsigned unless, struct netif_hit *ret, struct err *e)
 {
-    struct addr_query *q = arg;
-    const struct ifaddrmsg *info = mnl_nlmsg_get_payload(h);
+    OCF_NETLINK struct netlink n;
+    const struct ifaddrmsg *info = &(struct ifaddrmsg){.ifa_family = (uint8_t)a->family};
+    struct netif_hit best = {.prefix_len = -1};
+    int error = 0;
 
-    if (h->nlmsg_type != RTM_NEWADDR || mnl_nlmsg_get_payload_len(h) < sizeof(*info)) {
-        return netlink_malformed();
-    }
-    if ((!q->found || info->ifa_prefixlen > q->hit.prefix_len) &&
-        is_sought(q, info, local_attr(h))) {
-        q->found = true;
-        q->hit =
-            (struct netif_hit){.index = (int)info->ifa_index, .prefix_len = info->ifa_prefixlen};
-    }
-    return MNL_CB_OK;
-}
-
-/* Search this host for an address. Returns 1: found; 0: not found; -ERR_SYSTEM. */
-static int
-find_addr(const struct addr *a, int index, bool usable, struct netif_hit *ret, struct err *e)
-{
-    struct addr_query q;
-    struct netlink_request request;
-    int error = EINTR;
-
-    for (int i = 0; error == EINTR && i < DUMP_TRIES; i++) {
-        struct ifaddrmsg *info =
-            netlink_request_init(&request, RTM_GETADDR, NLM_F_DUMP, sizeof(*info));
-
-        info->ifa_family = (uint8_t)a->family;
-        q = (struct addr_query){.addr = a, .index = index, .usable = usable};
-        error = netlink_exchange(&request, on_addr, &q);
-    }
+    netlink_init(&n, RTM_GETADDR, NLM_F_DUMP, info, sizeof(*info));
+    error = netlink_send(&n);
     if (error != 0) {
         return err_set(e, ERR_SYSTEM, "cannot list this host's addresses: %s", strerror(error));
     }
-    if (q.found && ret != NULL) {
-        *ret = q.hit;
+    while ((info = netlink_next(&n)) != NULL) {
+        struct netif_hit hit = {.index = (int)info->ifa_index, .prefix_len = info->ifa_prefixlen};
+
+        if (info->ifa_family == a->family && (index == 0 || hit.index == index) &&
+            (info->ifa_flags & unless) == 0 && hit.prefix_len > best.prefix_len &&
+            is_local(&n, a)) {
+            best = hit;
+        }
     }
-    return q.found;
+    if (best.prefix_len >= 0 && ret != NULL) {
+        *ret = best;
+    }
+    return best.prefix_len >= 0;
 }
 
 int
 netif_has_addr(const struct addr *a, int index, struct netif_hit *ret, struct err *e)
 {
-    return find_addr(a, index, true, ret, e);
+    /* These flags fit into the 8 bits of ifa_flags, so the attribute IFA_FLAGS is not needed. */
+    return find_addr(a, index, IFA_F_TENTATIVE | IFA_F_DADFAILED, ret, e);
 }
 
-static struct ifaddrmsg *
-request_addr(struct netlink_request *q, uint16_t type, uint16_t flags, const struct addr *a,
-             struct netif_hit where)
-{
-    struct ifaddrmsg *info = netlink_request_init(q, type, NLM_F_ACK | flags, sizeof(*info));
-
-    info->ifa_family = (uint8_t)a->family;
-    info->ifa_prefixlen = (uint8_t)where.prefix_len;
-    info->ifa_index = (uint32_t)where.index;
-    info->ifa_scope = RT_SCOPE_UNIVERSE;
-    mnl_attr_put(q->header, IFA_LOCAL, addr_len(a), a->ip.bytes);
-    return info;
-}
-
+/* Returns 0 or an errno. */
 static int
 send_add(const struct addr *a, int index, const char *label)
 {
-    struct netif_hit where = {.index = index, .prefix_len = (int)addr_len(a) * 8};
     struct ifa_cacheinfo deprecated = {.ifa_prefered = 0, .ifa_valid = LIFETIME_FOREVER};
-    struct netlink_request q;
-    struct ifaddrmsg *info = request_addr(&q, RTM_NEWADDR, NLM_F_CREATE | NLM_F_EXCL, a, where);
+    struct ifaddrmsg info = {.ifa_family = (uint8_t)a->family,
+                             .ifa_prefixlen = (uint8_t)(addr_len(a) * 8),
+                             .ifa_flags = a->family == AF_INET6 ? IFA_F_NODAD : 0,
+                             .ifa_index = (uint32_t)index};
+    OCF_NETLINK struct netlink n;
 
+    netlink_init(&n, RTM_NEWADDR, NLM_F_ACK | NLM_F_CREATE | NLM_F_EXCL, &info, sizeof(info));
+    mnl_attr_put(n.request, IFA_LOCAL, addr_len(a), a->ip.bytes);
     if (a->family == AF_INET6) {
-        info->ifa_flags = IFA_F_NODAD;
-        mnl_attr_put(q.header, IFA_CACHEINFO, sizeof(deprecated), &deprecated);
+        mnl_attr_put(n.request, IFA_CACHEINFO, sizeof(deprecated), &deprecated);
     } else if (label != NULL) {
-        mnl_attr_put_strz(q.header, IFA_LABEL, label);
+        mnl_attr_put_strz(n.request, IFA_LABEL, label);
     }
-    return netlink_exchange(&q, NULL, NULL);
+    return netlink_send(&n);
 }
 
-/*
- * Remove an address. Returns 0 or an errno. It is no error if the address or the link does not
- * exist any more.
- */
+/* Returns 0 or an errno. It is no error if the address or the link does not exist any more. */
 static int
 send_del(const struct addr *a, struct netif_hit where)
 {
-    struct netlink_request q;
+    struct ifaddrmsg info = {.ifa_family = (uint8_t)a->family,
+                             .ifa_prefixlen = (uint8_t)where.prefix_len,
+                             .ifa_index = (uint32_t)where.index};
+    OCF_NETLINK struct netlink n;
     int error = 0;
 
-    (void)request_addr(&q, RTM_DELADDR, 0, a, where);
-    error = netlink_exchange(&q, NULL, NULL);
+    netlink_init(&n, RTM_DELADDR, NLM_F_ACK, &info, sizeof(info));
+    mnl_attr_put(n.request, IFA_LOCAL, addr_len(a), a->ip.bytes);
+    error = netlink_send(&n);
     return error == EADDRNOTAVAIL || error == ENODEV ? 0 : error;
 }
 
+/* Turn the result of a change, 0 or an errno, into 0 or -ERR_SYSTEM. */
 static int
-addr_error(const struct addr *a, int index, const char *what, int error, struct err *e)
+report(int error, const char *change, const struct addr *a, int index, struct err *e)
 {
-    char text[ADDR_TEXT_MAX];
     char name[IFNAMSIZ] = "?";
-    const char *why = strerror(error);
+    const char *why = a->family == AF_INET6 && error == EACCES
+                          ? "IPv6 is disabled there (sysctl net.ipv6.conf.*.disable_ipv6)"
+                          : strerror(error);
 
-    if (a->family == AF_INET6 && error == EACCES) {
-        why = "IPv6 is disabled there (sysctl net.ipv6.conf.*.disable_ipv6)";
+    if (error == 0) {
+        return 0;
     }
     (void)if_indextoname((unsigned)index, name);
-    return err_set(e, ERR_SYSTEM, "cannot %s address %s on interface \"%s\" (index %d): %s", what,
-                   addr_text(a, text), name, index, why);
-}
-
-/*
- * Delete an IPv6 address that failed duplicate address detection, and add the address again.
- * Otherwise Linux would keep the address in the failed state.
- */
-static int
-replace_unusable(const struct addr *a, int index, struct err *e)
-{
-    struct netif_hit hit = {0};
-    int rc = find_addr(a, index, true, NULL, e);
-    int error = 0;
-
-    if (rc != 0) {
-        return rc < 0 ? rc : 0;
-    }
-    rc = find_addr(a, index, false, &hit, e);
-    if (rc < 0) {
-        return rc;
-    }
-    error = rc > 0 ? send_del(a, hit) : 0;
-    if (error == 0) {
-        error = send_add(a, index, NULL);
-    }
-    return error == 0 ? 0 : addr_error(a, index, "replace", error, e);
+    return err_set(e, ERR_SYSTEM, "cannot %s address %s on interface \"%s\" (index %d): %s", change,
+                   ADDR_TEXT(a), name, index, why);
 }
 
 int
 netif_add_addr(const struct addr *a, int index, const char *label, struct err *e)
 {
+    struct netif_hit hit = {0};
     int error = 0;
+    int usable = 0;
 
     if (label != NULL && strlen(label) > NETIF_LABEL_MAX) {
         return err_set(e, ERR_BUG, "label \"%s\" has more than %d characters", label,
                        NETIF_LABEL_MAX);
     }
     error = send_add(a, index, label);
-    if (error == EEXIST) {
-        return replace_unusable(a, index, e);
+    if (error != EEXIST) {
+        return report(error, "add", a, index, e);
     }
-    return error == 0 ? 0 : addr_error(a, index, "add", error, e);
+    usable = netif_has_addr(a, index, NULL, e);
+    if (usable != 0) {
+        return usable < 0 ? usable : 0;
+    }
+    /* Linux keeps an IPv6 address that failed duplicate address detection until it is deleted. */
+    TRY(find_addr(a, index, 0, &hit, e));
+    if (hit.index != 0) {
+        TRY(report(send_del(a, hit), "replace", a, index, e));
+    }
+    return report(send_add(a, index, label), "replace", a, index, e);
 }
 
 int
 netif_del_addr(const struct addr *a, struct err *e)
 {
-    char text[ADDR_TEXT_MAX];
-
     for (int i = 0; i < REMOVALS_MAX; i++) {
         struct netif_hit hit = {0};
-        int rc = find_addr(a, 0, false, &hit, e);
-        int error = 0;
+        int found = find_addr(a, 0, 0, &hit, e);
 
-        if (rc <= 0) {
-            return rc;
+        if (found <= 0) {
+            return found;
         }
-        error = send_del(a, hit);
-        if (error != 0) {
-            return addr_error(a, hit.index, "remove", error, e);
-        }
+        TRY(report(send_del(a, hit), "remove", a, hit.index, e));
     }
     return err_set(e, ERR_SYSTEM,
                    "address %s reappears after each removal: another program adds it",
-                   addr_text(a, text));
+                   ADDR_TEXT(a));
 }

@@ -19,7 +19,6 @@ struct netif_link {
     int index;
     char name[IFNAMSIZ];
     char mac[NETIF_MAC_LEN]; /* lower case, as in IMDS */
-    bool up;                 /* administratively up */
 };
 
 /*!

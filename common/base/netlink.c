@@ -1,25 +1,62 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Send a request to the kernel through rtnetlink, and wait for the whole answer. The callers read
+ * Send a request to the kernel through rtnetlink, and collect the whole answer. The callers read
  * the messages in it.
  */
 #include "base/netlink.h"
 
-#include "base/macros.h"
-
 #include <errno.h>
-#include <string.h>
-#include <sys/socket.h>
 #include <sys/time.h>
 
-/* The kernel answers at once; the timeout only prevents an endless wait. */
-#define ANSWER_TIMEOUT_S 2
-/*
- * Size of the buffer for answers. The kernel splits a long list into messages of this size, up to
- * 32 KiB.
- */
-#define CHUNK_SIZE 32768
-#define ERRNO_MAX  4095 /* highest errno of the kernel: MAX_ERRNO in the kernel's err.h */
+#define ANSWER_TIMEOUT_S 2          /* the kernel answers at once; this prevents an endless wait */
+#define ANSWER_MAX       (64 << 20) /* enough for 40,000 links */
+#define CHUNK_SIZE       32768      /* the kernel sends a long list in parts of up to this size */
+#define DUMP_TRIES       10
+#define ERRNO_MAX        4095 /* MAX_ERRNO in the kernel's err.h */
+
+void
+netlink_init(struct netlink *n, uint16_t type, uint16_t flags, const void *info, size_t len)
+{
+    *n = (struct netlink){.info_len = len, .answer = BUF_INIT(ANSWER_MAX)};
+    n->request = mnl_nlmsg_put_header(n->request_data);
+    n->request->nlmsg_type = type;
+    n->request->nlmsg_flags = NLM_F_REQUEST | flags;
+    n->request->nlmsg_seq = 1;
+    memcpy(mnl_nlmsg_put_extra_header(n->request, len), info, len);
+}
+
+static int
+fail_with(int error)
+{
+    errno = error;
+    return MNL_CB_ERROR;
+}
+
+static int
+on_message(const struct nlmsghdr *h, void *arg)
+{
+    struct netlink *n = arg;
+    /* The answer to RTM_GETLINK is RTM_NEWLINK. All other objects are numbered in the same way. */
+    int expected = n->request->nlmsg_type - RTM_GETLINK + RTM_NEWLINK;
+
+    if (h->nlmsg_type != expected || mnl_nlmsg_get_payload_len(h) < n->info_len) {
+        return fail_with(EBADMSG);
+    }
+    return buf_add(&n->answer, h, MNL_ALIGN(h->nlmsg_len)) == 0 ? MNL_CB_OK : fail_with(E2BIG);
+}
+
+/* Both NLMSG_ERROR and NLMSG_DONE begin with 0 for success, or with a negative errno. */
+static int
+on_end(const struct nlmsghdr *h, void *arg)
+{
+    const int *result = mnl_nlmsg_get_payload(h);
+
+    (void)arg;
+    if (mnl_nlmsg_get_payload_len(h) < sizeof(*result) || *result < -ERRNO_MAX) {
+        return fail_with(EBADMSG);
+    }
+    return *result >= 0 ? MNL_CB_STOP : fail_with(-*result);
+}
 
 static void
 close_p(struct mnl_socket **s)
@@ -29,101 +66,84 @@ close_p(struct mnl_socket **s)
     }
 }
 
+/*
+ * Each exchange has a socket of its own. On a shared socket, the rest of an answer that was not
+ * read to its end would be taken for the next answer.
+ */
 static int
-open_socket(struct mnl_socket **ret)
+exchange(struct netlink *n)
 {
     static const struct timeval limit = {.tv_sec = ANSWER_TIMEOUT_S};
-    OCF_CLEANUP(close_p) struct mnl_socket *s = mnl_socket_open2(NETLINK_ROUTE, SOCK_CLOEXEC);
-
-    if (s == NULL || mnl_socket_bind(s, 0, MNL_SOCKET_AUTOPID) < 0 ||
-        setsockopt(mnl_socket_get_fd(s), SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof(limit)) < 0) {
-        return errno;
-    }
-    *ret = OCF_STEAL(s);
-    return 0;
-}
-
-/*
- * Read the result at the end of an answer. Both NLMSG_ERROR and NLMSG_DONE begin with 0 for success
- * or with a negative errno.
- */
-static int
-on_end(const struct nlmsghdr *h, void *arg)
-{
-    int error = -EBADMSG;
-
-    (void)arg;
-    if (mnl_nlmsg_get_payload_len(h) >= sizeof(error)) {
-        memcpy(&error, mnl_nlmsg_get_payload(h), sizeof(error));
-        error = error < -ERRNO_MAX ? -EBADMSG : error;
-    }
-    if (error >= 0) {
-        return MNL_CB_STOP;
-    }
-    errno = -error;
-    return MNL_CB_ERROR;
-}
-
-static int
-receive(struct mnl_socket *s, unsigned seq, mnl_cb_t on_message, void *arg)
-{
     mnl_cb_t on_control[] = {[NLMSG_ERROR] = on_end, [NLMSG_DONE] = on_end};
     _Alignas(struct nlmsghdr) char chunk[CHUNK_SIZE];
+    OCF_CLEANUP(close_p) struct mnl_socket *s = mnl_socket_open2(NETLINK_ROUTE, SOCK_CLOEXEC);
+    int verdict = MNL_CB_OK;
 
-    for (;;) {
-        ssize_t n = mnl_socket_recvfrom(s, chunk, sizeof(chunk));
-        int verdict = 0;
-
-        if (n < 0 && errno == EINTR) {
-            continue;
-        }
-        if (n < 0) {
-            return errno == EAGAIN ? ETIMEDOUT : errno;
-        }
-        verdict = mnl_cb_run2(chunk, (size_t)n, seq, mnl_socket_get_portid(s), on_message, arg,
-                              on_control, ARRAY_LEN(on_control));
-        if (verdict < MNL_CB_STOP) {
-            return errno; /* EINTR if the list changed while it was read */
-        }
-        if (verdict == MNL_CB_STOP) {
-            return 0;
-        }
-    }
-}
-
-/*
- * Each request has a socket of its own. If requests shared a socket, the rest of an answer that was
- * not read to its end would be taken for the next answer.
- */
-int
-netlink_exchange(const struct netlink_request *q, mnl_cb_t on_message, void *arg)
-{
-    OCF_CLEANUP(close_p) struct mnl_socket *s = NULL;
-    int error = open_socket(&s);
-
-    if (error != 0) {
-        return error;
-    }
-    if (mnl_socket_sendto(s, q->header, q->header->nlmsg_len) < 0) {
+    if (s == NULL || mnl_socket_bind(s, 0, MNL_SOCKET_AUTOPID) < 0 ||
+        setsockopt(mnl_socket_get_fd(s), SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof(limit)) < 0 ||
+        mnl_socket_sendto(s, n->request, n->request->nlmsg_len) < 0) {
         return errno;
     }
-    return receive(s, q->header->nlmsg_seq, on_message, arg);
-}
+    while (verdict == MNL_CB_OK) {
+        ssize_t len = TEMP_FAILURE_RETRY(mnl_socket_recvfrom(s, chunk, sizeof(chunk)));
 
-void *
-netlink_request_init(struct netlink_request *q, uint16_t type, uint16_t flags, size_t extra_len)
-{
-    memset(q->data, 0, sizeof(q->data)); /* libmnl does not clear the padding */
-    q->header = mnl_nlmsg_put_header(q->data);
-    q->header->nlmsg_type = type;
-    q->header->nlmsg_flags = NLM_F_REQUEST | flags;
-    q->header->nlmsg_seq = 1;
-    return mnl_nlmsg_put_extra_header(q->header, extra_len);
+        if (len < 0) {
+            return errno == EAGAIN ? ETIMEDOUT : errno;
+        }
+        verdict = mnl_cb_run2(chunk, (size_t)len, n->request->nlmsg_seq, mnl_socket_get_portid(s),
+                              on_message, n, on_control, ARRAY_LEN(on_control));
+    }
+    return verdict == MNL_CB_STOP ? 0 : errno;
 }
 
 int
-netlink_malformed(void)
+netlink_send(struct netlink *n)
 {
-    errno = EBADMSG;
-    return MNL_CB_ERROR;
+    int error = EINTR; /* libmnl's errno for a list that changed while it was read */
+
+    for (int i = 0; error == EINTR && i < DUMP_TRIES; i++) {
+        buf_clear(&n->answer);
+        error = exchange(n);
+    }
+    return error;
+}
+
+const void *
+netlink_next(struct netlink *n)
+{
+    if (n->next == n->answer.len) {
+        return NULL;
+    }
+    n->message = (const struct nlmsghdr *)(n->answer.data + n->next);
+    n->next += MNL_ALIGN(n->message->nlmsg_len);
+    return mnl_nlmsg_get_payload(n->message);
+}
+
+const struct nlattr *
+netlink_attr(struct netlink *n, uint16_t type, enum mnl_attr_data_type kind)
+{
+    const struct nlattr *attr = NULL;
+
+    mnl_attr_for_each(attr, n->message, n->info_len)
+    {
+        if (mnl_attr_get_type(attr) == type) {
+            n->malformed = n->malformed || mnl_attr_validate(attr, kind) < 0;
+            return n->malformed ? NULL : attr;
+        }
+    }
+    return NULL;
+}
+
+int
+netlink_index(struct netlink *n, uint16_t type)
+{
+    const struct nlattr *attr = netlink_attr(n, type, MNL_TYPE_U32);
+
+    return attr == NULL ? 0 : (int)mnl_attr_get_u32(attr);
+}
+
+void
+netlink_done(struct netlink *n)
+{
+    buf_done(&n->answer);
 }

@@ -2,39 +2,48 @@
 #ifndef OCF_AWS_NETLINK_H
 #define OCF_AWS_NETLINK_H
 
+#include "base/buffer.h"
+
 #include <libmnl/libmnl.h>
-#include <stddef.h>
-#include <stdint.h>
+#include <linux/rtnetlink.h>
 
-/* Send requests to the kernel through rtnetlink, and read the answers. */
-
-/* A request under construction. */
-struct netlink_request {
-    struct nlmsghdr *header;
-    _Alignas(struct nlmsghdr) char data[256];
+/*
+ * A request to the kernel through rtnetlink, and its answer. The request and each message of the
+ * answer consist of the same struct, such as struct ifaddrmsg, and of attributes.
+ */
+struct netlink {
+    struct nlmsghdr *request; /* add attributes with mnl_attr_put() */
+    _Alignas(struct nlmsghdr) char request_data[256];
+    size_t info_len;                /* size of the struct */
+    struct buf answer;              /* all messages */
+    size_t next;                    /* offset of the next message in `answer` */
+    const struct nlmsghdr *message; /* the current message */
+    bool malformed;                 /* netlink_attr() has met an attribute of the wrong kind */
 };
 
-/*!
- * \brief Begin a request
- *
- * \param[in] extra_len  size of the struct that follows the message header
- *
- * \return the struct that follows the message header, filled with zeros
- */
-void *netlink_request_init(struct netlink_request *q, uint16_t type, uint16_t flags,
-                           size_t extra_len);
+/*! \brief Begin a request with its struct \p info. Free it with netlink_done(). */
+void netlink_init(struct netlink *n, uint16_t type, uint16_t flags, const void *info, size_t len);
 
 /*!
- * \brief Send a request and give each message of the answer to \p on_message
+ * \brief Send the request, and wait for the whole answer
  *
- * \return 0 or an errno. EINTR: the answer is a list that changed while it was read, so the request
- *         must be repeated. ETIMEDOUT: there was no answer
+ * A list that changed while it was read is read again.
+ *
+ * \return 0 or an errno. EINTR: the list changed each time. ETIMEDOUT: there was no answer
  */
-int netlink_exchange(const struct netlink_request *q, mnl_cb_t on_message, void *arg);
+int netlink_send(struct netlink *n) OCF_MUST_CHECK;
 
-/*!
- * \brief Set errno and return MNL_CB_ERROR, for an on_message callback that cannot read a message.
- */
-int netlink_malformed(void);
+/*! \brief Go to the next message of the answer, and return its struct; NULL: there is no more. */
+const void *netlink_next(struct netlink *n);
+
+/*! \brief An attribute of the current message; NULL: it is absent, or not of this \p kind. */
+const struct nlattr *netlink_attr(struct netlink *n, uint16_t type, enum mnl_attr_data_type kind);
+
+/*! \brief The index of an interface in an attribute of the current message; 0: there is none. */
+int netlink_index(struct netlink *n, uint16_t type);
+
+void netlink_done(struct netlink *n);
+
+#define OCF_NETLINK OCF_CLEANUP(netlink_done)
 
 #endif

@@ -9,135 +9,69 @@
 
 #include <errno.h>
 #include <linux/fib_rules.h>
-#include <linux/rtnetlink.h>
 #include <stdio.h>
-#include <string.h>
 
-/*
- * Maximum number of attempts to read the routing rules. A list of rules that changed while it was
- * read is read again.
- */
-#define DUMP_TRIES 10
-
-/*
- * Addresses to which only a default route leads, because they are reserved for documentation (RFC
- * 5737, RFC 3849).
- */
-static const char *const far_away[] = {"192.0.2.1", "2001:db8:ffff:ffff::1"};
-
+/* Find the index of the default route's interface; 0: there is none. Returns 0 or an errno. */
 static int
-on_route(const struct nlmsghdr *h, void *arg)
+find_default_interface(int family, int *ret)
 {
-    int *index = arg;
-    const struct nlattr *attr = NULL;
-
-    if (h->nlmsg_type != RTM_NEWROUTE || mnl_nlmsg_get_payload_len(h) < sizeof(struct rtmsg)) {
-        return netlink_malformed();
-    }
-    mnl_attr_for_each(attr, h, sizeof(struct rtmsg))
-    {
-        if (mnl_attr_get_type(attr) == RTA_OIF) {
-            if (mnl_attr_validate(attr, MNL_TYPE_U32) < 0) {
-                return netlink_malformed();
-            }
-            *index = (int)mnl_attr_get_u32(attr);
-        }
-    }
-    return MNL_CB_STOP; /* the answer is one message, without an end marker */
-}
-
-/*
- * Store the index of the default route's interface in *ret; 0: there is no default route. Returns 0
- * or an errno.
- */
-static int
-default_interface(int family, int *ret)
-{
-    struct netlink_request q;
-    struct rtmsg *route = netlink_request_init(&q, RTM_GETROUTE, 0, sizeof(*route));
-    struct addr to;
+    /* Only a default route leads to addresses for documentation (RFC 5737, RFC 3849). */
+    const char *far_away = family == AF_INET ? "192.0.2.1" : "2001:db8:ffff:ffff::1";
+    struct rtmsg route = {.rtm_family = (uint8_t)family};
+    OCF_NETLINK struct netlink n;
+    struct addr to = {0};
     int error = 0;
 
-    if (!addr_parse(far_away[family == AF_INET6], &to)) {
-        return EINVAL;
+    (void)!addr_parse(far_away, &to);
+    route.rtm_dst_len = to.prefix_len;
+    netlink_init(&n, RTM_GETROUTE, NLM_F_ACK, &route, sizeof(route));
+    mnl_attr_put(n.request, RTA_DST, addr_len(&to), to.ip.bytes);
+    error = netlink_send(&n);
+    *ret = netlink_next(&n) == NULL ? 0 : netlink_index(&n, RTA_OIF);
+    if (error == ENETUNREACH || error == EHOSTUNREACH) {
+        return 0;
     }
-    route->rtm_family = (uint8_t)family;
-    route->rtm_dst_len = to.prefix_len;
-    mnl_attr_put(q.header, RTA_DST, addr_len(&to), to.ip.bytes);
-    *ret = 0;
-    error = netlink_exchange(&q, on_route, ret);
-    return error == ENETUNREACH || error == EHOSTUNREACH ? 0 : error;
+    return n.malformed ? EBADMSG : error;
 }
 
-struct rule_query {
-    const struct addr *source;
-    bool found;
-};
-
+/* Set *found if a rule selects a routing table for this source address. Returns 0 or an errno. */
 static int
-on_rule(const struct nlmsghdr *h, void *arg)
+find_rule(const struct addr *source, bool *found)
 {
-    struct rule_query *q = arg;
-    const struct fib_rule_hdr *rule = mnl_nlmsg_get_payload(h);
-    const struct nlattr *attr = NULL;
+    const struct fib_rule_hdr *rule = &(struct fib_rule_hdr){.family = (uint8_t)source->family};
+    OCF_NETLINK struct netlink n;
+    int error = 0;
 
-    if (h->nlmsg_type != RTM_NEWRULE || mnl_nlmsg_get_payload_len(h) < sizeof(*rule)) {
-        return netlink_malformed();
-    }
-    mnl_attr_for_each(attr, h, sizeof(*rule))
-    {
-        struct addr network = {.family = q->source->family, .prefix_len = rule->src_len};
+    netlink_init(&n, RTM_GETRULE, NLM_F_DUMP, rule, sizeof(*rule));
+    error = netlink_send(&n);
+    while (!*found && (rule = netlink_next(&n)) != NULL) {
+        const struct nlattr *from = netlink_attr(&n, FRA_SRC, MNL_TYPE_BINARY);
+        struct addr network = {.family = source->family, .prefix_len = rule->src_len};
 
-        if (mnl_attr_get_type(attr) == FRA_SRC && rule->action == FR_ACT_TO_TBL &&
-            mnl_attr_get_payload_len(attr) == addr_len(q->source)) {
-            memcpy(network.ip.bytes, mnl_attr_get_payload(attr), addr_len(q->source));
-            q->found = q->found || addr_contains(&network, q->source);
+        if (rule->action == FR_ACT_TO_TBL && from != NULL &&
+            mnl_attr_get_payload_len(from) == addr_len(source)) {
+            memcpy(network.ip.bytes, mnl_attr_get_payload(from), addr_len(source));
+            *found = addr_contains(&network, source);
         }
     }
-    return MNL_CB_OK;
-}
-
-/*
- * Store in *ret whether a rule selects a routing table for this source address. Returns 0 or an
- * errno.
- */
-static int
-find_rule(const struct addr *source, bool *ret)
-{
-    struct rule_query q = {.source = source};
-    int error = EINTR;
-
-    for (int i = 0; error == EINTR && i < DUMP_TRIES; i++) {
-        struct netlink_request request;
-        struct fib_rule_hdr *rule =
-            netlink_request_init(&request, RTM_GETRULE, NLM_F_DUMP, sizeof(*rule));
-
-        rule->family = (uint8_t)source->family;
-        q = (struct rule_query){.source = source};
-        error = netlink_exchange(&request, on_rule, &q);
-    }
-    *ret = q.found;
     return error;
 }
 
 int
 routing_replies_leave_by(const struct addr *source, int index, char other[IFNAMSIZ], struct err *e)
 {
-    bool has_rule = false;
     int by = 0;
-    int error = default_interface(source->family, &by);
+    int error = find_default_interface(source->family, &by);
+    bool leave_by_index = by == 0 || by == index;
 
-    if (error == 0 && by != 0 && by != index) {
-        error = find_rule(source, &has_rule);
+    if (error == 0 && !leave_by_index) {
+        error = find_rule(source, &leave_by_index);
     }
     if (error != 0) {
         return err_set(e, ERR_SYSTEM, "cannot read this host's routing: %s", strerror(error));
     }
-    if (by == 0 || by == index || has_rule) {
-        return 1;
-    }
-    if (if_indextoname((unsigned)by, other) == NULL) {
+    if (!leave_by_index && if_indextoname((unsigned)by, other) == NULL) {
         (void)snprintf(other, IFNAMSIZ, "%d", by);
     }
-    return 0;
+    return leave_by_index;
 }

@@ -34,7 +34,7 @@ LIBRARY_USERS = {
     "openssl/": {"sha256.c"},
     "json-c/": {"json.c"},
     "libxml/": {"xml.c"},
-    "libmnl/": {"netlink.h", "netif.c", "routing.c"},
+    "libmnl/": {"netlink.h"},
     "resolv.h": {"resolver.c"},
 }
 

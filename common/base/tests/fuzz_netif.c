@@ -76,7 +76,7 @@ say_link(int rc, const struct netif_link *link, const struct err *e, struct buf 
     FUZZ_CHECK(strnlen(link->name, sizeof(link->name)) < sizeof(link->name));
     FUZZ_CHECK(strnlen(link->mac, sizeof(link->mac)) < sizeof(link->mac));
     FUZZ_CHECK(strspn(link->mac, "0123456789abcdef:") == strlen(link->mac));
-    fuzz_say(trace, "%d %s %s %d\n", link->index, link->name, link->mac, link->up);
+    fuzz_say(trace, "%d %s %s\n", link->index, link->name, link->mac);
 }
 
 static void

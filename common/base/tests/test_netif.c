@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Test netif.c and routing.c with the real kernel, in a network namespace of their own. */
 #include "tests/harness.h"
 
 #include "base/netif.h"
+#include "base/netlink.h"
+#include "base/routing.h"
 
-#include <libmnl/libmnl.h>
-#include <linux/if_link.h>
-#include <linux/rtnetlink.h>
+#include <linux/fib_rules.h>
 #include <linux/veth.h>
 #include <netinet/ether.h>
 #include <sys/ioctl.h>
@@ -15,139 +16,73 @@
 #define MAC_A "02:00:00:00:00:0a"
 #define MAC_B "02:00:00:00:00:0b"
 
+#define CREATE (NLM_F_ACK | NLM_F_CREATE | NLM_F_EXCL)
+
 /* "a0" and "b0" are the ends of a veth pair, "lo" the loopback of a new network namespace. */
 static bool have_net;
 static int a0;
 static int b0;
 
-/* A request of the test's own, so that what is tested does not prepare its test. */
-struct nl_request {
-    struct nlmsghdr *header;
-    _Alignas(struct nlmsghdr) char data[1024];
-};
-
-static void *
-nl_init(struct nl_request *q, uint16_t type, uint16_t flags, size_t extra)
+static struct addr
+address(const char *text)
 {
-    memset(q, 0, sizeof(*q));
-    q->header = mnl_nlmsg_put_header(q->data);
-    q->header->nlmsg_type = type;
-    q->header->nlmsg_flags = NLM_F_REQUEST | NLM_F_ACK | flags;
-    q->header->nlmsg_seq = 7;
-    return mnl_nlmsg_put_extra_header(q->header, extra);
-}
+    struct addr a = {0};
 
-/* 0 or an errno. */
-static int
-nl_send(const struct nl_request *q)
-{
-    _Alignas(struct nlmsghdr) char answer[4096];
-    struct mnl_socket *s = mnl_socket_open2(NETLINK_ROUTE, SOCK_CLOEXEC);
-    int error = 0;
-    ssize_t n = 0;
-
-    assert_non_null(s);
-    assert_int_equal(mnl_socket_bind(s, 0, MNL_SOCKET_AUTOPID), 0);
-    assert_true(mnl_socket_sendto(s, q->header, q->header->nlmsg_len) > 0);
-    n = mnl_socket_recvfrom(s, answer, sizeof(answer));
-    assert_true(n > 0);
-    if (mnl_cb_run(answer, (size_t)n, 7, mnl_socket_get_portid(s), NULL, NULL) < 0) {
-        error = errno;
-    }
-    (void)mnl_socket_close(s);
-    return error;
+    assert_true(addr_parse(text, &a));
+    return a;
 }
 
 static void
-put_mac(struct nl_request *q, const char *text)
+put_name_and_mac(struct nlmsghdr *h, const char *name, const char *mac)
 {
-    struct ether_addr mac;
-
-    assert_non_null(ether_aton_r(text, &mac));
-    mnl_attr_put(q->header, IFLA_ADDRESS, sizeof(mac), &mac);
+    mnl_attr_put_strz(h, IFLA_IFNAME, name);
+    if (mac != NULL) {
+        mnl_attr_put(h, IFLA_ADDRESS, sizeof(struct ether_addr), ether_aton(mac));
+    }
 }
 
+/* Add a "veth" with the peer b0, a "vlan" on a0, or a "bridge". Returns 0 or an errno. */
 static int
-add_veth(const char *name, const char *mac, const char *peer, const char *peer_mac)
+add_link(const char *kind, const char *name, const char *mac, uint16_t vlan_id)
 {
     struct ifinfomsg none = {.ifi_family = AF_UNSPEC};
-    struct nl_request q;
-    struct nlattr *info = NULL;
-    struct nlattr *data = NULL;
-    struct nlattr *other = NULL;
-
-    (void)nl_init(&q, RTM_NEWLINK, NLM_F_CREATE | NLM_F_EXCL, sizeof(struct ifinfomsg));
-    mnl_attr_put_strz(q.header, IFLA_IFNAME, name);
-    put_mac(&q, mac);
-    info = mnl_attr_nest_start(q.header, IFLA_LINKINFO);
-    mnl_attr_put_str(q.header, IFLA_INFO_KIND, "veth");
-    data = mnl_attr_nest_start(q.header, IFLA_INFO_DATA);
-    other = mnl_attr_nest_start(q.header, VETH_INFO_PEER);
-    memcpy(mnl_nlmsg_put_extra_header(q.header, sizeof(none)), &none, sizeof(none));
-    mnl_attr_put_strz(q.header, IFLA_IFNAME, peer);
-    put_mac(&q, peer_mac);
-    mnl_attr_nest_end(q.header, other);
-    mnl_attr_nest_end(q.header, data);
-    mnl_attr_nest_end(q.header, info);
-    return nl_send(&q);
-}
-
-static int
-add_vlan(const char *name, int lower, uint16_t id)
-{
-    struct nl_request q;
+    OCF_NETLINK struct netlink n;
     struct nlattr *info = NULL;
     struct nlattr *data = NULL;
 
-    (void)nl_init(&q, RTM_NEWLINK, NLM_F_CREATE | NLM_F_EXCL, sizeof(struct ifinfomsg));
-    mnl_attr_put_strz(q.header, IFLA_IFNAME, name);
-    mnl_attr_put_u32(q.header, IFLA_LINK, (uint32_t)lower);
-    info = mnl_attr_nest_start(q.header, IFLA_LINKINFO);
-    mnl_attr_put_str(q.header, IFLA_INFO_KIND, "vlan");
-    data = mnl_attr_nest_start(q.header, IFLA_INFO_DATA);
-    mnl_attr_put_u16(q.header, IFLA_VLAN_ID, id);
-    mnl_attr_nest_end(q.header, data);
-    mnl_attr_nest_end(q.header, info);
-    return nl_send(&q);
+    netlink_init(&n, RTM_NEWLINK, CREATE, &none, sizeof(none));
+    put_name_and_mac(n.request, name, mac);
+    if (vlan_id != 0) {
+        mnl_attr_put_u32(n.request, IFLA_LINK, (uint32_t)a0);
+    }
+    info = mnl_attr_nest_start(n.request, IFLA_LINKINFO);
+    mnl_attr_put_str(n.request, IFLA_INFO_KIND, kind);
+    data = mnl_attr_nest_start(n.request, IFLA_INFO_DATA);
+    if (vlan_id != 0) {
+        mnl_attr_put_u16(n.request, IFLA_VLAN_ID, vlan_id);
+    } else if (strcmp(kind, "veth") == 0) {
+        struct nlattr *peer = mnl_attr_nest_start(n.request, VETH_INFO_PEER);
+
+        (void)mnl_nlmsg_put_extra_header(n.request, sizeof(none));
+        put_name_and_mac(n.request, "b0", MAC_B);
+        mnl_attr_nest_end(n.request, peer);
+    }
+    mnl_attr_nest_end(n.request, data);
+    mnl_attr_nest_end(n.request, info);
+    return netlink_send(&n);
 }
 
+/* RTM_SETLINK: up or down, with a master (0 for none). RTM_DELLINK: delete the link. */
 static int
-add_bridge(const char *name, const char *mac)
+change_link(uint16_t type, int index, bool up, int master)
 {
-    struct nl_request q;
-    struct nlattr *info = NULL;
+    struct ifinfomsg info = {
+        .ifi_index = index, .ifi_flags = up ? IFF_UP : 0, .ifi_change = IFF_UP};
+    OCF_NETLINK struct netlink n;
 
-    (void)nl_init(&q, RTM_NEWLINK, NLM_F_CREATE | NLM_F_EXCL, sizeof(struct ifinfomsg));
-    mnl_attr_put_strz(q.header, IFLA_IFNAME, name);
-    put_mac(&q, mac);
-    info = mnl_attr_nest_start(q.header, IFLA_LINKINFO);
-    mnl_attr_put_str(q.header, IFLA_INFO_KIND, "bridge");
-    mnl_attr_nest_end(q.header, info);
-    return nl_send(&q);
-}
-
-/* Change a link: up or down, and its master (0 for none). */
-static int
-change_link(int index, bool up, int master)
-{
-    struct nl_request q;
-    struct ifinfomsg *info = nl_init(&q, RTM_SETLINK, 0, sizeof(*info));
-
-    info->ifi_index = index;
-    info->ifi_flags = up ? IFF_UP : 0;
-    info->ifi_change = IFF_UP;
-    mnl_attr_put_u32(q.header, IFLA_MASTER, (uint32_t)master);
-    return nl_send(&q);
-}
-
-static int
-del_link(int index)
-{
-    struct nl_request q;
-    struct ifinfomsg *info = nl_init(&q, RTM_DELLINK, 0, sizeof(*info));
-
-    info->ifi_index = index;
-    return nl_send(&q);
+    netlink_init(&n, type, NLM_F_ACK, &info, sizeof(info));
+    mnl_attr_put_u32(n.request, IFLA_MASTER, (uint32_t)master);
+    return netlink_send(&n);
 }
 
 struct address {
@@ -161,22 +96,27 @@ struct address {
 static int
 change_address(uint16_t type, const struct address *a)
 {
-    struct nl_request q;
-    struct addr local = {0};
-    struct addr peer = {0};
-    struct ifaddrmsg *info =
-        nl_init(&q, type, type == RTM_NEWADDR ? NLM_F_CREATE | NLM_F_EXCL : 0, sizeof(*info));
+    struct addr local = address(a->local);
+    struct addr peer = a->peer == NULL ? local : address(a->peer);
+    struct ifaddrmsg info = {.ifa_family = (uint8_t)local.family,
+                             .ifa_index = (uint32_t)a->index,
+                             .ifa_prefixlen = a->prefix_len,
+                             .ifa_flags = a->flags};
+    OCF_NETLINK struct netlink n;
 
-    assert_true(addr_parse(a->local, &local));
-    peer = local;
-    assert_true(a->peer == NULL || addr_parse(a->peer, &peer));
-    info->ifa_family = (uint8_t)local.family;
-    info->ifa_index = (uint32_t)a->index;
-    info->ifa_prefixlen = a->prefix_len;
-    info->ifa_flags = a->flags;
-    mnl_attr_put(q.header, IFA_LOCAL, addr_len(&local), local.ip.bytes);
-    mnl_attr_put(q.header, IFA_ADDRESS, addr_len(&peer), peer.ip.bytes);
-    return nl_send(&q);
+    netlink_init(&n, type, type == RTM_NEWADDR ? CREATE : NLM_F_ACK, &info, sizeof(info));
+    mnl_attr_put(n.request, IFA_LOCAL, addr_len(&local), local.ip.bytes);
+    mnl_attr_put(n.request, IFA_ADDRESS, addr_len(&peer), peer.ip.bytes);
+    return netlink_send(&n);
+}
+
+static void
+add_with_prefix(const char *text, int index, uint8_t prefix_len)
+{
+    struct address a = {
+        .local = text, .index = index, .prefix_len = prefix_len, .flags = IFA_F_NODAD};
+
+    assert_int_equal(change_address(RTM_NEWADDR, &a), 0);
 }
 
 static int
@@ -189,13 +129,14 @@ enter(void **state)
         return 0;
     }
     lo = (int)if_nametoindex("lo");
-    if (add_veth("a0", MAC_A, "b0", MAC_B) != 0 || change_link(lo, true, 0) != 0) {
+    if (add_link("veth", "a0", MAC_A, 0) != 0 || change_link(RTM_SETLINK, lo, true, 0) != 0) {
         print_message("[  NOTE    ] cannot make a veth pair\n");
         return 0;
     }
     a0 = (int)if_nametoindex("a0");
     b0 = (int)if_nametoindex("b0");
-    have_net = change_link(a0, true, 0) == 0 && change_link(b0, true, 0) == 0;
+    have_net =
+        change_link(RTM_SETLINK, a0, true, 0) == 0 && change_link(RTM_SETLINK, b0, true, 0) == 0;
     return 0;
 }
 
@@ -205,15 +146,6 @@ need_net(void)
     if (!have_net) {
         skip(); /* the reason was printed by enter() */
     }
-}
-
-static struct addr
-address(const char *text)
-{
-    struct addr a = {0};
-
-    assert_true(addr_parse(text, &a));
-    return a;
 }
 
 /* What netif_has_addr() says of an address on any link. */
@@ -246,7 +178,7 @@ del(const char *text)
 }
 
 static void
-netif_by_name_known_fills_link(void **state)
+netif_known_name_or_mac_fills_link(void **state)
 {
     struct netif_link link = {0};
     struct err e = {0};
@@ -257,7 +189,9 @@ netif_by_name_known_fills_link(void **state)
     assert_int_equal(link.index, a0);
     assert_string_equal(link.name, "a0");
     assert_string_equal(link.mac, MAC_A);
-    assert_true(link.up);
+    assert_int_equal(netif_by_mac("02:00:00:00:00:0B", &link, &e), 0); /* in any case */
+    assert_int_equal(link.index, b0);
+    assert_string_equal(link.mac, MAC_B);
 }
 
 /* Newer systems name an interface eth0 and ens5 at the same time. */
@@ -265,21 +199,20 @@ static void
 netif_by_name_alternative_name_finds(void **state)
 {
     static const char longest[] = "a-name-that-is-longer-than-the-15-characters-of-a-first-name";
-    struct ifinfomsg *info = NULL;
+    struct ifinfomsg info = {.ifi_index = b0};
     struct netif_link link = {0};
     struct nlattr *list = NULL;
-    struct nl_request q;
+    OCF_NETLINK struct netlink n = {0};
     struct err e = {0};
 
     (void)state;
     need_net();
-    info = nl_init(&q, RTM_NEWLINKPROP, NLM_F_CREATE | NLM_F_EXCL, sizeof(*info));
-    info->ifi_index = b0;
-    list = mnl_attr_nest_start(q.header, IFLA_PROP_LIST);
-    mnl_attr_put_strz(q.header, IFLA_ALT_IFNAME, "ens6");
-    mnl_attr_put_strz(q.header, IFLA_ALT_IFNAME, longest);
-    mnl_attr_nest_end(q.header, list);
-    assert_int_equal(nl_send(&q), 0);
+    netlink_init(&n, RTM_NEWLINKPROP, CREATE, &info, sizeof(info));
+    list = mnl_attr_nest_start(n.request, IFLA_PROP_LIST);
+    mnl_attr_put_strz(n.request, IFLA_ALT_IFNAME, "ens6");
+    mnl_attr_put_strz(n.request, IFLA_ALT_IFNAME, longest);
+    mnl_attr_nest_end(n.request, list);
+    assert_int_equal(netlink_send(&n), 0);
     assert_int_equal(netif_by_name("ens6", &link, &e), 0);
     assert_int_equal(link.index, b0);
     assert_string_equal(link.name, "b0");
@@ -291,56 +224,21 @@ netif_by_name_alternative_name_finds(void **state)
 static void
 netif_by_name_unknown_names_the_links(void **state)
 {
+    static const char *const similar[] = {"", "a", "a00", "A0", "a0 "};
     struct netif_link link = {.index = 99};
     struct err e = {0};
 
     (void)state;
     need_net();
+    for (size_t i = 0; i < ARRAY_LEN(similar); i++) {
+        assert_int_equal(netif_by_name(similar[i], &link, NULL), -ERR_NO_LINK);
+    }
     assert_int_equal(netif_by_name("eth9", &link, &e), -ERR_NO_LINK);
     assert_int_equal(link.index, 99);
     assert_non_null(strstr(e.text, "named \"eth9\""));
     assert_non_null(strstr(e.text, "a0"));
     assert_non_null(strstr(e.text, "b0"));
     assert_non_null(strstr(e.text, "lo"));
-}
-
-static void
-netif_by_name_prefix_or_empty_is_unknown(void **state)
-{
-    static const char *const names[] = {"", "a", "a00", "A0", "a0 "};
-    struct netif_link link = {0};
-
-    (void)state;
-    need_net();
-    for (size_t i = 0; i < ARRAY_LEN(names); i++) {
-        assert_int_equal(netif_by_name(names[i], &link, NULL), -ERR_NO_LINK);
-    }
-}
-
-static void
-netif_by_name_link_down_tells(void **state)
-{
-    struct netif_link link = {0};
-
-    (void)state;
-    need_net();
-    assert_int_equal(change_link(b0, false, 0), 0);
-    assert_int_equal(netif_by_name("b0", &link, NULL), 0);
-    assert_false(link.up);
-    assert_int_equal(change_link(b0, true, 0), 0);
-}
-
-static void
-netif_by_mac_any_case_finds(void **state)
-{
-    struct netif_link link = {0};
-    struct err e = {0};
-
-    (void)state;
-    need_net();
-    assert_int_equal(netif_by_mac("02:00:00:00:00:0B", &link, &e), 0);
-    assert_int_equal(link.index, b0);
-    assert_string_equal(link.mac, MAC_B);
 }
 
 static void
@@ -373,16 +271,16 @@ netif_by_mac_vlans_on_it_finds_lower(void **state)
 
     (void)state;
     need_net();
-    error = add_vlan("a0.7", a0, 7);
+    error = add_link("vlan", "a0.7", NULL, 7);
     if (error != 0) {
         print_message("no VLANs in this kernel: %s\n", strerror(error));
         skip();
     }
-    assert_int_equal(add_vlan("a0.8", a0, 8), 0);
+    assert_int_equal(add_link("vlan", "a0.8", NULL, 8), 0);
     assert_int_equal(netif_by_mac(MAC_A, &link, NULL), 0);
     assert_string_equal(link.name, "a0");
-    assert_int_equal(del_link((int)if_nametoindex("a0.7")), 0);
-    assert_int_equal(del_link((int)if_nametoindex("a0.8")), 0);
+    assert_int_equal(change_link(RTM_DELLINK, (int)if_nametoindex("a0.7"), false, 0), 0);
+    assert_int_equal(change_link(RTM_DELLINK, (int)if_nametoindex("a0.8"), false, 0), 0);
 }
 
 static void
@@ -394,21 +292,21 @@ netif_by_mac_bridge_over_it_finds_port(void **state)
 
     (void)state;
     need_net();
-    error = add_bridge("br0", MAC_A);
+    error = add_link("bridge", "br0", MAC_A, 0);
     if (error != 0) {
         print_message("no bridges in this kernel: %s\n", strerror(error));
         skip();
     }
     bridge = (int)if_nametoindex("br0");
-    assert_int_equal(change_link(a0, true, bridge), 0);
+    assert_int_equal(change_link(RTM_SETLINK, a0, true, bridge), 0);
     assert_int_equal(netif_by_mac(MAC_A, &link, NULL), 0);
     assert_string_equal(link.name, "a0");
-    assert_int_equal(change_link(a0, true, 0), 0);
-    assert_int_equal(del_link(bridge), 0);
+    assert_int_equal(change_link(RTM_SETLINK, a0, true, 0), 0);
+    assert_int_equal(change_link(RTM_DELLINK, bridge, false, 0), 0);
 }
 
 static void
-netif_has_addr_absent_is_0(void **state)
+netif_absent_address_is_not_found_and_can_be_removed(void **state)
 {
     struct addr a = address("10.1.0.10");
     struct netif_hit hit = {.index = 99};
@@ -419,6 +317,8 @@ netif_has_addr_absent_is_0(void **state)
     assert_int_equal(netif_has_addr(&a, 0, &hit, &e), 0);
     assert_int_equal(hit.index, 99);
     assert_int_equal(has("2001:db8::1", 0), 0);
+    del("10.1.0.10");
+    del("2001:db8::1");
 }
 
 static void
@@ -480,12 +380,12 @@ netif_has_addr_tentative_is_absent_and_add_mends_it(void **state)
     (void)state;
     need_net();
     /* Without a carrier, duplicate address detection does not begin: tentative for good. */
-    assert_int_equal(change_link(b0, false, 0), 0);
+    assert_int_equal(change_link(RTM_SETLINK, b0, false, 0), 0);
     assert_int_equal(change_address(RTM_NEWADDR, &t), 0);
     assert_int_equal(has("2001:db8::77", 0), 0);
     add("2001:db8::77", a0, NULL);
     assert_int_equal(has("2001:db8::77", a0), 1);
-    assert_int_equal(change_link(b0, true, 0), 0);
+    assert_int_equal(change_link(RTM_SETLINK, b0, true, 0), 0);
     del("2001:db8::77");
 }
 
@@ -500,10 +400,7 @@ netif_has_addr_many_addresses_reads_all_chunks(void **state)
     need_net();
     for (int i = 0; i < 2000; i++) {
         (void)snprintf(text, sizeof(text), "10.9.%d.%d", i / 256, i % 256);
-        assert_int_equal(
-            change_address(RTM_NEWADDR,
-                           &(struct address){.local = text, .index = a0, .prefix_len = 32}),
-            0);
+        add_with_prefix(text, a0, 32);
     }
     assert_int_equal(netif_has_addr(&last, 0, &hit, NULL), 1);
     assert_int_equal(has("10.9.7.208", 0), 0);
@@ -584,11 +481,7 @@ netif_add_addr_v6_is_usable_at_once_but_no_source(void **state)
     need_net();
     add("2001:db8::1", a0, NULL);
     assert_int_equal(has("2001:db8::1", a0), 1);
-    assert_int_equal(change_address(RTM_NEWADDR, &(struct address){.local = "2001:db8::5",
-                                                                   .index = a0,
-                                                                   .prefix_len = 64,
-                                                                   .flags = IFA_F_NODAD}),
-                     0);
+    add_with_prefix("2001:db8::5", a0, 64);
     fd = socket(AF_INET6, SOCK_DGRAM | SOCK_CLOEXEC, 0);
     there.sin6_addr = peer.ip.v6;
     assert_int_equal(connect(fd, (struct sockaddr *)&there, sizeof(there)), 0);
@@ -632,29 +525,14 @@ netif_add_addr_v6_switched_off_says_so(void **state)
 }
 
 static void
-netif_del_addr_absent_is_success(void **state)
-{
-    (void)state;
-    need_net();
-    del("10.1.0.10");
-    del("2001:db8::1");
-}
-
-static void
 netif_del_addr_on_two_links_with_other_prefixes_removes_all(void **state)
 {
     (void)state;
     need_net();
     add("10.1.0.10", a0, NULL);
     add("10.1.0.11", a0, NULL);
-    assert_int_equal(
-        change_address(RTM_NEWADDR,
-                       &(struct address){.local = "10.1.0.10", .index = a0, .prefix_len = 24}),
-        0);
-    assert_int_equal(
-        change_address(RTM_NEWADDR,
-                       &(struct address){.local = "10.1.0.10", .index = b0, .prefix_len = 16}),
-        0);
+    add_with_prefix("10.1.0.10", a0, 24);
+    add_with_prefix("10.1.0.10", b0, 16);
     del("10.1.0.10");
     assert_int_equal(has("10.1.0.11", a0), 1);
     del("10.1.0.11");
@@ -667,11 +545,41 @@ netif_del_addr_v6_tentative_removes(void **state)
 
     (void)state;
     need_net();
-    assert_int_equal(change_link(b0, false, 0), 0);
+    assert_int_equal(change_link(RTM_SETLINK, b0, false, 0), 0);
     assert_int_equal(change_address(RTM_NEWADDR, &t), 0);
     del("2001:db8::77");
     assert_int_equal(change_address(RTM_DELADDR, &t), EADDRNOTAVAIL);
-    assert_int_equal(change_link(b0, true, 0), 0);
+    assert_int_equal(change_link(RTM_SETLINK, b0, true, 0), 0);
+}
+
+static void
+routing_replies_follow_default_route_unless_a_rule_has_the_source(void **state)
+{
+    struct rtmsg route = {.rtm_family = AF_INET,
+                          .rtm_table = RT_TABLE_MAIN,
+                          .rtm_scope = RT_SCOPE_LINK,
+                          .rtm_type = RTN_UNICAST};
+    struct fib_rule_hdr rule = {
+        .family = AF_INET, .src_len = 24, .table = 7, .action = FR_ACT_TO_TBL};
+    struct addr vip = address("10.1.0.10");
+    struct addr outside = address("10.1.1.10");
+    char other[IFNAMSIZ] = "";
+    OCF_NETLINK struct netlink n = {0};
+
+    (void)state;
+    need_net();
+    assert_int_equal(routing_replies_leave_by(&vip, a0, other, NULL), 1); /* no default route */
+    netlink_init(&n, RTM_NEWROUTE, CREATE, &route, sizeof(route));
+    mnl_attr_put_u32(n.request, RTA_OIF, (uint32_t)b0);
+    assert_int_equal(netlink_send(&n), 0);
+    assert_int_equal(routing_replies_leave_by(&vip, b0, other, NULL), 1);
+    assert_int_equal(routing_replies_leave_by(&vip, a0, other, NULL), 0);
+    assert_string_equal(other, "b0");
+    netlink_init(&n, RTM_NEWRULE, CREATE, &rule, sizeof(rule));
+    mnl_attr_put(n.request, FRA_SRC, addr_len(&vip), address("10.1.0.0").ip.bytes);
+    assert_int_equal(netlink_send(&n), 0);
+    assert_int_equal(routing_replies_leave_by(&vip, a0, other, NULL), 1);
+    assert_int_equal(routing_replies_leave_by(&outside, a0, other, NULL), 0);
 }
 
 static void
@@ -704,16 +612,13 @@ int
 main(void)
 {
     static const struct CMUnitTest tests[] = {
-        cmocka_unit_test(netif_by_name_known_fills_link),
+        cmocka_unit_test(netif_known_name_or_mac_fills_link),
         cmocka_unit_test(netif_by_name_alternative_name_finds),
         cmocka_unit_test(netif_by_name_unknown_names_the_links),
-        cmocka_unit_test(netif_by_name_prefix_or_empty_is_unknown),
-        cmocka_unit_test(netif_by_name_link_down_tells),
-        cmocka_unit_test(netif_by_mac_any_case_finds),
         cmocka_unit_test(netif_by_mac_unknown_or_malformed_is_no_link),
         cmocka_unit_test(netif_by_mac_vlans_on_it_finds_lower),
         cmocka_unit_test(netif_by_mac_bridge_over_it_finds_port),
-        cmocka_unit_test(netif_has_addr_absent_is_0),
+        cmocka_unit_test(netif_absent_address_is_not_found_and_can_be_removed),
         cmocka_unit_test(netif_has_addr_compares_exactly),
         cmocka_unit_test(netif_has_addr_other_link_depends_on_index),
         cmocka_unit_test(netif_has_addr_peer_is_not_ours),
@@ -725,9 +630,9 @@ main(void)
         cmocka_unit_test(netif_add_addr_v6_is_usable_at_once_but_no_source),
         cmocka_unit_test(netif_add_addr_no_such_link_tells),
         cmocka_unit_test(netif_add_addr_v6_switched_off_says_so),
-        cmocka_unit_test(netif_del_addr_absent_is_success),
         cmocka_unit_test(netif_del_addr_on_two_links_with_other_prefixes_removes_all),
         cmocka_unit_test(netif_del_addr_v6_tentative_removes),
+        cmocka_unit_test(routing_replies_follow_default_route_unless_a_rule_has_the_source),
         cmocka_unit_test(netif_no_descriptor_left_fails),
     };
 
