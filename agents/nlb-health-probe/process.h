@@ -2,9 +2,9 @@
 #ifndef OCF_AWS_BACKGROUND_PROCESS_H
 #define OCF_AWS_BACKGROUND_PROCESS_H
 
-#include "base/cache.h"
 #include "base/deadline.h"
 #include "base/sha256.h"
+#include "base/state.h"
 
 #include <sys/types.h>
 

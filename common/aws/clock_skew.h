@@ -2,8 +2,8 @@
 #ifndef OCF_AWS_CLOCK_SKEW_H
 #define OCF_AWS_CLOCK_SKEW_H
 
-#include "base/cache.h"
 #include "base/deadline.h"
+#include "base/state.h"
 
 /*
  * The difference between AWS's clock and this host's clock. AWS refuses signatures with a wrong

@@ -4,7 +4,7 @@
 
 #include "aws/call.h"
 #include "aws/imds.h"
-#include "base/cache.h"
+#include "base/state.h"
 
 /*
  * Credentials for AWS calls. The first of these that exists is used:

@@ -3,7 +3,7 @@
 #define OCF_AWS_IMDS_H
 
 #include "aws/http.h"
-#include "base/cache.h"
+#include "base/state.h"
 
 /*
  * The EC2 instance metadata service (IMDS). Only version 2 is used: a session token is fetched

@@ -2,8 +2,8 @@
 #ifndef OCF_AWS_ROUTE53_RATE_H
 #define OCF_AWS_ROUTE53_RATE_H
 
-#include "base/cache.h"
 #include "base/deadline.h"
+#include "base/state.h"
 
 /*
  * A limit of calls per second for all agents of this node together. Some quotas apply to a whole

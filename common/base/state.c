@@ -1,14 +1,107 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Keep data in the node's state directory that must not be lost silently: each failure is reported.
- * cache.c has the data that can be fetched again.
+ * Keep entries in the node's state directory. Readers never see half of an entry, and refuse what
+ * is damaged or open to other users. Later releases read these files, so never change their format:
+ *
+ *   file name  SHA-256 of the key, in hex
+ *   content    "ocf-aws cache 1 LENGTH SHA256\n" and LENGTH bytes; empty after state_touch()
  */
 #include "base/state.h"
 
+#include "base/deadline.h"
+#include "base/log.h"
+#include "base/sha256.h"
+
+#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <string.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <sys/random.h>
 #include <sys/stat.h>
+
+#define DEFAULT_RSCTMP "/run/resource-agents"
+
+#define MAGIC      "ocf-aws cache 1"
+#define HEADER_LEN (sizeof(MAGIC " 0123456789abcdef \n") - 1 + 2 * SHA256_LEN)
+
+/* A link is not followed, and a FIFO does not make open() wait for its other end. */
+#define FILE_ONLY (O_NOFOLLOW | O_NONBLOCK)
+
+/*
+ * Temporary files are called ".new-TIME-RANDOM", and sort by time. TIME is of CLOCK_BOOTTIME,
+ * because somebody may set the wall clock, and with it the modification time of the file. Writing a
+ * file takes milliseconds, so an older file was left behind by a writer that was killed.
+ */
+#define TEMP_PREFIX     ".new-"
+#define TEMP_FORMAT     TEMP_PREFIX "%016" PRIx64 "-%016" PRIx64
+#define TEMP_NAME_SIZE  sizeof(TEMP_PREFIX "0123456789abcdef-0123456789abcdef")
+#define TEMP_MAX_AGE_MS UINT64_C(60000)
+
+/* The directory ------------------------------------------------------------------------------ */
+
+/* Open c->dir. Returns 0 or an errno; EPERM: another user owns it or may write to it. */
+static int
+open_private_dir(struct cache *c, const char *parent)
+{
+    struct stat st;
+
+    if (access(parent, F_OK) < 0 && mkdir(parent, 0755) < 0 && errno != EEXIST) {
+        return errno;
+    }
+    (void)mkdir(c->dir, S_ISVTX | 0700); /* open() fails if there is no directory afterwards */
+    c->dir_fd = open(c->dir, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
+    if (c->dir_fd < 0 || fstat(c->dir_fd, &st) < 0) {
+        return errno;
+    }
+    if (st.st_uid != geteuid() || (st.st_mode & (S_IWGRP | S_IWOTH)) != 0) {
+        return EPERM;
+    }
+    c->records_starts = (st.st_mode & S_ISVTX) != 0;
+    /*
+     * If other users could only read the directory, it is safe to correct its mode: they cannot
+     * have created files in it, and the files themselves have mode 0600.
+     */
+    if ((st.st_mode & 0777) != 0700 && fchmod(c->dir_fd, (st.st_mode & S_ISVTX) | 0700) == 0) {
+        log_notice("%s was readable by other users: mode changed to 0700", c->dir);
+        return 0;
+    }
+    return (st.st_mode & 077) == 0 ? 0 : EPERM;
+}
+
+void
+cache_open(struct cache *c, const char *rsctmp)
+{
+    static const char not_private[] =
+        "another user owns it or can write to it; chown it to root and chmod 0700";
+    const char *parent = rsctmp == NULL || rsctmp[0] == '\0' ? DEFAULT_RSCTMP : rsctmp;
+    int error = ENAMETOOLONG;
+
+    *c = (struct cache){.dir_fd = -1};
+    if (snprintf(c->dir, sizeof(c->dir), "%s/ocf-aws", parent) < (int)sizeof(c->dir)) {
+        error = open_private_dir(c, parent);
+    }
+    if (error != 0) {
+        cache_close(c);
+        c->missing = error == ENOENT;
+        (void)snprintf(c->why, sizeof(c->why), "%s",
+                       error == EPERM ? not_private : strerror(error));
+        log_debug("cache %s is not used: %s", c->dir, c->why);
+    }
+}
+
+void
+cache_close(struct cache *c)
+{
+    base_close_p(&c->dir_fd);
+    c->dir_fd = -1;
+}
+
+bool
+state_has_start_records(const struct cache *c)
+{
+    return c->dir_fd >= 0 && c->records_starts && faccessat(c->dir_fd, ".", W_OK, 0) == 0;
+}
 
 /* Compute the file name of a key; fail when the directory cannot be used. */
 static int
@@ -17,44 +110,34 @@ find_name(const struct cache *c, const char *key, char ret[SHA256_HEX_SIZE], str
     if (c->dir_fd < 0) {
         return err_set(e, ERR_SYSTEM, "cannot use %s: %s", c->dir, c->why);
     }
-    return entry_file_name(key, ret) < 0 ? err_set(e, ERR_SYSTEM, "cannot compute SHA-256") : 0;
+    if (sha256_hex(key, strlen(key), ret) < 0) {
+        return err_set(e, ERR_SYSTEM, "cannot compute SHA-256");
+    }
+    return 0;
 }
+
+static int
+fail(const struct cache *c, const char *what, const char *name, int error, struct err *e)
+{
+    return err_set(e, ERR_SYSTEM, "cannot %s %s: %s (%s)", what, c->dir, strerror(error), name);
+}
+
+/* The existence of an entry ------------------------------------------------------------------ */
 
 int
 state_has(const struct cache *c, const char *key, struct err *e)
 {
     char name[SHA256_HEX_SIZE];
     struct stat st;
-    int rc = c->missing ? 0 : find_name(c, key, name, e);
 
-    if (rc < 0 || c->missing) {
-        return rc;
+    if (c->missing) {
+        return 0;
     }
+    TRY(find_name(c, key, name, e));
     if (fstatat(c->dir_fd, name, &st, AT_SYMLINK_NOFOLLOW) == 0) {
         return 1;
     }
-    return errno == ENOENT
-               ? 0
-               : err_set(e, ERR_SYSTEM, "cannot read %s: %s (%s)", c->dir, strerror(errno), name);
-}
-
-int
-state_store(const struct cache *c, const char *key, const void *data, size_t len, struct err *e)
-{
-    char name[SHA256_HEX_SIZE];
-    int rc = find_name(c, key, name, e);
-    int error = 0;
-
-    if (rc < 0) {
-        return rc;
-    }
-    if (len > CACHE_ENTRY_MAX) {
-        return err_set(e, ERR_BUG, "state of %zu bytes is larger than %d", len, CACHE_ENTRY_MAX);
-    }
-    error = entry_file_write(c->dir_fd, name, data, len);
-    return error == 0 ? 0
-                      : err_set(e, ERR_SYSTEM, "cannot write to %s: %s (%s)", c->dir,
-                                strerror(error), name);
+    return errno == ENOENT ? 0 : fail(c, "read", name, errno, e);
 }
 
 int
@@ -62,59 +145,192 @@ state_touch(const struct cache *c, const char *key, struct err *e)
 {
     char name[SHA256_HEX_SIZE];
     OCF_CLOSE int fd = -1;
-    int rc = find_name(c, key, name, e);
 
-    if (rc < 0) {
-        return rc;
-    }
-    /* O_NONBLOCK: opening a FIFO would otherwise wait for a reader. */
-    fd = openat(c->dir_fd, name, O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK, 0600);
-    return fd >= 0 ? 0
-                   : err_set(e, ERR_SYSTEM, "cannot create a file in %s: %s (%s)", c->dir,
-                             strerror(errno), name);
-}
-
-static int
-report_remove_error(const struct cache *c, const char *name, int error, struct err *e)
-{
-    return err_set(e, ERR_SYSTEM, "cannot remove a file in %s: %s (%s)", c->dir, strerror(error),
-                   name);
+    TRY(find_name(c, key, name, e));
+    fd = openat(c->dir_fd, name, O_WRONLY | O_CREAT | FILE_ONLY | O_CLOEXEC, 0600);
+    return fd >= 0 ? 0 : fail(c, "create a file in", name, errno, e);
 }
 
 int
 state_remove(const struct cache *c, const char *key, struct err *e)
 {
     char name[SHA256_HEX_SIZE];
-    struct stat st;
-    int rc = c->missing ? 0 : find_name(c, key, name, e);
     int error = 0;
 
-    if (rc < 0 || c->missing || unlinkat(c->dir_fd, name, 0) == 0) {
-        return rc;
+    if (c->missing) {
+        return 0;
+    }
+    TRY(find_name(c, key, name, e));
+    if (unlinkat(c->dir_fd, name, 0) == 0 || errno == ENOENT) {
+        return 0;
     }
     error = errno;
     /* On a read-only file system unlinkat() fails with EROFS even if the file does not exist. */
-    if (fstatat(c->dir_fd, name, &st, AT_SYMLINK_NOFOLLOW) < 0 && errno == ENOENT) {
-        return 0;
-    }
-    return report_remove_error(c, name, error, e);
+    return state_has(c, key, NULL) == 0 ? 0 : fail(c, "remove a file in", name, error, e);
 }
 
 int
 state_check_removable(const struct cache *c, const char *key, struct err *e)
 {
     char name[SHA256_HEX_SIZE];
-    int rc = find_name(c, key, name, e);
 
-    if (rc == 0 &&
-        (faccessat(c->dir_fd, ".", W_OK, 0) < 0 || faccessat(c->dir_fd, name, W_OK, 0) < 0)) {
-        rc = report_remove_error(c, name, errno, e);
+    TRY(find_name(c, key, name, e));
+    if (faccessat(c->dir_fd, ".", W_OK, 0) < 0 || faccessat(c->dir_fd, name, W_OK, 0) < 0) {
+        return fail(c, "remove a file in", name, errno, e);
     }
-    return rc;
+    return 0;
+}
+
+void
+cache_drop(const struct cache *c, const char *key)
+{
+    struct err e;
+
+    if (c->dir_fd >= 0 && state_remove(c, key, &e) < 0) {
+        log_debug("%s", e.text);
+    }
+}
+
+/* The content of an entry -------------------------------------------------------------------- */
+
+static bool
+make_header(const void *data, size_t len, char ret[HEADER_LEN + 1])
+{
+    char digest[SHA256_HEX_SIZE];
+
+    return sha256_hex(data, len, digest) == 0 &&
+           snprintf(ret, HEADER_LEN + 1, MAGIC " %016zx %s\n", len, digest) == HEADER_LEN;
+}
+
+/*
+ * Read a regular file that only this user can access. Its header is not parsed, but compared with
+ * the header that its content must have.
+ */
+static bool
+read_intact(int fd, struct buf *file)
+{
+    char header[HEADER_LEN + 1];
+    struct stat st;
+
+    if (fstat(fd, &st) < 0 || !S_ISREG(st.st_mode) || st.st_uid != geteuid() ||
+        (st.st_mode & 077) != 0 || buf_read(file, fd) < 0 || file->len < HEADER_LEN) {
+        return false;
+    }
+    return make_header(file->data + HEADER_LEN, file->len - HEADER_LEN, header) &&
+           memcmp(file->data, header, HEADER_LEN) == 0;
 }
 
 bool
-state_has_start_records(const struct cache *c)
+cache_get(const struct cache *c, const char *key, struct buf *ret)
 {
-    return c->dir_fd >= 0 && c->records_starts && faccessat(c->dir_fd, ".", W_OK, 0) == 0;
+    char name[SHA256_HEX_SIZE];
+    OCF_BUF struct buf file = BUF_INIT_SECRET(HEADER_LEN + CACHE_ENTRY_MAX);
+    OCF_CLOSE int fd = -1;
+
+    if (find_name(c, key, name, NULL) < 0) {
+        return false;
+    }
+    fd = openat(c->dir_fd, name, O_RDONLY | FILE_ONLY | O_CLOEXEC);
+    if (fd >= 0 && read_intact(fd, &file)) {
+        return buf_add(ret, file.data + HEADER_LEN, file.len - HEADER_LEN) == 0;
+    }
+    if (fd >= 0 || errno != ENOENT) {
+        log_debug("cannot read %s/%s: %s", c->dir, name,
+                  fd >= 0 ? "damaged, or accessible to other users" : strerror(errno));
+    }
+    return false;
+}
+
+/* A time in the future is from before the last boot, which has set CLOCK_BOOTTIME to 0. */
+static int
+is_stale_temp(const struct dirent *file)
+{
+    uint64_t now_ms = 0;
+    char first[TEMP_NAME_SIZE];
+    char end[TEMP_NAME_SIZE];
+
+    if (strncmp(file->d_name, TEMP_PREFIX, strlen(TEMP_PREFIX)) != 0) {
+        return false;
+    }
+    now_ms = clock_system.mono_ms(NULL);
+    (void)snprintf(first, sizeof(first), TEMP_FORMAT,
+                   now_ms > TEMP_MAX_AGE_MS ? now_ms - TEMP_MAX_AGE_MS : 0, UINT64_C(0));
+    (void)snprintf(end, sizeof(end), TEMP_FORMAT, now_ms + TEMP_MAX_AGE_MS, UINT64_C(0));
+    return strcmp(file->d_name, first) < 0 || strcmp(file->d_name, end) >= 0;
+}
+
+static void
+delete_stale_temps(int dir_fd)
+{
+    OCF_FREE struct dirent **stale = NULL;
+    int n = scandirat(dir_fd, ".", &stale, is_stale_temp, NULL);
+
+    for (int i = 0; i < n; i++) {
+        (void)unlinkat(dir_fd, stale[i]->d_name, 0);
+        free(stale[i]);
+    }
+}
+
+/*
+ * Write a temporary file, and rename it. There is no fsync(), because the directory is on tmpfs.
+ * Returns 0 or an errno.
+ */
+static int
+replace_file(int dir_fd, const char *name, const struct buf *file)
+{
+    char temp[TEMP_NAME_SIZE];
+    uint64_t unique = 0;
+    OCF_CLOSE int fd = -1;
+    int error = 0;
+
+    if (getrandom(&unique, sizeof(unique), 0) < 0) {
+        return errno;
+    }
+    (void)snprintf(temp, sizeof(temp), TEMP_FORMAT, clock_system.mono_ms(NULL), unique);
+    fd = openat(dir_fd, temp, O_WRONLY | O_CREAT | O_EXCL | FILE_ONLY | O_CLOEXEC, 0600);
+    if (fd < 0) {
+        return errno;
+    }
+    errno = ENOSPC; /* write() sets no errno if there is room for a part of the file */
+    if (write(fd, file->data, file->len) != (ssize_t)file->len ||
+        renameat(dir_fd, temp, dir_fd, name) < 0) {
+        error = errno;
+        (void)unlinkat(dir_fd, temp, 0);
+    }
+    return error;
+}
+
+int
+state_store(const struct cache *c, const char *key, const void *data, size_t len, struct err *e)
+{
+    char name[SHA256_HEX_SIZE];
+    char header[HEADER_LEN + 1];
+    OCF_BUF struct buf file = BUF_INIT_SECRET(HEADER_LEN + CACHE_ENTRY_MAX);
+    int error = 0;
+
+    TRY(find_name(c, key, name, e));
+    if (!make_header(data, len, header)) {
+        return fail(c, "write to", name, EBADMSG, e);
+    }
+    buf_adds(&file, header);
+    if (buf_add(&file, data, len) < 0) {
+        return err_set(e, ERR_BUG, "state of %zu bytes is larger than %d", len, CACHE_ENTRY_MAX);
+    }
+    delete_stale_temps(c->dir_fd);
+    error = replace_file(c->dir_fd, name, &file);
+    if (error == ENOENT) {
+        /* This process was suspended for so long that another one deleted its temporary file. */
+        error = replace_file(c->dir_fd, name, &file);
+    }
+    return error == 0 ? 0 : fail(c, "write to", name, error, e);
+}
+
+void
+cache_put(const struct cache *c, const char *key, const void *data, size_t len)
+{
+    struct err e;
+
+    if (c->dir_fd >= 0 && state_store(c, key, data, len, &e) < 0) {
+        log_debug("%s", e.text);
+    }
 }

@@ -2,12 +2,16 @@
 #ifndef OCF_AWS_STATE_H
 #define OCF_AWS_STATE_H
 
-#include "base/cache.h"
+#include "base/buffer.h"
+#include "base/error.h"
 
 /*
- * State that an agent relies on, such as whether a resource was started here. The state is stored
- * on this node, in the same directory as the cache (see cache.h). Unlike the functions of the
- * cache, the functions of this file report each failure. Read an entry's content with cache_get().
+ * The state directory of a node has entries that outlive one run of an agent: a file for each key.
+ * It is $HA_RSCTMP/ocf-aws, by default /run/resource-agents/ocf-aws, so a reboot clears it.
+ *
+ * The state_*() functions report each failure. They are for what an agent relies on, such as
+ * whether a resource was started here. The cache_*() functions only log a failure at debug level.
+ * They are for what can be fetched again, such as credentials. cache_get() reads both.
  *
  * An upgrade leaves resources running, so later releases must be able to read what earlier releases
  * have written: never rename a key, and use a new key when the meaning of a value changes. The
@@ -37,6 +41,41 @@
  * The listener of nlb-health-probe keeps files of its own in this directory: see its process.h and
  * control.h.
  */
+
+#define CACHE_ENTRY_MAX 262144 /* maximum length of the content of an entry, in bytes */
+
+/* The state directory of this node, after cache_open(). */
+struct cache {
+    int dir_fd;          /* -1: the directory cannot be used, and every cache_get() is a miss */
+    bool missing;        /* the directory does not exist and cannot be created */
+    bool records_starts; /* the sticky bit is set, see state_has_start_records() */
+    char dir[160];       /* path of the directory, for messages */
+    char why[128];       /* reason why dir_fd is -1 */
+};
+
+/*!
+ * \brief Open the state directory
+ *
+ * Creates the directory and \p rsctmp itself, but not the directories above it. A directory is not
+ * used (dir_fd is -1) if it is a symbolic link, belongs to another user or is writable by other
+ * users.
+ *
+ * \param[in] rsctmp  value of HA_RSCTMP; NULL or "": the default
+ */
+void cache_open(struct cache *c, const char *rsctmp);
+
+void cache_close(struct cache *c);
+
+/*!
+ * \brief Read an entry
+ *
+ * \param[in]  key  any string; the file name is the hash of the key
+ * \param[out] ret  the content is appended; unchanged by a miss. Use a secret buffer for a secret
+ *
+ * \return true for a hit; false for a miss. A damaged file is a miss, and so is a file that another
+ *         user owns or can access.
+ */
+bool cache_get(const struct cache *c, const char *key, struct buf *ret);
 
 /*!
  * \brief Check whether an entry exists
@@ -84,5 +123,11 @@ int state_check_removable(const struct cache *c, const char *key, struct err *e)
  * result is false, because new starts cannot be recorded.
  */
 bool state_has_start_records(const struct cache *c);
+
+/*! \brief As state_store(), but a failure is only logged. */
+void cache_put(const struct cache *c, const char *key, const void *data, size_t len);
+
+/*! \brief As state_remove(), but a failure is only logged. */
+void cache_drop(const struct cache *c, const char *key);
 
 #endif

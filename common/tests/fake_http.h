@@ -5,7 +5,7 @@
 #include "harness.h"
 
 #include "aws/call.h"
-#include "base/cache.h"
+#include "base/state.h"
 
 #include <limits.h>
 

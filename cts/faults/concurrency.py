@@ -31,7 +31,7 @@ FIRST_PORT = 4000
 # factor is up to 1.9.
 REREAD, REFUSED = 1.25, 3
 RECURRING = {"interval_ms": INTERVAL_MS}
-# See common/base/cache.c.
+# See common/base/state.c.
 _HEADER = re.compile(rb"ocf-aws cache 1 ([0-9a-f]{16}) ([0-9a-f]{64})\n")
 
 

@@ -63,7 +63,7 @@ LATE_S = 20
 TRIES = 5
 # The timeout of one attempt; a slow region must not fail these tests.
 PATIENCE = "10s"
-# The start time of the writer in the name of a temporary file: see common/base/cache.c.
+# The start time of the writer in the name of a temporary file: see common/base/state.c.
 AGED = re.compile(r"-[0-9a-f]{16}-")
 
 

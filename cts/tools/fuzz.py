@@ -32,11 +32,11 @@ AT_ONCE = 2 * (os.cpu_count() or 1)
 
 # Modules that parse external data.
 PARSERS = (
-    *("address", "cache", "call", "control", "credential_providers", "credentials"),
-    *("deferred_store", "entry_file", "errors", "state", "text"),
+    *("address", "call", "control", "credential_providers", "credentials"),
+    *("deferred_store", "errors", "state", "text"),
     *("dns_name", "ec2", "ec2_addresses", "ec2_transit_gateways", "elbv2", "endpoint", "error"),
     *("fields", "hosted_zone", "http", "http_probe", "http_retry", "imds", "instance", "json"),
-    *("netif", "param", "parse", "profile", "region_cache", "resolver"),
+    *("netif", "netlink", "param", "parse", "profile", "region_cache", "resolver"),
     *("return_path", "route53", "route53_rate", "route_history", "sigv4", "sts", "xml"),
 )
 

@@ -2,7 +2,6 @@
 /* Fuzz a file in the state directory, both as a whole file and as the value of an entry. */
 #include "tests/fuzz.h"
 
-#include "base/cache.h"
 #include "base/sha256.h"
 #include "base/state.h"
 

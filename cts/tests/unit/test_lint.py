@@ -28,7 +28,7 @@ def messages(check, name: str, text: str) -> list[str]:
             '1: common/base/ must not include "aws/ec2.h", which is in a higher layer',
         ),
         (
-            "common/base/cache.h",
+            "common/base/state.h",
             '\n#include "aws/imds.h"\n',
             '2: common/base/ must not include "aws/imds.h", which is in a higher layer',
         ),
@@ -77,7 +77,7 @@ def test_layers_bad_include_is_found(name: str, text: str, message: str) -> None
 @pytest.mark.parametrize(
     ("name", "text"),
     [
-        ("common/base/cache.c", '#include "base/cache.h"\n#include "base/log.h"\n'),
+        ("common/base/state.c", '#include "base/state.h"\n#include "base/log.h"\n'),
         ("common/vip/vip.c", '#include "ocf/agent.h"\n#include "base/netif.h"\n'),
         ("common/aws/http.c", "#include <curl/curl.h>\n#include <string.h>\n"),
         ("agents/x/x.c", '#include "ocf/agent.h"\n#include "vip/vip.h"\n#include "plan.h"\n'),
