@@ -2,9 +2,10 @@
 /* Parse, compare and print IP addresses and networks. netif.c adds them to this host. */
 #include "base/address.h"
 
+#include "base/parse.h"
+
 #include <arpa/inet.h>
 #include <stdio.h>
-#include <string.h>
 
 size_t
 addr_len(const struct addr *a)
@@ -27,38 +28,15 @@ addr_parse(const char *text, struct addr *ret)
     return true;
 }
 
-/* Whether all bits after the first `prefix_len` bits of the address are zero. */
-static bool
-host_bits_clear(const struct addr *a, unsigned prefix_len)
+/* The network with this prefix length that contains the address. */
+static struct addr
+network_of(struct addr a, uint8_t prefix_len)
 {
-    for (size_t i = 0; i < addr_len(a); i++) {
-        unsigned bits = prefix_len > i * 8 ? prefix_len - (unsigned)(i * 8) : 0;
-        unsigned mask = bits >= 8 ? 0 : 0xffU >> bits;
-
-        if ((a->ip.bytes[i] & mask) != 0) {
-            return false;
-        }
+    for (size_t i = prefix_len / 8; i < addr_len(&a); i++) {
+        a.ip.bytes[i] &= i == prefix_len / 8 ? 0xff00 >> prefix_len % 8 : 0;
     }
-    return true;
-}
-
-static bool
-parse_prefix_len(const char *text, unsigned max, unsigned *ret)
-{
-    unsigned value = 0;
-    size_t len = strlen(text);
-
-    if (len < 1 || len > 3 || (len > 1 && text[0] == '0')) {
-        return false;
-    }
-    for (size_t i = 0; i < len; i++) {
-        if (text[i] < '0' || text[i] > '9') {
-            return false;
-        }
-        value = value * 10 + (unsigned)(text[i] - '0');
-    }
-    *ret = value;
-    return value <= max;
+    a.prefix_len = prefix_len;
+    return a;
 }
 
 bool
@@ -67,18 +45,22 @@ addr_parse_cidr(const char *text, struct addr *ret)
     char host[INET6_ADDRSTRLEN] = "";
     const char *slash = strchr(text, '/');
     struct addr a = {0};
-    unsigned prefix_len = 0;
+    struct addr network;
+    uint64_t prefix_len = 0;
 
     if (slash == NULL || (size_t)(slash - text) >= sizeof(host)) {
         return false;
     }
     memcpy(host, text, (size_t)(slash - text));
-    if (!addr_parse(host, &a) || !parse_prefix_len(slash + 1, a.prefix_len, &prefix_len) ||
-        !host_bits_clear(&a, prefix_len)) {
+    if (!addr_parse(host, &a) || !parse_number(slash + 1, &prefix_len) ||
+        prefix_len > a.prefix_len || (slash[1] == '0' && slash[2] != '\0')) {
         return false;
     }
-    a.prefix_len = (uint8_t)prefix_len;
-    *ret = a;
+    network = network_of(a, (uint8_t)prefix_len);
+    if (memcmp(&network.ip, &a.ip, addr_len(&a)) != 0) {
+        return false; /* host bits are set */
+    }
+    *ret = network;
     return true;
 }
 
@@ -92,18 +74,10 @@ addr_equal(const struct addr *a, const struct addr *b)
 bool
 addr_contains(const struct addr *net, const struct addr *a)
 {
-    struct addr difference = *a;
+    struct addr first = network_of(*net, net->prefix_len);
+    struct addr second = network_of(*a, net->prefix_len);
 
-    if (net->family != a->family || net->prefix_len > a->prefix_len) {
-        return false;
-    }
-    for (size_t i = 0; i < addr_len(a); i++) {
-        unsigned bits = net->prefix_len > i * 8 ? net->prefix_len - (unsigned)(i * 8) : 0;
-        unsigned mask = bits >= 8 ? 0xff : 0xffU & ~(0xffU >> bits);
-
-        difference.ip.bytes[i] = (uint8_t)((a->ip.bytes[i] ^ net->ip.bytes[i]) & mask);
-    }
-    return host_bits_clear(&difference, 0);
+    return net->prefix_len <= a->prefix_len && addr_equal(&first, &second);
 }
 
 const char *
@@ -142,10 +116,7 @@ addr_text(const struct addr *a, char out[ADDR_TEXT_MAX])
 const char *
 addr_cidr_text(const struct addr *a, char out[ADDR_TEXT_MAX])
 {
-    char text[ADDR_TEXT_MAX];
-
-    (void)snprintf(out, ADDR_TEXT_MAX, "%.*s/%hhu", INET6_ADDRSTRLEN, addr_text(a, text),
-                   a->prefix_len);
+    (void)snprintf(out, ADDR_TEXT_MAX, "%.*s/%hhu", INET6_ADDRSTRLEN, ADDR_TEXT(a), a->prefix_len);
     return out;
 }
 

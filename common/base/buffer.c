@@ -9,55 +9,42 @@
 
 #include <assert.h>
 #include <errno.h>
-#include <stdarg.h>
 #include <stdio.h>
-#include <string.h>
+#include <sys/param.h>
+
+#define FIRST_SIZE 64
 
 static void
-wipe_and_free(struct buf *b)
+wipe(const struct buf *b)
 {
     if (b->data != NULL && b->secret) {
         explicit_bzero(b->data, b->cap);
     }
-    free(b->data);
 }
 
 /*
- * Make room for `extra` more bytes and the NUL. A secret buffer is not grown with realloc(), which
- * could leave a copy of the secret in memory.
+ * Make room for `extra` more bytes and the NUL. realloc() is not used, because it could leave a
+ * copy of a secret in memory.
  */
 static int
 reserve(struct buf *b, size_t extra)
 {
-    size_t need = 0;
-    size_t cap = b->cap == 0 ? 64 : b->cap;
+    size_t cap = 0;
     char *data = NULL;
 
     assert(b->max > 0 && b->max < SIZE_MAX / 2);
-    if (b->overflowed || extra > b->max || b->len > b->max - extra) {
+    if (b->overflowed || extra > b->max - b->len) {
         b->overflowed = true;
         return -ERR_TOO_BIG;
     }
-    need = b->len + extra + 1;
-    if (need <= b->cap) {
-        return 0;
+    if (b->len + extra >= b->cap) {
+        cap = MIN(MAX(2 * (b->len + extra), FIRST_SIZE), b->max) + 1;
+        data = memcpy(must_have(malloc(cap)), buf_str(b), b->len + 1);
+        wipe(b);
+        free(b->data);
+        b->data = data;
+        b->cap = cap;
     }
-    while (cap < need) {
-        cap *= 2;
-    }
-    if (cap > b->max + 1) {
-        cap = b->max + 1;
-    }
-    data = must_have(b->secret ? malloc(cap) : realloc(b->data, cap));
-    if (b->secret) {
-        if (b->len > 0) {
-            memcpy(data, b->data, b->len);
-        }
-        wipe_and_free(b);
-    }
-    b->data = data;
-    b->cap = cap;
-    b->data[b->len] = '\0';
     return 0;
 }
 
@@ -88,10 +75,7 @@ buf_addf(struct buf *b, const char *format, ...)
     va_start(args, format);
     need = vsnprintf(NULL, 0, format, args);
     va_end(args);
-    if (need < 0) {
-        return -ERR_BUG;
-    }
-    TRY(reserve(b, (size_t)need));
+    TRY(reserve(b, (size_t)need)); /* -1, for a text beyond INT_MAX, does not fit either */
     va_start(args, format);
     (void)vsnprintf(b->data + b->len, (size_t)need + 1, format, args);
     va_end(args);
@@ -103,22 +87,14 @@ int
 buf_read(struct buf *b, int fd)
 {
     char chunk[4096];
+    ssize_t n = 0;
     int rc = 0;
 
-    while (rc == 0) {
-        ssize_t n = read(fd, chunk, sizeof(chunk));
-
-        if (n == 0) {
-            break;
-        }
-        if (n > 0) {
-            rc = buf_add(b, chunk, (size_t)n);
-        } else if (errno != EINTR) {
-            rc = -ERR_SYSTEM;
-        }
+    while (rc == 0 && (n = TEMP_FAILURE_RETRY(read(fd, chunk, sizeof(chunk)))) > 0) {
+        rc = buf_add(b, chunk, (size_t)n);
     }
     explicit_bzero(chunk, sizeof(chunk));
-    return rc;
+    return n < 0 ? -ERR_SYSTEM : rc;
 }
 
 static bool
@@ -146,28 +122,15 @@ buf_add_uri(struct buf *b, const char *s, const char *keep)
 int
 buf_add_xml(struct buf *b, const char *s)
 {
-    int rc = 0;
+    static const char special[] = "&<>\"";
+    static const char *const entities[] = {"&amp;", "&lt;", "&gt;", "&quot;"};
 
-    for (; rc == 0 && *s != '\0'; s++) {
-        switch (*s) {
-        case '&':
-            rc = buf_adds(b, "&amp;");
-            break;
-        case '<':
-            rc = buf_adds(b, "&lt;");
-            break;
-        case '>':
-            rc = buf_adds(b, "&gt;");
-            break;
-        case '"':
-            rc = buf_adds(b, "&quot;");
-            break;
-        default:
-            rc = buf_add(b, s, 1);
-            break;
-        }
+    for (const char *at = strpbrk(s, special); at != NULL; at = strpbrk(s, special)) {
+        buf_add(b, s, (size_t)(at - s));
+        buf_adds(b, entities[strchr(special, *at) - special]);
+        s = at + 1;
     }
-    return b->overflowed ? -ERR_TOO_BIG : rc;
+    return buf_adds(b, s);
 }
 
 const char *
@@ -179,10 +142,8 @@ buf_str(const struct buf *b)
 void
 buf_clear(struct buf *b)
 {
+    wipe(b);
     if (b->data != NULL) {
-        if (b->secret) {
-            explicit_bzero(b->data, b->cap);
-        }
         b->data[0] = '\0';
     }
     b->len = 0;
@@ -192,17 +153,15 @@ buf_clear(struct buf *b)
 char *
 buf_steal(struct buf *b)
 {
-    char *data = b->data;
-
-    b->data = NULL;
     b->len = 0;
     b->cap = 0;
-    return data;
+    return OCF_STEAL(b->data);
 }
 
 void
 buf_done(struct buf *b)
 {
-    wipe_and_free(b);
+    wipe(b);
+    free(b->data);
     *b = (struct buf){.max = b->max, .secret = b->secret};
 }

@@ -32,24 +32,9 @@ system_wall_s(void *arg)
 static int
 system_sleep_ms(void *arg, uint64_t ms, int cancel_fd)
 {
-    uint64_t until = system_mono_ms(arg) + ms;
+    int rc = deadline_poll(deadline_in(&clock_system, arg, ms, cancel_fd), -1, 0);
 
-    for (;;) {
-        struct pollfd p = {.fd = cancel_fd, .events = POLLIN};
-        uint64_t now = system_mono_ms(arg);
-        int n = 0;
-
-        if (now >= until) {
-            return 0;
-        }
-        n = poll(&p, 1, until - now > 60 * MS_PER_S ? 60 * (int)MS_PER_S : (int)(until - now));
-        if (n > 0) {
-            return -ERR_CANCELLED;
-        }
-        if (n < 0 && errno != EINTR) {
-            return -ERR_SYSTEM;
-        }
-    }
+    return rc == -ERR_TIMEOUT ? 0 : rc;
 }
 
 const struct clock_ops clock_system = {
@@ -58,27 +43,21 @@ const struct clock_ops clock_system = {
     .sleep_ms = system_sleep_ms,
 };
 
-/* The time `ms` after `now_ms`; UINT64_MAX if the sum is too large. */
-static uint64_t
-later(uint64_t now_ms, uint64_t ms)
-{
-    return ms > UINT64_MAX - now_ms ? UINT64_MAX : now_ms + ms;
-}
-
 struct deadline
 deadline_in(const struct clock_ops *ops, void *arg, uint64_t ms, int cancel_fd)
 {
-    return (struct deadline){
-        .ops = ops, .arg = arg, .at_ms = later(ops->mono_ms(arg), ms), .cancel_fd = cancel_fd};
+    struct deadline never = {.ops = ops, .arg = arg, .at_ms = UINT64_MAX, .cancel_fd = cancel_fd};
+
+    return deadline_cap(never, ms);
 }
 
 struct deadline
 deadline_cap(struct deadline d, uint64_t ms)
 {
-    uint64_t at_ms = later(deadline_now_ms(d), ms);
+    uint64_t now = deadline_now_ms(d);
 
-    if (at_ms < d.at_ms) {
-        d.at_ms = at_ms;
+    if (now < d.at_ms && ms < d.at_ms - now) {
+        d.at_ms = now + ms;
     }
     return d;
 }

@@ -8,7 +8,6 @@
 #include "base/text.h"
 
 #include <stdio.h>
-#include <string.h>
 
 struct err_row {
     enum err_class class;
@@ -44,18 +43,16 @@ err_text(int code)
 int
 err_set(struct err *e, enum err_code code, const char *format, ...)
 {
-    char text[ERR_TEXT_MAX];
+    struct err fresh = {.code = -(int)code};
     va_list args;
 
     if (e != NULL) {
         va_start(args, format);
-        (void)vsnprintf(text, sizeof(text), format, args);
+        text_format_line(fresh.text, sizeof(fresh.text), format, args);
         va_end(args);
-        memset(e, 0, sizeof(*e));
-        e->code = -(int)code;
-        text_one_line(text, e->text, sizeof(e->text));
+        *e = fresh; /* last, because an argument may point into `e` */
     }
-    return -(int)code;
+    return fresh.code;
 }
 
 int
@@ -67,13 +64,11 @@ err_of(struct err *e, int code)
 int
 err_advise(struct err *e, const char *format, ...)
 {
-    char text[ERR_ADVICE_MAX];
     va_list args;
 
     va_start(args, format);
-    (void)vsnprintf(text, sizeof(text), format, args);
+    text_format_line(e->advice, sizeof(e->advice), format, args);
     va_end(args);
-    text_one_line(text, e->advice, sizeof(e->advice));
     return e->code;
 }
 

@@ -2,8 +2,6 @@
 /* Split the lines of state files into words. The callers check the words. */
 #include "base/fields.h"
 
-#include <string.h>
-
 size_t
 fields_next_line(const char **rest, char fields[FIELDS_MAX][FIELD_MAX])
 {

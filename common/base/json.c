@@ -4,7 +4,6 @@
 
 #include <json-c/json.h>
 #include <limits.h>
-#include <string.h>
 
 #define DEPTH_MAX 8
 
@@ -44,10 +43,7 @@ parse(const char *text, size_t len, enum json_type type, struct json **ret, stru
     if (len == 0 || len > INT_MAX) {
         return err_set(e, ERR_MALFORMED, "empty answer where a JSON %s is expected", what);
     }
-    tokener = json_tokener_new_ex(DEPTH_MAX);
-    if (tokener == NULL) {
-        return err_set(e, ERR_NOMEM, "out of memory");
-    }
+    tokener = must_have(json_tokener_new_ex(DEPTH_MAX));
     json_tokener_set_flags(tokener, JSON_TOKENER_STRICT);
     object = json_tokener_parse_ex(tokener, text, (int)len);
     complete = is_ascii(text, len) && json_tokener_get_error(tokener) == json_tokener_success;
@@ -75,31 +71,15 @@ json_parse_array(const char *text, size_t len, struct json **ret, struct err *e)
 const struct json *
 json_at(const struct json *array, size_t i)
 {
-    struct json_object *o = object_of(array);
-
-    return i < json_object_array_length(o) ? (const struct json *)json_object_array_get_idx(o, i)
-                                           : NULL;
+    return (const struct json *)json_object_array_get_idx(object_of(array), i);
 }
 
 const char *
 json_string(const struct json *j, const char *key)
 {
-    struct json_object *value = NULL;
+    struct json_object *value = json_object_object_get(object_of(j), key);
 
-    if (!json_object_object_get_ex(object_of(j), key, &value) ||
-        !json_object_is_type(value, json_type_string)) {
-        return NULL;
-    }
-    return json_object_get_string(value);
-}
-
-static void
-wipe_value(struct json_object *o)
-{
-    if (json_object_is_type(o, json_type_string)) {
-        explicit_bzero((void *)(uintptr_t)json_object_get_string(o),
-                       (size_t)json_object_get_string_len(o));
-    }
+    return json_object_is_type(value, json_type_string) ? json_object_get_string(value) : NULL;
 }
 
 void
@@ -111,7 +91,10 @@ json_free(struct json *j)
         json_object_object_foreach(o, key, value)
         {
             (void)key;
-            wipe_value(value);
+            if (json_object_is_type(value, json_type_string)) {
+                explicit_bzero((void *)(uintptr_t)json_object_get_string(value),
+                               (size_t)json_object_get_string_len(value));
+            }
         }
     }
     (void)json_object_put(o);

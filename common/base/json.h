@@ -3,7 +3,6 @@
 #define OCF_AWS_JSON_H
 
 #include "base/error.h"
-#include "base/macros.h"
 
 /*
  * A parsed JSON object or array, read-only. IMDS and the container credentials endpoint send JSON.
@@ -15,7 +14,7 @@ struct json;
  *
  * \param[out] ret  unchanged on failure; free with json_free()
  *
- * \return 0, -ERR_MALFORMED or -ERR_NOMEM
+ * \return 0 or -ERR_MALFORMED
  */
 int json_parse(const char *text, size_t len, struct json **ret, struct err *e) OCF_MUST_CHECK;
 

@@ -9,13 +9,8 @@
 #include "base/text.h"
 
 #include <fcntl.h>
-#include <stdarg.h>
 #include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-#include <strings.h>
 #include <time.h>
-#include <unistd.h>
 
 #define HELD_MAX 65536
 
@@ -60,8 +55,7 @@ log_write(int priority, const char *function, const char *format, ...)
 {
     static const char *const names[] = {"emerg",   "alert",  "crit", "error",
                                         "warning", "notice", "info", "debug"};
-    char text[1024];
-    char shown[1024];
+    char shown[TEXT_FORMAT_MAX];
     char line[1536];
     char host[65] = "";
     char when[32];
@@ -75,19 +69,16 @@ log_write(int priority, const char *function, const char *format, ...)
         return;
     }
     va_start(args, format);
-    (void)vsnprintf(text, sizeof(text), format, args);
+    text_format_line(shown, sizeof(shown), format, args);
     va_end(args);
-    text_one_line(text, shown, sizeof(shown));
     (void)gethostname(host, sizeof(host) - 1);
     (void)clock_gettime(CLOCK_REALTIME, &now);
     (void)strftime(when, sizeof(when), "%b %d %H:%M:%S", localtime_r(&now.tv_sec, &local));
     n = snprintf(line, sizeof(line), "%s.%03ld %s %-20s[%d] (%s) \t%s: %s\n", when,
                  now.tv_nsec / 1000000, host, name, getpid(), function, names[priority], shown);
-    if (is_held && buf_add(&held, line, (size_t)n) == 0) {
-        return;
+    if (!is_held || buf_add(&held, line, (size_t)n) < 0) {
+        (void)!write(fd, line, (size_t)n); /* one call, because other processes write there, too */
     }
-    /* One call, because other processes write to the same file. */
-    (void)!write(fd, line, (size_t)n);
 }
 
 void

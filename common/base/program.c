@@ -11,71 +11,56 @@
 
 #define POLL_MS 10 /* pause between two checks whether the program has ended */
 
-/* Start a program. `output_fd` becomes its stdout and stderr; -1: /dev/null. */
+/* Start a program. Its output goes to `output_fd`; -1: to /dev/null. Returns 0 or an errno. */
 static int
 spawn(char *const argv[], char *const environment[], int output_fd, pid_t *ret)
 {
     posix_spawn_file_actions_t files;
     posix_spawnattr_t attributes;
-    sigset_t none;
-    sigset_t pipe_signal;
-    int rc = 0;
+    sigset_t signals;
+    int error = 0;
 
     /* An agent blocks signals and ignores SIGPIPE. The program must not inherit that. */
-    (void)sigemptyset(&none);
-    (void)sigemptyset(&pipe_signal);
-    (void)sigaddset(&pipe_signal, SIGPIPE);
-    (void)posix_spawn_file_actions_init(&files);
     (void)posix_spawnattr_init(&attributes);
-    (void)posix_spawnattr_setsigmask(&attributes, &none);
-    (void)posix_spawnattr_setsigdefault(&attributes, &pipe_signal);
     (void)posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF);
-    rc = posix_spawn_file_actions_addopen(&files, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
-    for (int fd = STDOUT_FILENO; fd <= STDERR_FILENO && rc == 0; fd++) {
-        rc = output_fd < 0 ? posix_spawn_file_actions_addopen(&files, fd, "/dev/null", O_WRONLY, 0)
-                           : posix_spawn_file_actions_adddup2(&files, output_fd, fd);
+    (void)sigemptyset(&signals);
+    (void)posix_spawnattr_setsigmask(&attributes, &signals);
+    (void)sigaddset(&signals, SIGPIPE);
+    (void)posix_spawnattr_setsigdefault(&attributes, &signals);
+    if (posix_spawn_file_actions_init(&files) != 0 ||
+        posix_spawn_file_actions_addopen(&files, STDIN_FILENO, "/dev/null", O_RDWR, 0) != 0 ||
+        posix_spawn_file_actions_adddup2(&files, output_fd < 0 ? STDIN_FILENO : output_fd,
+                                         STDOUT_FILENO) != 0 ||
+        posix_spawn_file_actions_adddup2(&files, STDOUT_FILENO, STDERR_FILENO) != 0) {
+        no_memory();
     }
-    rc = rc != 0 ? rc
-                 : posix_spawnp(ret, argv[0], &files, &attributes, argv,
-                                environment == NULL ? environ : environment);
+    error = posix_spawnp(ret, argv[0], &files, &attributes, argv,
+                         environment == NULL ? environ : environment);
     (void)posix_spawnattr_destroy(&attributes);
     (void)posix_spawn_file_actions_destroy(&files);
-    return rc;
+    return error;
 }
 
-/* Read the output until the program closes it. Output for which there is no room is dropped. */
+/* Read the output until the program closes it, and wait for the program's end. */
 static int
-read_output(int fd, struct deadline d, struct buf *output)
+wait_for(pid_t pid, int output_fd, struct deadline d, struct buf *output, int *ret_status)
 {
     char part[4096];
-    ssize_t n = 1;
 
-    while (n > 0 || (n < 0 && errno == EINTR)) {
-        int rc = deadline_poll(d, fd, POLLIN);
+    while (output != NULL) {
+        ssize_t n = 0;
 
-        if (rc < 0) {
-            return rc;
+        TRY(deadline_poll(d, output_fd, POLLIN));
+        n = TEMP_FAILURE_RETRY(read(output_fd, part, sizeof(part)));
+        if (n <= 0) {
+            break;
         }
-        n = read(fd, part, sizeof(part));
-        if (n > 0) {
-            buf_add(output, part, (size_t)n);
-        }
+        buf_add(output, part, (size_t)n);
+    }
+    while (waitpid(pid, ret_status, WNOHANG) == 0) {
+        TRY(deadline_sleep(d, POLL_MS));
     }
     return 0;
-}
-
-/* Wait for the end of a program, unless `rc` already is an error. After an error, kill it. */
-static int
-wait_for(pid_t pid, int rc, struct deadline d, int *ret_status)
-{
-    while (rc == 0 && waitpid(pid, ret_status, WNOHANG) == 0) {
-        rc = deadline_sleep(d, POLL_MS);
-    }
-    if (rc < 0) {
-        (void)kill(pid, SIGKILL);
-        (void)waitpid(pid, ret_status, 0);
-    }
-    return rc;
 }
 
 int
@@ -83,34 +68,28 @@ program_run(char *const argv[], char *const environment[], struct deadline d, st
             struct err *e)
 {
     int pipe_fds[2] = {-1, -1};
+    int error = output != NULL && pipe2(pipe_fds, O_CLOEXEC) < 0 ? errno : 0;
+    OCF_CLOSE int output_fd = pipe_fds[0];
     pid_t pid = 0;
     int status = 0;
     int rc = 0;
 
-    if (output != NULL && pipe2(pipe_fds, O_CLOEXEC) < 0) {
-        return err_set(e, ERR_SYSTEM, "cannot run %s: %s", argv[0], strerror(errno));
+    if (error == 0) {
+        error = spawn(argv, environment, pipe_fds[1], &pid);
+        base_close_p(&pipe_fds[1]);
     }
-    rc = spawn(argv, environment, pipe_fds[1], &pid);
-    if (output != NULL) {
-        (void)close(pipe_fds[1]);
+    if (error != 0) {
+        return err_set(e, ERR_SYSTEM, "cannot run %s: %s", argv[0], strerror(error));
     }
-    if (rc != 0) {
-        rc = err_set(e, ERR_SYSTEM, "cannot run %s: %s", argv[0], strerror(rc));
-    } else {
-        rc = output == NULL ? 0 : read_output(pipe_fds[0], d, output);
-        rc = wait_for(pid, rc, d, &status);
-        if (rc == -ERR_CANCELLED) {
-            (void)err_set(e, ERR_CANCELLED, "%s: ended by a signal", argv[0]);
-        } else if (rc < 0) {
-            rc = err_set(e, ERR_TIMEOUT, "%s does not end in time", argv[0]);
-        } else if (!WIFEXITED(status)) {
-            rc = err_set(e, ERR_SYSTEM, "%s was ended by signal %d", argv[0], WTERMSIG(status));
-        } else {
-            rc = WEXITSTATUS(status);
-        }
+    rc = wait_for(pid, output_fd, d, output, &status);
+    if (rc < 0) {
+        (void)kill(pid, SIGKILL);
+        (void)waitpid(pid, NULL, 0);
+        return rc == -ERR_CANCELLED ? err_set(e, ERR_CANCELLED, "%s: ended by a signal", argv[0])
+                                    : err_set(e, ERR_TIMEOUT, "%s does not end in time", argv[0]);
     }
-    if (output != NULL) {
-        (void)close(pipe_fds[0]);
+    if (!WIFEXITED(status)) {
+        return err_set(e, ERR_SYSTEM, "%s was ended by signal %d", argv[0], WTERMSIG(status));
     }
-    return rc;
+    return WEXITSTATUS(status);
 }

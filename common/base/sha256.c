@@ -7,7 +7,6 @@
 #include <limits.h>
 #include <openssl/evp.h>
 #include <openssl/hmac.h>
-#include <string.h>
 
 void
 sha256_to_hex(const uint8_t digest[SHA256_LEN], char ret[SHA256_HEX_SIZE])

@@ -6,7 +6,6 @@
 #include "base/text.h"
 
 #include <stdio.h>
-#include <string.h>
 
 bool
 text_is_word(const char *text)
@@ -41,86 +40,78 @@ text_after_userinfo(const char *url)
     return at == NULL ? NULL : at + 1;
 }
 
+/* Not in XML are the halves of UTF-16 pairs, U+FFFE, U+FFFF, and numbers beyond Unicode. */
+static bool
+is_in_xml(unsigned c)
+{
+    return c < 0xd800 || (c >= 0xe000 && c <= 0xfffd) || (c >= 0x10000 && c <= 0x10ffff);
+}
+
 /*
- * Length in bytes of the UTF-8 character at s; 0: the bytes are no UTF-8 character, or a character
- * that XML does not allow.
+ * Decode the UTF-8 character at s. Returns its length in bytes; 0: the bytes are no UTF-8
+ * character, or a character that XML does not allow.
  *
- * Source: RFC 3629, section 4; XML 1.0, "Characters".
+ * Source: RFC 3629, section 3; XML 1.0, "Characters".
  */
 static size_t
-character_len(const unsigned char *s)
+decode(const unsigned char *s, unsigned *ret)
 {
+    /* A row for each length: the range of the first byte, and the lowest number that needs it. */
     static const struct {
-        unsigned char first, last; /* range of the first byte */
-        unsigned char low, high;   /* range of the second byte; all later bytes are 80 to BF */
-        size_t len;
-    } rows[] = {
-        {0x00, 0x7f, 0, 0, 1},       {0xc2, 0xdf, 0x80, 0xbf, 2}, {0xe0, 0xe0, 0xa0, 0xbf, 3},
-        {0xe1, 0xec, 0x80, 0xbf, 3}, {0xed, 0xed, 0x80, 0x9f, 3}, {0xee, 0xef, 0x80, 0xbf, 3},
-        {0xf0, 0xf0, 0x90, 0xbf, 4}, {0xf1, 0xf3, 0x80, 0xbf, 4}, {0xf4, 0xf4, 0x80, 0x8f, 4},
-    };
-    size_t len = 0;
+        unsigned first, last, lowest;
+    } forms[] = {{0x00, 0x7f, 0}, {0xc0, 0xdf, 0x80}, {0xe0, 0xef, 0x800}, {0xf0, 0xf7, 0x10000}};
+    size_t more = 0; /* number of bytes after the first one */
+    unsigned c = 0;
 
-    for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
-        if (s[0] >= rows[i].first && s[0] <= rows[i].last &&
-            (rows[i].len == 1 || (s[1] >= rows[i].low && s[1] <= rows[i].high))) {
-            len = rows[i].len;
-        }
+    while (more < ARRAY_LEN(forms) - 1 && s[0] > forms[more].last) {
+        more++;
     }
-    for (size_t i = 2; i < len; i++) {
+    if (s[0] < forms[more].first || s[0] > forms[more].last) {
+        return 0;
+    }
+    c = s[0] - forms[more].first;
+    for (size_t i = 1; i <= more; i++) {
         if ((s[i] & 0xc0) != 0x80) {
             return 0;
         }
+        c = c << 6 | (s[i] & 0x3f);
     }
-    return len == 3 && s[0] == 0xef && s[1] == 0xbf && s[2] >= 0xbe ? 0 : len;
-}
-
-/*
- * Whether the character at s is a control character: C0, DEL or C1. C1 characters are included
- * because terminals can interpret them as the beginning of a command.
- */
-static bool
-is_control(const unsigned char *s)
-{
-    return s[0] < ' ' || s[0] == 0x7f || (s[0] == 0xc2 && s[1] < 0xa0);
-}
-
-/* The Unicode code point of the character at s, which has `len` bytes. */
-static unsigned
-code_point(const unsigned char *s, size_t len)
-{
-    static const unsigned char first_bits[] = {0, 0x7f, 0x1f, 0x0f, 0x07};
-    unsigned found = s[0] & first_bits[len];
-
-    for (size_t i = 1; i < len; i++) {
-        found = found << 6 | (s[i] & 0x3f);
-    }
-    return found;
+    *ret = c;
+    return c >= forms[more].lowest && is_in_xml(c) ? more + 1 : 0;
 }
 
 void
 text_one_line(const char *text, char *out, size_t size)
 {
-    const unsigned char *s = (const unsigned char *)text;
     size_t used = 0;
 
-    while (*s != '\0') {
-        size_t len = character_len(s);
-        char shown[16] = "?";
+    while (*text != '\0') {
+        unsigned c = 0;
+        size_t len = decode((const unsigned char *)text, &c);
+        char shown[16] = {*text};
 
-        if (len > 0 && is_control(s)) {
-            (void)snprintf(shown, sizeof(shown), " ");
-        } else if (len == 1) {
-            (void)snprintf(shown, sizeof(shown), "%c", *s);
+        if (len == 0) {
+            shown[0] = '?';
+        } else if (c < ' ' || (c >= 0x7f && c < 0xa0)) {
+            shown[0] = ' '; /* a terminal may also take a C1 character for a command */
         } else if (len > 1) {
-            (void)snprintf(shown, sizeof(shown), "<U+%04X>", code_point(s, len));
+            (void)snprintf(shown, sizeof(shown), "<U+%04X>", c);
         }
         if (used + strlen(shown) >= size) {
             break;
         }
         memcpy(out + used, shown, strlen(shown));
         used += strlen(shown);
-        s += len == 0 ? 1 : len;
+        text += len == 0 ? 1 : len;
     }
     out[used] = '\0';
+}
+
+void
+text_format_line(char *out, size_t size, const char *format, va_list args)
+{
+    char text[TEXT_FORMAT_MAX];
+
+    (void)vsnprintf(text, sizeof(text), format, args);
+    text_one_line(text, out, size);
 }

@@ -4,6 +4,8 @@
 
 #include "base/macros.h"
 
+#include <stdarg.h>
+
 /*! \brief Check that a text is empty, or printable ASCII without blanks. */
 bool text_is_word(const char *text);
 
@@ -38,5 +40,10 @@ const char *text_after_userinfo(const char *url);
  *                  characters
  */
 void text_one_line(const char *text, char *out, size_t size);
+
+#define TEXT_FORMAT_MAX 1024
+
+/*! \brief Format a text of up to TEXT_FORMAT_MAX bytes, and convert it as text_one_line() does. */
+void text_format_line(char *out, size_t size, const char *format, va_list args) OCF_PRINTF(3, 0);
 
 #endif

@@ -9,7 +9,6 @@
 #include <libxml/xpath.h>
 #include <limits.h>
 #include <stdio.h>
-#include <string.h>
 
 #define PARSE_OPTIONS                                                                              \
     (XML_PARSE_NONET | XML_PARSE_NOERROR | XML_PARSE_NOWARNING | XML_PARSE_NOCDATA)
@@ -24,19 +23,10 @@ doc_of(const struct xml_document *x)
     return (xmlDocPtr)(uintptr_t)x;
 }
 
-static const xmlNode *
-instance_of(const struct xml_node *n)
+static xmlNodePtr
+node_of(const struct xml_node *n)
 {
-    return (const xmlNode *)n;
-}
-
-static const struct xml_node *
-next_element(const xmlNode *n)
-{
-    while (n != NULL && n->type != XML_ELEMENT_NODE) {
-        n = n->next;
-    }
-    return (const struct xml_node *)n;
+    return (xmlNodePtr)(uintptr_t)n;
 }
 
 size_t
@@ -89,63 +79,51 @@ xml_free(struct xml_document *x)
     xmlFreeDoc(doc_of(x));
 }
 
-/*
- * The node after n in document order. The function is not recursive, because the sender of the
- * document chooses its depth.
- */
-static xmlNodePtr
-next_in_document(xmlNodePtr n)
+/* The recursion is bounded, because libxml2 refuses documents with more than 256 levels. */
+static void
+wipe_texts(const xmlNode *parent)
 {
-    if (n->children != NULL && n->type == XML_ELEMENT_NODE) {
-        return n->children;
+    for (const xmlNode *n = parent->children; n != NULL; n = n->next) {
+        if (n->type == XML_ELEMENT_NODE) {
+            wipe_texts(n);
+        } else if (n->type == XML_TEXT_NODE && xmlDictOwns(n->doc->dict, n->content) != 1) {
+            explicit_bzero(n->content, (size_t)xmlStrlen(n->content));
+        }
     }
-    while (n != NULL && n->next == NULL) {
-        n = n->parent;
-    }
-    return n == NULL ? NULL : n->next;
 }
 
 void
 xml_wipe(struct xml_document *x)
 {
-    xmlDocPtr doc = doc_of(x);
-    xmlNodePtr n = doc == NULL ? NULL : doc->children;
-
-    for (; n != NULL; n = next_in_document(n)) {
-        if (n->type == XML_TEXT_NODE && n->content != NULL &&
-            xmlDictOwns(doc->dict, n->content) != 1) {
-            explicit_bzero(n->content, strlen((const char *)n->content));
-        }
+    if (x != NULL) {
+        wipe_texts(xmlDocGetRootElement(doc_of(x)));
     }
 }
 
 const struct xml_node *
 xml_root(const struct xml_document *x, const char *name)
 {
-    const struct xml_node *root = next_element(xmlDocGetRootElement(doc_of(x)));
+    const struct xml_node *root = (const struct xml_node *)xmlDocGetRootElement(doc_of(x));
 
-    if (root == NULL || (name != NULL && strcmp(xml_name(root), name) != 0)) {
-        return NULL;
-    }
-    return root;
+    return root != NULL && (name == NULL || strcmp(xml_name(root), name) == 0) ? root : NULL;
 }
 
 const struct xml_node *
 xml_first(const struct xml_node *n)
 {
-    return n == NULL ? NULL : next_element(instance_of(n)->children);
+    return (const struct xml_node *)xmlFirstElementChild(node_of(n));
 }
 
 const struct xml_node *
 xml_next(const struct xml_node *n)
 {
-    return n == NULL ? NULL : next_element(instance_of(n)->next);
+    return (const struct xml_node *)xmlNextElementSibling(node_of(n));
 }
 
 const char *
 xml_name(const struct xml_node *n)
 {
-    return (const char *)instance_of(n)->name;
+    return (const char *)node_of(n)->name;
 }
 
 const struct xml_node *
@@ -163,33 +141,33 @@ xml_find(const struct xml_node *n, const char *path)
     return n;
 }
 
+/* The first text among a node and those that follow it, which may also be comments. */
+static const char *
+first_text(const xmlNode *n)
+{
+    while (n != NULL && n->type != XML_TEXT_NODE) {
+        n = n->next;
+    }
+    return n == NULL || n->content == NULL ? "" : (const char *)n->content;
+}
+
 const char *
 xml_text(const struct xml_node *n, const char *path)
 {
     const struct xml_node *found = xml_find(n, path);
-    const xmlNode *child = found == NULL ? NULL : instance_of(found)->children;
 
     if (found == NULL) {
         return NULL;
     }
-    if (xml_first(found) != NULL) {
-        return "";
-    }
-    while (child != NULL && child->type != XML_TEXT_NODE) {
-        child = child->next;
-    }
-    return child == NULL || child->content == NULL ? "" : (const char *)child->content;
+    return xml_first(found) == NULL ? first_text(node_of(found)->children) : "";
 }
 
 const char *
 xml_attribute(const struct xml_node *n, const char *name)
 {
-    const xmlAttr *a = xmlHasNsProp(instance_of(n), (const xmlChar *)name, NULL);
+    const xmlAttr *a = xmlHasNsProp(node_of(n), (const xmlChar *)name, NULL);
 
-    if (a == NULL) {
-        return NULL;
-    }
-    return a->children == NULL ? "" : (const char *)a->children->content;
+    return a == NULL ? NULL : first_text(a->children);
 }
 
 bool
@@ -200,23 +178,22 @@ xml_is(const struct xml_node *n, const char *path, const char *text)
     return found != NULL && strcmp(found, text) == 0;
 }
 
-static const struct xml_node **select_all(const struct xml_node *n, const char *format,
-                                          va_list args) OCF_PRINTF(2, 0);
-
-static const struct xml_node **
-select_all(const struct xml_node *n, const char *format, va_list args)
+const struct xml_node **
+xml_select_all(const struct xml_node *n, const char *format, ...)
 {
-    xmlNodePtr from = (xmlNodePtr)(uintptr_t)n;
-    xmlXPathContextPtr context = must_have(xmlXPathNewContext(n == NULL ? NULL : from->doc));
+    xmlXPathContextPtr context = must_have(xmlXPathNewContext(n == NULL ? NULL : node_of(n)->doc));
     OCF_FREE char *path = NULL;
     xmlXPathObjectPtr found = NULL;
     const struct xml_node **ret = NULL;
     int n_found = 0;
+    va_list args;
 
+    va_start(args, format);
     if (vasprintf(&path, format, args) < 0) {
         no_memory();
     }
-    found = xmlXPathNodeEval(from, (const xmlChar *)path, context);
+    va_end(args);
+    found = xmlXPathNodeEval(node_of(n), (const xmlChar *)path, context);
     if (context->lastError.code == XML_ERR_NO_MEMORY) {
         no_memory();
     }
@@ -230,26 +207,11 @@ select_all(const struct xml_node *n, const char *format, va_list args)
     return ret;
 }
 
-const struct xml_node **
-xml_select_all(const struct xml_node *n, const char *format, ...)
-{
-    const struct xml_node **ret = NULL;
-    va_list args;
-
-    va_start(args, format);
-    ret = select_all(n, format, args);
-    va_end(args);
-    return ret;
-}
-
 const struct xml_node *
-xml_select(const struct xml_node *n, const char *format, ...)
+xml_take_first(const struct xml_node **all)
 {
-    OCF_FREE const struct xml_node **all = NULL;
-    va_list args;
+    const struct xml_node *first = all[0];
 
-    va_start(args, format);
-    all = select_all(n, format, args);
-    va_end(args);
-    return all[0];
+    free(all);
+    return first;
 }

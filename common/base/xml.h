@@ -3,7 +3,6 @@
 #define OCF_AWS_XML_H
 
 #include "base/error.h"
-#include "base/macros.h"
 
 /*
  * Read values from an XML answer of AWS. Element names are compared without their namespace. A
@@ -30,7 +29,7 @@ size_t xml_nodes(const char *text, size_t len);
  *
  * \param[out] ret  unchanged on failure; free with xml_free()
  *
- * \return 0; -ERR_MALFORMED; -ERR_TOO_BIG: more than XML_NODES_MAX nodes; -ERR_NOMEM
+ * \return 0; -ERR_MALFORMED; -ERR_TOO_BIG: more than XML_NODES_MAX nodes
  */
 int xml_parse(const char *text, size_t len, struct xml_document **ret,
               struct err *e) OCF_MUST_CHECK;
@@ -84,9 +83,11 @@ bool xml_is(const struct xml_node *n, const char *path, const char *text);
 const struct xml_node **xml_select_all(const struct xml_node *n, const char *format, ...)
     OCF_PRINTF(2, 3);
 
-/*! \brief The first element that xml_select_all() would find; NULL: there is none. */
-const struct xml_node *xml_select(const struct xml_node *n, const char *format, ...)
-    OCF_PRINTF(2, 3);
+/*! \brief Free a result of xml_select_all(), and return its first element. */
+const struct xml_node *xml_take_first(const struct xml_node **all);
+
+/* The first element that xml_select_all() finds; NULL: there is none. */
+#define xml_select(n, ...) xml_take_first(xml_select_all((n), __VA_ARGS__))
 
 static inline void
 xml_free_p(struct xml_document **x)

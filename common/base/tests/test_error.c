@@ -68,26 +68,7 @@ err_set_clears_what_was_known(void **state)
     assert_string_equal(e.aws_code, "");
     assert_string_equal(e.request_id, "");
     assert_string_equal(e.action, "");
-}
-
-static void
-err_set_null_returns_code_only(void **state)
-{
-    (void)state;
     assert_int_equal(err_set(NULL, ERR_TLS, "%s", "text"), -ERR_TLS);
-}
-
-static void
-err_set_long_text_is_cut(void **state)
-{
-    char text[2 * ERR_TEXT_MAX];
-    struct err e = {0};
-
-    (void)state;
-    memset(text, 'x', sizeof(text) - 1);
-    text[sizeof(text) - 1] = '\0';
-    (void)err_set(&e, ERR_TLS, "%s", text);
-    assert_int_equal(strlen(e.text), ERR_TEXT_MAX - 1);
 }
 
 static void
@@ -137,6 +118,34 @@ err_texts_are_ascii(void **state)
 }
 
 static void
+err_of_has_the_text_of_its_code(void **state)
+{
+    struct err e = {.advice = "old"};
+
+    (void)state;
+    assert_int_equal(err_of(&e, -ERR_CANCELLED), -ERR_CANCELLED);
+    assert_int_equal(e.code, -ERR_CANCELLED);
+    assert_string_equal(e.text, "ended by a signal");
+    assert_string_equal(e.advice, "");
+    assert_int_equal(err_of(NULL, -ERR_TOO_BIG), -ERR_TOO_BIG);
+}
+
+static void
+err_advise_is_one_line_beside_the_text(void **state)
+{
+    struct err e = {0};
+
+    (void)state;
+    (void)err_set(&e, ERR_DENIED, "not allowed");
+    assert_int_equal(err_advise(&e, "allow\n%s", "it"), -ERR_DENIED);
+    (void)err_prefix(&e, "rtb-1");
+    assert_string_equal(e.text, "rtb-1: not allowed");
+    assert_string_equal(e.advice, "allow it");
+    (void)err_advise(&e, "%2000d", 1);
+    assert_int_equal(strlen(e.advice), ERR_ADVICE_MAX - 1);
+}
+
+static void
 err_prefix_goes_before_and_keeps_the_rest(void **state)
 {
     struct err e = {0};
@@ -151,7 +160,7 @@ err_prefix_goes_before_and_keeps_the_rest(void **state)
 }
 
 static void
-err_prefix_long_texts_are_cut(void **state)
+err_long_texts_are_cut(void **state)
 {
     char text[2 * ERR_TEXT_MAX];
     struct err e = {0};
@@ -160,6 +169,7 @@ err_prefix_long_texts_are_cut(void **state)
     memset(text, 'x', sizeof(text) - 1);
     text[sizeof(text) - 1] = '\0';
     (void)err_set(&e, ERR_DENIED, "%s", text);
+    assert_int_equal(strlen(e.text), ERR_TEXT_MAX - 1);
     assert_int_equal(err_prefix(&e, "rtb-1"), -ERR_DENIED);
     assert_int_equal(strncmp(e.text, "rtb-1: xxx", 10), 0);
     assert_int_equal(strlen(e.text), ERR_TEXT_MAX - 1);
@@ -177,12 +187,12 @@ main(void)
         cmocka_unit_test(err_class_documented_codes_keep_their_class),
         cmocka_unit_test(err_class_unknown_code_is_bug),
         cmocka_unit_test(err_set_clears_what_was_known),
-        cmocka_unit_test(err_set_null_returns_code_only),
-        cmocka_unit_test(err_set_long_text_is_cut),
         cmocka_unit_test(err_texts_are_one_line),
         cmocka_unit_test(err_texts_are_ascii),
+        cmocka_unit_test(err_of_has_the_text_of_its_code),
+        cmocka_unit_test(err_advise_is_one_line_beside_the_text),
         cmocka_unit_test(err_prefix_goes_before_and_keeps_the_rest),
-        cmocka_unit_test(err_prefix_long_texts_are_cut),
+        cmocka_unit_test(err_long_texts_are_cut),
     };
 
     return cmocka_run_group_tests_name("error", tests, NULL, NULL);
