@@ -66,7 +66,7 @@ def _arguments(code: str, start: int) -> str:
 
 
 def calls(code: str, names: Iterable[str]) -> Iterator[Call]:
-    """Yield every call of these functions, but not of struct members with the same name."""
+    """Yield every call of functions that match these patterns, but not of struct members."""
     definitions = [(m.start(), m[1]) for m in _DEFINITION.finditer(code)]
     for match in re.finditer(rf"(?<![\w.>])({'|'.join(names)})\s*\(", code):
         around = [name for start, name in definitions if start < match.start()]

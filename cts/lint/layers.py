@@ -22,9 +22,9 @@ IMPORTS = {
     "chaos": ("harness", "lab"),
 }
 
-# The headers of Pacemaker that give constants. Only .c files include them: from Pacemaker 3.0 on,
-# results.h brings all of GLib with it.
-PACEMAKER_HEADERS = ("crm/common/agents.h", "crm/common/results.h")
+# Pacemaker's headers with constants, and the files that may include them. From Pacemaker 3.0 on,
+# results.h includes all of GLib, which a header of ours would pass on to every file.
+PACEMAKER_HEADERS = {"crm/common/agents.h": (".c", ".h"), "crm/common/results.h": (".c",)}
 
 # The files that may include each library.
 LIBRARY_USERS = {
@@ -62,7 +62,8 @@ def _only(names: set[str]) -> str:
 def _library_problem(name: str, header: str) -> str | None:
     """Return what is wrong with an include of a library's header; None if nothing is."""
     if header in PACEMAKER_HEADERS:
-        return None if name.endswith(".c") else f"no header may include <{header}>"
+        is_allowed = name.endswith(PACEMAKER_HEADERS[header])
+        return None if is_allowed else f"no header may include <{header}>"
     for prefix, users in LIBRARY_USERS.items():
         if header.startswith(prefix) and name not in users:
             return f"{_only(users)} may include <{header}>"

@@ -7,24 +7,8 @@ from pathlib import PurePosixPath
 
 from lint.csource import Finding, calls, code_of, is_c
 
-READABLE = (
-    "log_at",
-    "log_write",
-    "log_debug",
-    "log_info",
-    "log_notice",
-    "log_warning",
-    "log_error",
-    "err_set",
-    "err_prefix",
-    "syslog",
-    "qb_log",
-    "printf",
-    "fprintf",
-    "dprintf",
-    "puts",
-    "fputs",
-)
+# Patterns of the names of functions whose arguments somebody reads.
+READABLE = (r"log_\w+", "err_(?:set|prefix|advise)", "syslog", "qb_log", "[fd]?printf", "f?puts")
 # A name that contains one of these words may hold a secret, for example session_token.
 SECRET_WORDS = {
     "token",

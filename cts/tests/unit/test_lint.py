@@ -20,58 +20,26 @@ def messages(check, name: str, text: str) -> list[str]:
 
 
 @pytest.mark.parametrize(
-    ("name", "text", "message"),
+    ("name", "line", "message"),
     [
-        (
-            "common/base/error.c",
-            '#include "aws/ec2.h"\n',
-            '1: common/base/ must not include "aws/ec2.h", which is in a higher layer',
-        ),
-        (
-            "common/base/state.h",
-            '\n#include "aws/imds.h"\n',
-            '2: common/base/ must not include "aws/imds.h", which is in a higher layer',
-        ),
-        (
-            "common/aws/ec2.c",
-            '# include "ocf/param.h"\n',
-            '1: common/aws/ must not include "ocf/param.h", which is in a higher layer',
-        ),
-        (
-            "common/ocf/agent.c",
-            '#include "vip/vip.h"\n',
-            '1: common/ocf/ must not include "vip/vip.h", which is in a higher layer',
-        ),
-        (
-            "common/aws/ec2.c",
-            "#include <curl/curl.h>\n",
-            "1: only http.c and http_addresses.c and http_addresses.h may include <curl/curl.h>",
-        ),
-        (
-            "common/aws/http.h",
-            "#include <curl/multi.h>\n",
-            "1: only http.c and http_addresses.c and http_addresses.h may include <curl/multi.h>",
-        ),
-        (
-            "agents/x/x.c",
-            "#include <crm/common/util.h>\n",
-            "1: no file may include <crm/common/util.h>",
-        ),
-        (
-            "common/ocf/result.h",
-            "#include <crm/common/results.h>\n",
-            "1: no header may include <crm/common/results.h>",
-        ),
-        ("agents/x/x.c", '#include "../y/y.h"\n', '1: "../y/y.h" is in no layer'),
-        ("common/aws/ec2.c", '#include "call.h"\n', '1: "call.h" is in no layer'),
-        ("common/novel.c", "", "1: C source must be in common/LAYER/ or agents/AGENT/"),
-        ("common/novel/x.c", "", "1: C source must be in"),
+        ("common/base/x.c", '#include "aws/ec2.h"', 'common/base/ must not include "aws/ec2.h"'),
+        ("common/base/x.h", '#include "aws/ec2.h"', 'common/base/ must not include "aws/ec2.h"'),
+        ("common/aws/x.c", '# include "ocf/x.h"', 'common/aws/ must not include "ocf/x.h"'),
+        ("common/ocf/x.c", '#include "vip/vip.h"', 'common/ocf/ must not include "vip/vip.h"'),
+        ("common/aws/ec2.c", "#include <curl/curl.h>", "only http.c "),
+        ("common/aws/http.h", "#include <curl/multi.h>", "only http.c "),
+        ("agents/x/x.c", "#include <crm/common/util.h>", "no file may include <crm/common/util.h>"),
+        ("common/ocf/x.h", "#include <crm/common/results.h>", "no header may include <crm/"),
+        ("agents/x/x.c", '#include "../y/y.h"', '"../y/y.h" is in no layer'),
+        ("common/aws/ec2.c", '#include "call.h"', '"call.h" is in no layer'),
+        ("common/novel.c", "", "C source must be in common/LAYER/ or agents/AGENT/"),
+        ("common/novel/x.c", "", "C source must be in"),
     ],
 )
-def test_layers_bad_include_is_found(name: str, text: str, message: str) -> None:
+def test_layers_bad_include_is_found(name: str, line: str, message: str) -> None:
     """There is one finding, at the right line."""
-    (found,) = messages(layers.check, name, text)
-    assert found.startswith(message)
+    (found,) = messages(layers.check, name, f"\n{line}\n")
+    assert found.startswith(f"{2 if line else 1}: {message}")
 
 
 @pytest.mark.parametrize(
@@ -80,6 +48,8 @@ def test_layers_bad_include_is_found(name: str, text: str, message: str) -> None
         ("common/base/state.c", '#include "base/state.h"\n#include "base/log.h"\n'),
         ("common/vip/vip.c", '#include "ocf/agent.h"\n#include "base/netif.h"\n'),
         ("common/aws/http.c", "#include <curl/curl.h>\n#include <string.h>\n"),
+        ("common/ocf/x.c", "#include <crm/common/results.h>\n"),
+        ("common/ocf/x.h", "#include <crm/common/agents.h>\n"),
         ("agents/x/x.c", '#include "ocf/agent.h"\n#include "vip/vip.h"\n#include "plan.h"\n'),
         ("common/base/error.c", '/* #include "ocf/agent.h" */\n// #include "aws/ec2.h"\n'),
         ("common/base/tests/test_error.c", '#include "ocf/agent.h"\n'),
@@ -167,6 +137,7 @@ def test_banned_good_code_passes(name: str, code: str) -> None:
         ('log_debug("%s", session_token);', "session_token"),
         ('log_at(LOG_DEBUG, "%s",\n    buf_str(&r->body));', "body"),
         ('err_set(e, ERR_BUG, "%s", c->secret_access_key);', "secret_access_key"),
+        ('err_advise(e, "use %s", password);', "password"),
         ('fprintf(stderr, "%s", string_to_sign);', "string_to_sign"),
         ('log_info("%s", result.authorization.data);', "authorization"),
         ("puts(canonical_request);", "canonical_request"),
@@ -245,10 +216,10 @@ def repository(tmp_path: Path) -> Path:
     return tmp_path
 
 
-def run_lint(directory: Path) -> subprocess.CompletedProcess:
-    """Run the command in a repository."""
+def run(module: str, *arguments: str | Path) -> subprocess.CompletedProcess:
+    """Run a command of cts/lint."""
     return subprocess.run(
-        [sys.executable, "-m", "lint", directory],
+        [sys.executable, "-m", module, *arguments],
         env={**os.environ, "PYTHONPATH": str(CTS)},
         capture_output=True,
         text=True,
@@ -263,7 +234,7 @@ def test_command_names_file_and_line_and_fails(repository: Path) -> None:
     (repository / "untracked.c").write_text("int x;\n")
     (repository / "picture.png").write_bytes(b"\x89PNG\0\xff")
     subprocess.run(["git", "-C", repository, "add", "common", "picture.png"], check=True)
-    done = run_lint(repository)
+    done = run("lint", repository)
     assert (
         done.stdout
         == 'common/base/error.c:3: common/base/ must not include "ocf/agent.h", which is in a higher layer\n'
@@ -275,20 +246,14 @@ def test_command_passes_good_files(repository: Path) -> None:
     """The command prints nothing and returns 0."""
     (repository / "good.c").write_text(LICENCE)
     subprocess.run(["git", "-C", repository, "add", "good.c"], check=True)
-    done = run_lint(repository)
+    done = run("lint", repository)
     assert (done.stdout, done.stderr, done.returncode) == ("", "", 0)
 
 
 def run_tidy(path: Path) -> subprocess.CompletedProcess:
     """Run clang-tidy with the repository's settings on one file."""
     (path.parent / ".clang-tidy").write_text((CTS.parent / ".clang-tidy").read_text())
-    return subprocess.run(
-        [sys.executable, "-m", "lint.tidy", path, "--", "-std=gnu11"],
-        env={**os.environ, "PYTHONPATH": str(CTS)},
-        capture_output=True,
-        text=True,
-        check=False,
-    )
+    return run("lint.tidy", path, "--", "-std=gnu11")
 
 
 def test_tidy_complains_about_bad_code(tmp_path: Path) -> None:
