@@ -172,18 +172,6 @@ put_address(struct answer *a, uint16_t flags, const char *text, int index)
     finish(a, h);
 }
 
-/* A message with one attribute of any content. */
-static void
-put_attribute(struct answer *a, uint16_t type, size_t header_len, uint16_t attribute,
-              const void *data, size_t len)
-{
-    struct nlmsghdr *h = begin(a, type, 0);
-
-    (void)mnl_nlmsg_put_extra_header(h, header_len);
-    mnl_attr_put(h, attribute, len, data);
-    finish(a, h);
-}
-
 /* A whole dump with these links. */
 static void
 answer_links(const struct link_text *links, size_t n)
@@ -211,6 +199,26 @@ has_vip(struct netif_hit *hit, struct err *e)
     struct addr a = vip();
 
     return netif_has_addr(&a, 0, hit, e);
+}
+
+static void
+assert_addresses_fail(int error)
+{
+    struct err e = {0};
+
+    assert_int_equal(has_vip(NULL, &e), -ERR_SYSTEM);
+    assert_non_null(strstr(e.text, strerror(error)));
+}
+
+static void
+assert_links_fail(int error)
+{
+    struct netif_link link = {.index = 99};
+    struct err e = {0};
+
+    assert_int_equal(netif_by_name("eth0", &link, &e), -ERR_SYSTEM);
+    assert_non_null(strstr(e.text, strerror(error)));
+    assert_int_equal(link.index, 99);
 }
 
 static const struct link_text eth0 = {"eth0", MAC, .index = 2};
@@ -251,16 +259,12 @@ netif_dump_changed_at_its_end_is_read_again(void **state)
 static void
 netif_dump_that_never_settles_is_given_up(void **state)
 {
-    struct netif_link link = {0};
-    struct err e = {0};
-
     (void)state;
     cycle = true;
     put_end(new_answer(), NLMSG_DONE, NLM_F_DUMP_INTR, 0);
-    assert_int_equal(has_vip(NULL, &e), -ERR_SYSTEM);
-    assert_non_null(strstr(e.text, strerror(EINTR)));
+    assert_addresses_fail(EINTR);
     assert_int_equal(requests[RTM_GETADDR], 10);
-    assert_int_equal(netif_by_name("eth0", &link, &e), -ERR_SYSTEM);
+    assert_links_fail(EINTR);
     assert_int_equal(requests[RTM_GETLINK], 10);
 }
 
@@ -291,48 +295,30 @@ netif_receive_errors_are_told(void **state)
     } cases[] = {{EAGAIN, ETIMEDOUT}, {ENOSPC, ENOSPC}, {ENOBUFS, ENOBUFS}};
 
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        struct netif_link link = {.index = 99};
-        struct err e = {0};
-
         (void)setup(state);
         put_link(new_answer(), 0, &eth0);
         answer_error(cases[i].error);
-        assert_int_equal(netif_by_name("eth0", &link, &e), -ERR_SYSTEM);
-        assert_non_null(strstr(e.text, strerror(cases[i].shown)));
-        assert_int_equal(link.index, 99);
+        assert_links_fail(cases[i].shown);
     }
 }
 
 static void
 netif_dump_ends_in_error_is_told(void **state)
 {
-    static const uint16_t ends[] = {NLMSG_DONE, NLMSG_ERROR};
+    static const struct {
+        uint16_t end;
+        int result;
+        int shown;
+    } cases[] = {{NLMSG_DONE, -EPERM, EPERM},
+                 {NLMSG_ERROR, -EPERM, EPERM},
+                 {NLMSG_ERROR, INT_MIN, EBADMSG},
+                 {NLMSG_ERROR, -4096, EBADMSG}};
 
-    for (size_t i = 0; i < ARRAY_LEN(ends); i++) {
-        struct err e = {0};
-        struct answer *a = NULL;
-
+    for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         (void)setup(state);
-        a = new_answer();
-        put_address(a, 0, "10.1.0.10", 2);
-        put_end(a, ends[i], 0, -EPERM);
-        assert_int_equal(has_vip(NULL, &e), -ERR_SYSTEM);
-        assert_non_null(strstr(e.text, strerror(EPERM)));
-    }
-}
-
-static void
-netif_dump_ends_in_no_errno_is_refused(void **state)
-{
-    static const int errors[] = {INT_MIN, -4096};
-
-    for (size_t i = 0; i < ARRAY_LEN(errors); i++) {
-        struct err e = {0};
-
-        (void)setup(state);
-        put_end(new_answer(), NLMSG_ERROR, 0, errors[i]);
-        assert_int_equal(has_vip(NULL, &e), -ERR_SYSTEM);
-        assert_non_null(strstr(e.text, strerror(EBADMSG)));
+        put_address(new_answer(), 0, "10.1.0.10", 2);
+        put_end(&script[0], cases[i].end, 0, cases[i].result);
+        assert_addresses_fail(cases[i].shown);
     }
 }
 
@@ -349,233 +335,142 @@ netif_answer_to_another_request_is_refused(void **state)
 }
 
 static void
-netif_links_malformed_are_refused(void **state)
+netif_link_with_malformed_attribute_is_refused(void **state)
 {
-    struct link_text long_name = {"a-name-that-is-too-long", MAC, .index = 2};
-    size_t n = 6;
+    static const struct {
+        uint16_t type;
+        const char *data;
+        size_t len;
+    } cases[] = {{IFLA_IFNAME, "a-name-too-long!", 17},
+                 {IFLA_IFNAME, "eth0", 4},
+                 {IFLA_LINK, "ab", 2},
+                 {IFLA_MASTER, "abcdefgh", 8}};
 
-    for (size_t i = 0; i < n; i++) {
-        struct netif_link link = {0};
-        struct err e = {0};
-        struct answer *a = NULL;
-
-        (void)setup(state);
-        a = new_answer();
-        switch (i) {
-        case 0:
-            put_link(a, 0, &long_name);
-            break;
-        case 1:
-            put_attribute(a, RTM_NEWLINK, sizeof(struct ifinfomsg), IFLA_IFNAME, "eth0", 4);
-            break;
-        case 2:
-            put_attribute(a, RTM_NEWLINK, sizeof(struct ifinfomsg), IFLA_LINK, "ab", 2);
-            break;
-        case 3:
-            put_attribute(a, RTM_NEWLINK, sizeof(struct ifinfomsg), IFLA_MASTER, "abcdefgh", 8);
-            break;
-        case 4:
-            finish(a, begin(a, RTM_NEWLINK, 0)); /* a header and nothing else */
-            break;
-        default:
-            put_address(a, 0, "10.1.0.10", 2); /* an address is no link */
-        }
-        put_end(a, NLMSG_DONE, 0, 0);
-        assert_int_equal(netif_by_name("eth0", &link, &e), -ERR_SYSTEM);
-        assert_non_null(strstr(e.text, strerror(EBADMSG)));
-    }
-}
-
-static void
-netif_addresses_malformed_are_refused(void **state)
-{
-    for (size_t i = 0; i < 3; i++) {
-        struct err e = {0};
-        struct answer *a = NULL;
-
-        (void)setup(state);
-        a = new_answer();
-        switch (i) {
-        case 0:
-            finish(a, begin(a, RTM_NEWADDR, 0));
-            break;
-        case 1:
-            put_link(a, 0, &eth0);
-            break;
-        default:
-            finish(a, begin(a, NLMSG_ERROR, 0)); /* an error without its number */
-        }
-        put_end(a, NLMSG_DONE, 0, 0);
-        assert_int_equal(has_vip(NULL, &e), -ERR_SYSTEM);
-        assert_non_null(strstr(e.text, strerror(EBADMSG)));
-    }
-}
-
-static void
-netif_address_of_odd_length_is_another(void **state)
-{
-    static const uint8_t bytes[16] = {10, 1, 0, 10};
-
-    for (size_t len = 0; len <= sizeof(bytes); len++) {
-        struct ifaddrmsg *info = NULL;
-        struct answer *a = NULL;
-
-        (void)setup(state);
-        a = new_answer();
-        put_attribute(a, RTM_NEWADDR, sizeof(*info), IFA_LOCAL, bytes, len);
-        info = mnl_nlmsg_get_payload((struct nlmsghdr *)a->data);
-        info->ifa_family = AF_INET;
-        put_end(a, NLMSG_DONE, 0, 0);
-        assert_int_equal(has_vip(NULL, NULL), len == 4);
-    }
-}
-
-static void
-netif_address_without_attributes_is_another(void **state)
-{
-    struct answer *a = new_answer();
-    struct nlmsghdr *h = begin(a, RTM_NEWADDR, 0);
-    struct ifaddrmsg *info = mnl_nlmsg_put_extra_header(h, sizeof(*info));
-
-    (void)state;
-    info->ifa_family = AF_INET;
-    finish(a, h);
-    put_end(a, NLMSG_DONE, 0, 0);
-    assert_int_equal(has_vip(NULL, NULL), 0);
-}
-
-/* On a point-to-point link there are two, in either order. */
-static void
-netif_address_with_peer_is_the_local_one(void **state)
-{
-    static const uint8_t own[4] = {10, 1, 0, 10};
-    static const uint8_t peer[4] = {10, 1, 0, 11};
-    static const uint16_t first[] = {IFA_LOCAL, IFA_ADDRESS};
-
-    for (size_t i = 0; i < 2 * ARRAY_LEN(first); i++) {
-        uint16_t type = first[i % 2];
-        bool local_is_vip = i < 2;
-        const uint8_t *local = local_is_vip ? own : peer;
-        const uint8_t *other = local_is_vip ? peer : own;
-        struct ifaddrmsg *info = NULL;
+    for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         struct nlmsghdr *h = NULL;
-        struct answer *a = NULL;
 
         (void)setup(state);
-        a = new_answer();
-        h = begin(a, RTM_NEWADDR, 0);
-        info = mnl_nlmsg_put_extra_header(h, sizeof(*info));
-        info->ifa_family = AF_INET;
-        mnl_attr_put(h, type, 4, type == IFA_LOCAL ? local : other);
-        type = type == IFA_LOCAL ? IFA_ADDRESS : IFA_LOCAL;
-        mnl_attr_put(h, type, 4, type == IFA_LOCAL ? local : other);
-        finish(a, h);
-        put_end(a, NLMSG_DONE, 0, 0);
-        assert_int_equal(has_vip(NULL, NULL), local_is_vip);
+        h = begin(new_answer(), RTM_NEWLINK, 0);
+        (void)mnl_nlmsg_put_extra_header(h, sizeof(struct ifinfomsg));
+        if (cases[i].type != IFLA_IFNAME) {
+            mnl_attr_put_strz(h, IFLA_IFNAME, "eth0");
+        }
+        mnl_attr_put(h, cases[i].type, cases[i].len, cases[i].data);
+        finish(&script[0], h);
+        put_end(&script[0], NLMSG_DONE, 0, 0);
+        assert_links_fail(EBADMSG);
     }
 }
 
 static void
-netif_by_name_longest_name_is_found(void **state)
+netif_message_that_is_empty_or_of_another_type_is_refused(void **state)
 {
-    static const struct link_text longest = {"fifteen-letters", MAC, .index = 2};
-    struct netif_link link = {0};
+    static const uint16_t types[] = {RTM_NEWLINK, RTM_NEWADDR, NLMSG_ERROR};
 
-    (void)state;
-    answer_links(&longest, 1);
-    assert_int_equal(netif_by_name("fifteen-letters", &link, NULL), 0);
-    assert_string_equal(link.name, "fifteen-letters");
-}
-
-/* The link that netif_by_mac() takes of these. */
-static void
-assert_chosen(const struct link_text *links, size_t n, const char *name)
-{
-    struct netif_link link = {0};
-
-    (void)setup(NULL);
-    answer_links(links, n);
-    assert_int_equal(netif_by_mac(MAC, &link, NULL), 0);
-    assert_string_equal(link.name, name);
-}
-
-static void
-netif_by_mac_stacked_links_finds_lowest(void **state)
-{
-    static const struct link_text vlans[] = {{"eth0.7", MAC, .index = 1, .lower = 9},
-                                             {"eth0.8", MAC, .index = 2, .lower = 9},
-                                             {"eth0", MAC, .index = 9}};
-    static const struct link_text bridge[] = {{"br0", MAC, .index = 1},
-                                              {"eth0", MAC, .index = 9, .master = 1}};
-    static const struct link_text both[] = {{"br0.7", MAC, .index = 1, .lower = 2},
-                                            {"br0", MAC, .index = 2},
-                                            {"eth0", MAC, .index = 9, .master = 2}};
-    static const struct link_text late[] = {{"eth0", MAC, .index = 9},
-                                            {"eth0.7", MAC, .index = 1, .lower = 9}};
-    static const struct link_text foreign[] = {{"eth0", MAC, .index = 2, .lower = 9},
-                                               {"eth1", "02:00:00:00:00:0b", .index = 9}};
-
-    (void)state;
-    assert_chosen(vlans, ARRAY_LEN(vlans), "eth0");
-    assert_chosen(bridge, ARRAY_LEN(bridge), "eth0");
-    assert_chosen(both, ARRAY_LEN(both), "eth0");
-    assert_chosen(late, ARRAY_LEN(late), "eth0");
-    assert_chosen(foreign, ARRAY_LEN(foreign), "eth0");
-}
-
-static void
-netif_by_mac_peer_in_another_namespace_is_no_lower_link(void **state)
-{
-    static const struct link_text links[] = {{"b", MAC, .index = 7},
-                                             {"a", MAC, .index = 5, .lower = 7, .elsewhere = true}};
-
-    (void)state;
-    assert_chosen(links, ARRAY_LEN(links), "a");
-}
-
-static void
-netif_by_mac_link_on_itself_is_found(void **state)
-{
-    static const struct link_text links[] = {{"eth0", MAC, .index = 2, .lower = 2}};
-
-    (void)state;
-    assert_chosen(links, ARRAY_LEN(links), "eth0");
-}
-
-static void
-netif_by_mac_too_many_links_is_told(void **state)
-{
-    struct netif_link link = {0};
-    struct err e = {0};
-
-    (void)state;
-    for (int i = 1; i <= 65; i++) {
-        struct answer *a = i == 1 ? new_answer() : &script[0];
-        char name[IFNAMSIZ];
-
-        (void)snprintf(name, sizeof(name), "eth%d", i);
-        put_link(a, 0, &(struct link_text){name, MAC, .index = i});
+    for (size_t i = 0; i < ARRAY_LEN(types); i++) {
+        (void)setup(state);
+        cycle = true;
+        finish(&script[0], begin(new_answer(), types[i], 0));
+        put_end(&script[0], NLMSG_DONE, 0, 0);
+        assert_links_fail(EBADMSG);
+        assert_addresses_fail(EBADMSG);
     }
-    put_end(&script[0], NLMSG_DONE, 0, 0);
-    assert_int_equal(netif_by_mac(MAC, &link, &e), -ERR_SYSTEM);
-    assert_non_null(strstr(e.text, strerror(E2BIG)));
+    (void)setup(state);
+    put_address(new_answer(), 0, "10.1.0.10", 2);
+    assert_links_fail(EBADMSG);
+    answer_links(&eth0, 1);
+    assert_addresses_fail(EBADMSG);
+}
+
+/* On a point-to-point link there are two attributes, in either order. */
+static void
+netif_address_is_the_local_attribute_of_the_right_length(void **state)
+{
+    static const uint8_t own[16] = {10, 1, 0, 10};
+    static const uint8_t peer[16] = {10, 1, 0, 11};
+    static const struct {
+        struct {
+            uint16_t type; /* IFA_UNSPEC: no attribute */
+            const uint8_t *bytes;
+        } attributes[2];
+        bool is_vip;
+    } cases[] = {
+        {{{IFA_UNSPEC, NULL}}, false},
+        {{{IFA_LOCAL, own}}, true},
+        {{{IFA_LOCAL, own}, {IFA_ADDRESS, peer}}, true},
+        {{{IFA_ADDRESS, peer}, {IFA_LOCAL, own}}, true},
+        {{{IFA_LOCAL, peer}, {IFA_ADDRESS, own}}, false},
+        {{{IFA_ADDRESS, own}, {IFA_LOCAL, peer}}, false},
+    };
+
+    for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+        for (size_t len = 0; len <= sizeof(own); len++) {
+            struct nlmsghdr *h = NULL;
+            struct ifaddrmsg *info = NULL;
+
+            (void)setup(state);
+            h = begin(new_answer(), RTM_NEWADDR, 0);
+            info = mnl_nlmsg_put_extra_header(h, sizeof(*info));
+            info->ifa_family = AF_INET;
+            for (size_t k = 0; k < 2 && cases[i].attributes[k].type != IFA_UNSPEC; k++) {
+                mnl_attr_put(h, cases[i].attributes[k].type, len, cases[i].attributes[k].bytes);
+            }
+            finish(&script[0], h);
+            put_end(&script[0], NLMSG_DONE, 0, 0);
+            assert_int_equal(has_vip(NULL, NULL), cases[i].is_vip && len == 4);
+        }
+    }
 }
 
 static void
-netif_by_name_many_links_message_is_cut(void **state)
+netif_by_mac_finds_lowest_link(void **state)
+{
+    /* The link to find has the longest name that Linux allows. */
+    static const char lowest[] = "fifteen-letters";
+    static const struct link_text cases[][4] = {
+        {{"vlan7", MAC, 1, .lower = 9}, {"vlan8", MAC, 2, .lower = 9}, {lowest, MAC, .index = 9}},
+        {{lowest, MAC, .index = 9}, {"later-vlan", MAC, 1, .lower = 9}},
+        {{"bridge", MAC, .index = 1}, {lowest, MAC, 9, .master = 1}},
+        {{"vlan", MAC, 1, .lower = 2}, {"bridge", MAC, .index = 2}, {lowest, MAC, 9, .master = 2}},
+        {{lowest, MAC, 2, .lower = 9}, {"other-mac", "02:00:00:00:00:0b", .index = 9}},
+        {{"not-its-peer", MAC, .index = 7}, {lowest, MAC, 5, .lower = 7, .elsewhere = true}},
+        {{lowest, MAC, 2, .lower = 2}},
+    };
+
+    for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+        struct netif_link link = {0};
+        size_t n = 0;
+
+        while (cases[i][n].name != NULL) {
+            n++;
+        }
+        (void)setup(state);
+        cycle = true;
+        answer_links(cases[i], n);
+        assert_int_equal(netif_by_mac(MAC, &link, NULL), 0);
+        assert_string_equal(link.name, lowest);
+        assert_int_equal(netif_by_name(lowest, &link, NULL), 0);
+    }
+}
+
+static void
+netif_many_links_cut_the_message_and_are_too_many_for_one_mac(void **state)
 {
     struct netif_link link = {0};
     struct err e = {0};
     struct answer *a = new_answer();
 
     (void)state;
-    for (int i = 1; i <= 200; i++) {
+    cycle = true;
+    for (int i = 1; i <= 65; i++) {
         char name[IFNAMSIZ];
 
         (void)snprintf(name, sizeof(name), "interface%d", i);
         put_link(a, 0, &(struct link_text){name, MAC, .index = i});
     }
     put_end(a, NLMSG_DONE, 0, 0);
+    assert_int_equal(netif_by_mac(MAC, &link, &e), -ERR_SYSTEM);
+    assert_non_null(strstr(e.text, strerror(E2BIG)));
     assert_int_equal(netif_by_name("nope", &link, &e), -ERR_NO_LINK);
     assert_non_null(strstr(e.text, "only interface1, interface2, "));
     assert_true(strlen(e.text) < 300);
@@ -693,19 +588,12 @@ main(void)
         TEST(netif_receive_interrupted_goes_on),
         TEST(netif_receive_errors_are_told),
         TEST(netif_dump_ends_in_error_is_told),
-        TEST(netif_dump_ends_in_no_errno_is_refused),
         TEST(netif_answer_to_another_request_is_refused),
-        TEST(netif_links_malformed_are_refused),
-        TEST(netif_addresses_malformed_are_refused),
-        TEST(netif_address_of_odd_length_is_another),
-        TEST(netif_address_without_attributes_is_another),
-        TEST(netif_address_with_peer_is_the_local_one),
-        TEST(netif_by_name_longest_name_is_found),
-        TEST(netif_by_mac_stacked_links_finds_lowest),
-        TEST(netif_by_mac_peer_in_another_namespace_is_no_lower_link),
-        TEST(netif_by_mac_link_on_itself_is_found),
-        TEST(netif_by_mac_too_many_links_is_told),
-        TEST(netif_by_name_many_links_message_is_cut),
+        TEST(netif_link_with_malformed_attribute_is_refused),
+        TEST(netif_message_that_is_empty_or_of_another_type_is_refused),
+        TEST(netif_address_is_the_local_attribute_of_the_right_length),
+        TEST(netif_by_mac_finds_lowest_link),
+        TEST(netif_many_links_cut_the_message_and_are_too_many_for_one_mac),
         TEST(netif_del_addr_gone_meanwhile_is_success),
         TEST(netif_del_addr_refused_is_told),
         TEST(netif_del_addr_put_back_every_time_ends),
@@ -714,5 +602,5 @@ main(void)
         TEST(netif_add_addr_cannot_look_is_told),
     };
 
-    return cmocka_run_group_tests_name("netif_answers answers", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("netif answers", tests, NULL, NULL);
 }
