@@ -1,228 +1,199 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/*
- * Find out from IMDS or EC2 which network interface the Elastic IP is associated with. elastic-ip.c
- * changes the association.
- */
+/* Read and change which network interface the Elastic IP is associated with. */
 #include "association.h"
 
 #include <stdio.h>
-#include <string.h>
 
 #define DISPLACED_MS 1000 /* maximum wait for IMDS, which is asked only for a hint */
 
-/*
- * Write the public address of the Elastic IP into `out`. Returns false if only allocation_id is set
- * and the public address is not in the cache yet.
- */
-static bool
-public_ip_text(const struct ocf_ctx *ctx, const struct elastic_ip_params *p,
-               char out[ADDR_TEXT_MAX])
-{
-    OCF_BUF struct buf cached = BUF_INIT(ADDR_TEXT_MAX - 1);
-    struct addr a = p->public_ip;
-
-    if (a.family == 0 &&
-        (!cache_get(&ctx->cache, p->allocation_id, &cached) || !addr_parse(buf_str(&cached), &a))) {
-        return false;
-    }
-    (void)addr_text(&a, out);
-    return true;
-}
+/* --- instance metadata ----------------------------------------------------------------------- */
 
 /*
  * If private_ip is not set, use the primary address of the interface. If IMDS does not answer,
  * private_ip stays empty, which allows any address of the interface.
  */
 static void
-fill_private_ip(struct ocf_ctx *ctx, struct elastic_ip_params *p, const struct instance_nic *nic)
+fill_private_ip(struct ocf_ctx *ctx, struct elastic_ip *p)
 {
     struct err ignored = {0};
 
     if (p->private_ip.family == 0) {
-        (void)!instance_primary_ip(&ctx->client.instance, nic, ctx->deadline, &p->private_ip,
+        (void)!instance_primary_ip(&ctx->client.instance, &p->nic, ctx->deadline, &p->private_ip,
                                    &ignored);
     }
 }
 
-int
-elastic_ip_shown_by_imds(struct ocf_ctx *ctx, struct elastic_ip_params *p)
+/* Returns 1 if IMDS shows a public address on private_ip, 0 if not, or an error. */
+static int
+is_associated(struct ocf_ctx *ctx, const struct addr *public_ip, struct deadline d)
 {
-    struct err ignored = {0};
-    struct instance_nic nic;
-    struct addr_list found = {.n = 0};
-    char text[ADDR_TEXT_MAX];
+    const struct elastic_ip *p = ctx->params;
     char leaf[ADDR_TEXT_MAX + 32];
     const char *const leaves[] = {leaf};
-    int rc = 0;
+    struct addr_list found = {.n = 0};
+    struct err ignored = {0};
 
-    if (!public_ip_text(ctx, p, text)) {
+    (void)snprintf(leaf, sizeof(leaf), "ipv4-associations/%s", ADDR_TEXT(public_ip));
+    TRY(instance_nic_addresses(&ctx->client.instance, &p->nic, leaves, 1, d, &found, &ignored));
+    return p->private_ip.family == 0 ? found.n > 0 : addr_list_has(&found, &p->private_ip);
+}
+
+/* IMDS knows no allocation ids, so the cache has the public address of the last read. */
+static int
+shown_by_imds(struct ocf_ctx *ctx)
+{
+    struct elastic_ip *p = ctx->params;
+    OCF_BUF struct buf cached = BUF_INIT(ADDR_TEXT_MAX - 1);
+    struct addr public_ip = p->public_ip;
+    struct err ignored = {0};
+
+    if (public_ip.family == 0 && (!cache_get(&ctx->cache, p->allocation_id, &cached) ||
+                                  !addr_parse(buf_str(&cached), &public_ip))) {
         return -ERR_NOT_FOUND;
     }
-    (void)snprintf(leaf, sizeof(leaf), "ipv4-associations/%s", text);
-    rc = ocf_nic(ctx, p->interface, &nic, &ignored);
-    if (rc == 0) {
-        fill_private_ip(ctx, p, &nic);
-        rc = instance_nic_addresses(&ctx->client.instance, &nic, leaves, 1, ctx->deadline, &found,
-                                    &ignored);
-    }
-    if (rc < 0) {
-        return rc;
-    }
-    return (p->private_ip.family == 0 ? found.n > 0 : addr_list_has(&found, &p->private_ip)) ? 1
-                                                                                             : 0;
-}
-
-enum ocf_state
-elastic_ip_state(const struct elastic_ip_params *p, const struct ec2_elastic_ip *now,
-                 const char *eni_id, struct err *why)
-{
-    char public[ADDR_TEXT_MAX];
-    char private[ADDR_TEXT_MAX];
-
-    (void)addr_text(&now->public_ip, public);
-    if (now->eni_id[0] == '\0') {
-        (void)err_set(why, ERR_NOT_FOUND, "%s is associated with no interface", public);
-        return OCF_INACTIVE;
-    }
-    if (strcmp(now->eni_id, eni_id) != 0) {
-        (void)err_set(why, ERR_NOT_FOUND, "%s is associated with %s, not with this node's %s",
-                      public, now->eni_id, eni_id);
-        return OCF_ELSEWHERE;
-    }
-    if (p->private_ip.family != 0 && !addr_equal(&p->private_ip, &now->private_ip)) {
-        (void)err_set(why, ERR_NOT_FOUND, "%s is associated with %s, another address of %s", public,
-                      addr_text(&now->private_ip, private), eni_id);
-        return OCF_DEGRADED;
-    }
-    return OCF_ACTIVE;
-}
-
-/*
- * Whether allocation_id and public_ip name the same Elastic IP. Returns true if only one of these
- * parameters is set.
- */
-static bool
-is_same_elastic_ip(const struct elastic_ip_params *p, const struct ec2_elastic_ip *found,
-                   struct err *why)
-{
-    char given[ADDR_TEXT_MAX];
-    char real[ADDR_TEXT_MAX];
-
-    if (p->public_ip.family == 0 || addr_equal(&p->public_ip, &found->public_ip)) {
-        return true;
-    }
-    (void)err_set(why, ERR_PARAM, "public_ip=\"%s\": allocation_id=\"%s\" is %s; set only one",
-                  addr_text(&p->public_ip, given), p->allocation_id,
-                  addr_text(&found->public_ip, real));
-    return false;
+    TRY(ocf_nic(ctx, p->interface, &p->nic, &ignored));
+    fill_private_ip(ctx, p);
+    return is_associated(ctx, &public_ip, ctx->deadline);
 }
 
 bool
-elastic_ip_find_displaced(struct ocf_ctx *ctx, const struct elastic_ip_params *p,
-                          const struct instance_nic *nic, struct addr *ret)
+association_find_displaced(struct ocf_ctx *ctx, struct addr *ret)
 {
-    static const char *const all[] = {"public-ipv4s"};
+    static const char *const leaves[] = {"public-ipv4s"};
+    const struct elastic_ip *p = ctx->params;
     struct deadline d = deadline_cap(ctx->deadline, DISPLACED_MS);
-    struct addr_list publics = {.n = 0};
+    struct addr_list all = {.n = 0};
     struct err ignored = {0};
 
-    if (p->private_ip.family == 0 ||
-        instance_nic_addresses(&ctx->client.instance, nic, all, ARRAY_LEN(all), d, &publics,
-                               &ignored) < 0) {
+    if (p->private_ip.family == 0 || strcmp(p->now.eni_id, p->nic.eni_id) == 0 ||
+        instance_nic_addresses(&ctx->client.instance, &p->nic, leaves, 1, d, &all, &ignored) < 0) {
         return false;
     }
-    for (size_t i = 0; i < publics.n; i++) {
-        char text[ADDR_TEXT_MAX];
-        char leaf[ADDR_TEXT_MAX + 32];
-        const char *const leaves[] = {leaf};
-        struct addr_list privates = {.n = 0};
-
-        (void)snprintf(leaf, sizeof(leaf), "ipv4-associations/%s",
-                       addr_text(&publics.items[i], text));
-        if (instance_nic_addresses(&ctx->client.instance, nic, leaves, 1, d, &privates, &ignored) ==
-                0 &&
-            addr_list_has(&privates, &p->private_ip)) {
-            *ret = publics.items[i];
+    for (size_t i = 0; i < all.n; i++) {
+        if (is_associated(ctx, &all.items[i], d) == 1) {
+            *ret = all.items[i];
             return true;
         }
     }
     return false;
 }
 
-/* The parameter that names the Elastic IP in requests, as text: allocation_id="eipalloc-..." */
-static const char *
-name_text(const struct elastic_ip_params *p, char ret[AWS_ID_MAX + 32])
+/* --- the link -------------------------------------------------------------------------------- */
+
+/* Blame the parameter that names the Elastic IP. Waiting does not help, so a start ends. */
+static int
+blame_parameter(const struct elastic_ip *p, const char *fault, struct err *e)
 {
     bool by_id = p->allocation_id[0] != '\0';
-    char text[ADDR_TEXT_MAX] = "";
 
-    if (!by_id) {
-        (void)addr_text(&p->public_ip, text);
-    }
-    (void)snprintf(ret, AWS_ID_MAX + 32, "%s=\"%s\"", by_id ? "allocation_id" : "public_ip",
-                   by_id ? p->allocation_id : text);
-    return ret;
+    return err_set(e, ERR_PARAM_LOCAL, "%s=\"%s\": %s", by_id ? "allocation_id" : "public_ip",
+                   by_id ? p->allocation_id : ADDR_TEXT(&p->public_ip), fault);
 }
 
 /*
- * Report that this account has no such Elastic IP. Either the Elastic IP was released, or the
- * credentials belong to another account. If the account is the wrong one, IMDS still shows the
- * Elastic IP on this node, and the service works.
+ * The Elastic IP was released, or the credentials belong to another account. In the second case
+ * IMDS still shows the Elastic IP on this node, and the service works.
  */
-static enum ocf_state
-report_not_found(struct ocf_ctx *ctx, struct elastic_ip_params *p, struct err *why)
+static int
+report_not_found(struct ocf_ctx *ctx, struct err *e)
 {
-    char name[AWS_ID_MAX + 32];
+    struct link l = {.manual = true};
 
-    (void)err_set(why, ERR_PARAM_LOCAL, "%s: this account has no such Elastic IP in this region",
-                  name_text(p, name));
+    (void)blame_parameter(ctx->params, "this account has no such Elastic IP in this region", e);
     if (ctx->operation != OCF_OP_MONITOR && ctx->operation != OCF_OP_PROBE) {
-        why->may_be_stale = true;
-        return OCF_UNKNOWN;
+        e->may_be_stale = true;
+        return e->code;
     }
-    return elastic_ip_shown_by_imds(ctx, p) == 1 ? OCF_DEGRADED : OCF_INACTIVE;
+    l.fit = shown_by_imds(ctx) == 1 ? LINK_DRIFTED : LINK_MISSING;
+    link_add(ctx, &l, "%s", e->text);
+    return 0;
 }
 
-/*
- * Report that AWS refuses to show the Elastic IP, with the words of AWS, for example because the
- * Elastic IP belongs to another account. A start ends then, because waiting does not help.
- */
-static enum ocf_state
-report_refused(const struct elastic_ip_params *p, struct err *why)
+/* AWS refuses to show the Elastic IP, for example that of another account. Its message says why. */
+static int
+report_refused(const struct elastic_ip *p, struct err *e)
 {
-    struct err said = *why;
-    const char *code = said.aws_code[0] == '\0' ? NULL : strstr(said.text, said.aws_code);
+    const char *code = e->aws_code[0] == '\0' ? NULL : strstr(e->text, e->aws_code);
     const char *message = code == NULL ? NULL : strstr(code, ": ");
-    char name[AWS_ID_MAX + 32];
 
-    (void)err_set(why, ERR_PARAM_LOCAL, "%s: %s", name_text(p, name),
-                  message == NULL ? said.text : message + 2);
-    return OCF_UNKNOWN;
+    return blame_parameter(p, message == NULL ? e->text : message + 2, e);
 }
 
-enum ocf_state
-elastic_ip_ask_aws(struct ocf_ctx *ctx, struct elastic_ip_params *p, struct instance_nic *ret_nic,
-                   struct ec2_elastic_ip *ret, struct err *why)
+static void
+add_association(struct ocf_ctx *ctx, const struct elastic_ip *p)
 {
-    struct aws_session *session = NULL;
-    char text[ADDR_TEXT_MAX];
-    int rc = ocf_nic(ctx, p->interface, ret_nic, why);
+    const char *public_ip = ADDR_TEXT(&p->now.public_ip);
+    bool is_wanted = p->private_ip.family == 0 || addr_equal(&p->private_ip, &p->now.private_ip);
 
-    rc = rc < 0 ? rc : ocf_aws(ctx, &session, why);
-    rc = rc < 0 ? rc
-                : ec2_describe_elastic_ip(session, p->allocation_id, &p->public_ip, ret,
-                                          ctx->deadline, why);
+    if (p->now.eni_id[0] == '\0') {
+        link_add(ctx, &(struct link){.fit = LINK_MISSING}, "%s is associated with no interface",
+                 public_ip);
+    } else if (strcmp(p->now.eni_id, p->nic.eni_id) != 0) {
+        link_add(ctx, &(struct link){.fit = LINK_ELSEWHERE},
+                 "%s is associated with %s, not with this node's %s", public_ip, p->now.eni_id,
+                 p->nic.eni_id);
+    } else {
+        link_add(ctx, &(struct link){.fit = is_wanted ? LINK_RIGHT : LINK_DRIFTED},
+                 "%s is associated with %s, another address of %s", public_ip,
+                 ADDR_TEXT(&p->now.private_ip), p->nic.eni_id);
+    }
+}
+
+static int
+read_association(struct ocf_ctx *ctx, struct err *e)
+{
+    struct elastic_ip *p = ctx->params;
+    struct aws_session *aws = NULL;
+    char public_ip[ADDR_TEXT_MAX];
+    int rc = 0;
+
+    TRY(ocf_nic(ctx, p->interface, &p->nic, e));
+    TRY(ocf_aws(ctx, &aws, e));
+    rc = ec2_describe_elastic_ip(aws, p->allocation_id, &p->public_ip, &p->now, ctx->deadline, e);
     if (rc == -ERR_NOT_FOUND) {
-        return report_not_found(ctx, p, why);
+        return report_not_found(ctx, e);
     }
     if (rc < 0) {
-        return rc == -ERR_REJECTED ? report_refused(p, why) : OCF_UNKNOWN;
+        return rc == -ERR_REJECTED ? report_refused(p, e) : rc;
     }
-    if (!is_same_elastic_ip(p, ret, why)) {
-        return OCF_UNKNOWN;
+    (void)addr_text(&p->now.public_ip, public_ip);
+    if (p->public_ip.family != 0 && !addr_equal(&p->public_ip, &p->now.public_ip)) {
+        (void)err_set(e, ERR_PARAM, "public_ip=\"%s\": allocation_id=\"%s\" is %s",
+                      ADDR_TEXT(&p->public_ip), p->allocation_id, public_ip);
+        return err_advise(e, "set only one");
     }
-    fill_private_ip(ctx, p, ret_nic);
-    (void)addr_text(&ret->public_ip, text);
-    cache_put(&ctx->cache, ret->allocation_id, text, strlen(text));
-    return elastic_ip_state(p, ret, ret_nic->eni_id, why);
+    cache_put(&ctx->cache, p->now.allocation_id, public_ip, strlen(public_ip));
+    fill_private_ip(ctx, p);
+    add_association(ctx, p);
+    return 0;
 }
+
+/*
+ * Each association has a new id, so a release cannot end that of the next node. A dry run needs an
+ * id, but not one that exists. Source: EC2 API Reference, AssociateAddress, DisassociateAddress.
+ */
+static void
+call(struct ocf_ctx *ctx, const struct link *l, enum link_change change, bool dry_run,
+     struct aws_call *ret)
+{
+    const struct elastic_ip *p = ctx->params;
+
+    if (change == LINK_TAKE) {
+        aws_call_init(ret, &ec2_service, "AssociateAddress");
+        aws_call_param(ret, p->now.allocation_id, "AllocationId");
+        aws_call_param(ret, p->nic.eni_id, "NetworkInterfaceId");
+        if (p->private_ip.family != 0) {
+            aws_call_param(ret, ADDR_TEXT(&p->private_ip), "PrivateIpAddress");
+        }
+        aws_call_param(ret, "true", "AllowReassociation");
+    } else {
+        aws_call_init(ret, &ec2_service, "DisassociateAddress");
+        aws_call_param(
+            ret, l->fit == LINK_MISSING ? "eipassoc-00000000000000000" : p->now.association_id,
+            "AssociationId");
+    }
+    ec2_ask_dry_run(ret, dry_run);
+}
+
+const struct link_ops association_links = {
+    .read = read_association, .call = call, .shown_by_imds = shown_by_imds};

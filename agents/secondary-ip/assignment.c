@@ -1,248 +1,171 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Find out which network interfaces have the addresses, and assign the addresses to this node's
- * interface. owners.c checks before whether a start may take them.
+ * Read and change which network interfaces have the addresses. owners.c checks whether a start may
+ * take them.
  */
 #include "assignment.h"
 
-#include "owners.h"
-
-#include <stdio.h>
-#include <string.h>
-
 /*
- * Reads may lag behind a write by seconds. If the last read was stale, EC2 may refuse to assign an
- * IPv6 address. After a refusal, the start waits REFUSED_MS and reads again. After REFUSED_MAX
- * refusals, the start fails.
+ * EC2 refuses to assign an IPv6 address that another interface has, and does not say why. The last
+ * read may have been out of date, so a start reads again after REFUSED_MS, up to REFUSED_MAX times.
  */
 #define REFUSED_MAX 5
 #define REFUSED_MS  2000
 
-int
-secondary_shown_by_imds(struct ocf_ctx *ctx, struct secondary *s)
+static int
+shown_by_imds(struct ocf_ctx *ctx)
 {
     static const char *const leaves[] = {"local-ipv4s", "ipv6s"};
+    struct secondary *s = ctx->params;
     struct addr_list found = {.n = 0};
     struct err ignored = {0};
-    size_t n = 0;
-    int rc = ocf_nic(ctx, s->vip.interface, &s->nic, &ignored);
 
-    rc = rc < 0 ? rc
-                : instance_nic_addresses(&ctx->client.instance, &s->nic, leaves, ARRAY_LEN(leaves),
-                                         ctx->deadline, &found, &ignored);
-    if (rc < 0) {
-        return rc;
-    }
+    TRY(ocf_nic(ctx, s->vip.interface, &s->nic, &ignored));
+    TRY(instance_nic_addresses(&ctx->client.instance, &s->nic, leaves, ARRAY_LEN(leaves),
+                               ctx->deadline, &found, &ignored));
     for (size_t i = 0; i < s->vip.addresses.n; i++) {
         const struct addr *a = &s->vip.addresses.items[i];
 
-        /*
-         * The resource cannot use the primary address of the interface, which is the first IPv4
-         * address in IMDS. If the user has set this address, the function returns 0. The agent
-         * then asks EC2, and secondary_state() reports the wrong parameter.
-         */
-        n += addr_list_has(&found, a) && (a->family != AF_INET || !addr_equal(a, &found.items[0]));
-    }
-    return n == s->vip.addresses.n ? 1 : 0;
-}
-
-enum ocf_state
-secondary_state(const struct secondary *s, struct err *why)
-{
-    const struct ec2_address_owner *other = NULL;
-    size_t ours = 0;
-    char text[ADDR_TEXT_MAX];
-
-    for (size_t i = 0; i < s->vip.addresses.n; i++) {
-        const struct ec2_address_owner *h = &s->owners[i];
-
-        (void)addr_text(&s->vip.addresses.items[i], text);
-        if (h->primary && strcmp(h->eni_id, s->nic.eni_id) == 0) {
-            (void)err_set(why, ERR_PARAM,
-                          "ip=\"%s\" is the primary address of %s: use a secondary address", text,
-                          h->eni_id);
-            return OCF_UNKNOWN;
-        }
-        if (strcmp(h->eni_id, s->nic.eni_id) == 0) {
-            ours++;
-        } else if (other == NULL) {
-            other = h;
-            if (h->eni_id[0] == '\0') {
-                (void)err_set(why, ERR_NOT_FOUND, "%s is assigned to no interface in AWS", text);
-            } else {
-                (void)err_set(why, ERR_NOT_FOUND, "%s is assigned to %s, not to this node's %s",
-                              text, h->eni_id, s->nic.eni_id);
-            }
+        /* The first IPv4 address is the primary one. read_owners() reports it as wrong. */
+        if (!addr_list_has(&found, a) || (a->family == AF_INET && addr_equal(a, &found.items[0]))) {
+            return 0;
         }
     }
-    if (other == NULL) {
-        return OCF_ACTIVE;
-    }
-    return ours > 0 ? OCF_DEGRADED : other->eni_id[0] != '\0' ? OCF_ELSEWHERE : OCF_INACTIVE;
-}
-
-enum ocf_state
-secondary_ask_aws(struct ocf_ctx *ctx, struct secondary *s, struct err *why)
-{
-    struct aws_session *session = NULL;
-    int rc = ocf_nic(ctx, s->vip.interface, &s->nic, why);
-
-    rc = rc < 0 ? rc : ocf_aws(ctx, &session, why);
-    rc = rc < 0 ? rc
-                : ec2_find_address_owners(session, s->nic.vpc_id, s->vip.addresses.items,
-                                          s->vip.addresses.n, s->owners, ctx->deadline, why);
-    return rc < 0 ? OCF_UNKNOWN : secondary_state(s, why);
+    return 1;
 }
 
 static bool
-has_family(const struct secondary *s, int family)
+is_own_primary(const struct secondary *s, size_t i)
 {
-    for (size_t i = 0; i < s->vip.addresses.n; i++) {
-        if (s->vip.addresses.items[i].family == family) {
-            return true;
-        }
-    }
-    return false;
+    return s->owners[i].primary && strcmp(s->owners[i].eni_id, s->nic.eni_id) == 0;
 }
 
-/*
- * Whether IMDS shows all addresses on this node's interface. EC2 has already answered, so this
- * function waits for IMDS only until the deadline `soon`.
- */
+/* Whether address `i` belongs to the link that begins with address `first`. */
 static bool
-confirmed_by_imds(struct ocf_ctx *ctx, struct secondary *s, struct deadline soon)
+is_in_link(const struct secondary *s, size_t first, size_t i)
 {
-    struct deadline all = ctx->deadline;
-    bool shown = false;
-
-    ctx->deadline = soon;
-    shown = secondary_shown_by_imds(ctx, s) == 1;
-    ctx->deadline = all;
-    return shown;
+    return s->vip.addresses.items[i].family == s->vip.addresses.items[first].family &&
+           strcmp(s->owners[i].eni_id, s->owners[first].eni_id) == 0 && !is_own_primary(s, i);
 }
 
-/*
- * Whether the start must read again after EC2 has refused to assign the addresses, because another
- * interface may have an address that the last read showed on none. For IPv4, the message of EC2
- * says so. Waits REFUSED_MS before it returns true.
- */
-static bool
-may_be_stale_refusal(struct ocf_ctx *ctx, struct secondary *s, const struct err *e)
-{
-    return (strstr(e->text, "move is not allowed") != NULL ||
-            (has_family(s, AF_INET6) && ++s->n_refused < REFUSED_MAX)) &&
-           deadline_sleep(ctx->deadline, REFUSED_MS) == 0;
-}
-
-enum ocf_acquired
-secondary_move(struct ocf_ctx *ctx, struct secondary *s, bool rewrite, struct err *e)
-{
-    struct aws_session *session = NULL;
-    struct deadline soon = deadline_cap(ctx->deadline, ctx->aws_params->api_timeout_ms);
-    struct err ignored = {0};
-    enum ocf_state shown = secondary_state(s, &ignored);
-    bool is_ours = shown == OCF_ACTIVE;
-    int rc = ocf_aws(ctx, &session, e);
-
-    if (rc < 0) {
-        return OCF_ACQUIRE_FAILED;
-    }
-    if (is_ours && !rewrite) {
-        return OCF_ACQUIRE_NOTHING;
-    }
-    rc = ec2_move_addresses(session, s->nic.eni_id, s->vip.addresses.items, s->owners,
-                            s->vip.addresses.n, rewrite, is_ours ? soon : ctx->deadline,
-                            is_ours && !has_family(s, AF_INET6) ? soon : ctx->deadline, e);
-    if (rc == -ERR_REJECTED && has_family(s, AF_INET6) && is_ours &&
-        confirmed_by_imds(ctx, s, soon)) {
-        return OCF_ACQUIRE_NOTHING; /* refused because this interface has the address already */
-    }
-    if (rc == -ERR_REJECTED && may_be_stale_refusal(ctx, s, e)) {
-        e->code = rc = -ERR_UNCERTAIN;
-    }
-    if (is_ours && secondary_state(s, &ignored) == OCF_ACTIVE) {
-        return ocf_rewrite_result(ctx, e);
-    }
-    /*
-     * The last read showed some addresses on this node's ENI. This read may have been stale, if the
-     * addresses were unassigned just before. So a read cannot prove that the write succeeded, and a
-     * write without an answer must be repeated.
-     */
-    return rewrite && (is_ours || shown == OCF_DEGRADED) && err_class(rc) == ERR_CLASS_UNCERTAIN
-               ? OCF_ACQUIRE_REPEAT
-               : ocf_write_result(rc);
-}
-
-/*
- * Whether AWS allows to assign or unassign addresses of a family, on each interface where a start
- * or a stop does this. An IPv6 address must be unassigned from the interface of the other node.
- */
-static int
-check_permission(struct ocf_ctx *ctx, struct aws_session *session, const struct secondary *s,
-                 int family, bool assign, struct err *e)
-{
-    const char *before = s->nic.eni_id;
-    int rc = ec2_check_address_permission(session, s->nic.eni_id, family, assign, ctx->deadline, e);
-
-    for (size_t i = 0; rc == 0 && !assign && i < s->vip.addresses.n; i++) {
-        const char *eni_id = s->owners[i].eni_id;
-
-        if (family == AF_INET6 && s->vip.addresses.items[i].family == AF_INET6 &&
-            eni_id[0] != '\0' && strcmp(eni_id, s->nic.eni_id) != 0 &&
-            strcmp(eni_id, before) != 0) {
-            rc = ec2_check_address_permission(session, eni_id, family, false, ctx->deadline, e);
-            before = eni_id;
-        }
-    }
-    return rc;
-}
-
-/* Check the permissions for the families of the addresses. All that AWS allows share one line. */
+/* Add the link of address `i`, unless an earlier address has added it. */
 static void
-preflight_writes(struct ocf_ctx *ctx, struct aws_session *session, const struct secondary *s)
+add_link(struct ocf_ctx *ctx, const struct secondary *s, size_t i)
 {
-    static const int families[] = {AF_INET, AF_INET6};
-    char allowed[256] = "";
-    size_t len = 0;
+    const struct addr *a = &s->vip.addresses.items[i];
+    const char *owner = s->owners[i].eni_id;
+    struct link l = {.fit = LINK_MISSING, .index = i};
 
-    for (size_t i = 0; i < 2 * ARRAY_LEN(families); i++) {
-        int family = families[i / 2];
-        bool assign = i % 2 == 0;
-        const char *action = ec2_address_action(family, assign);
-        struct err e = {0};
-
-        if (!has_family(s, family)) {
-            continue;
-        }
-        if (check_permission(ctx, session, s, family, assign, &e) < 0) {
-            ocf_finding_of(ctx, action, &e);
-        } else {
-            len += (size_t)snprintf(allowed + len, sizeof(allowed) - len, "%s%s",
-                                    len == 0 ? "" : ", ", action);
+    for (size_t k = 0; k < ctx->links.n; k++) {
+        if (is_in_link(s, ctx->links.items[k].index, i)) {
+            return;
         }
     }
-    if (len > 0) {
-        ocf_finding(ctx, 0, "%s: not denied (asked for a loopback address: there is no dry run)",
-                    allowed);
+    if (owner[0] == '\0') {
+        link_add(ctx, &l, "%s is assigned to no interface in AWS", ADDR_TEXT(a));
+        return;
+    }
+    l.fit = strcmp(owner, s->nic.eni_id) == 0 ? LINK_RIGHT : LINK_ELSEWHERE;
+    l.evict_first = l.fit == LINK_ELSEWHERE && a->family == AF_INET6;
+    link_add(ctx, &l, "%s is assigned to %s, not to this node's %s", ADDR_TEXT(a), owner,
+             s->nic.eni_id);
+}
+
+static int
+read_owners(struct ocf_ctx *ctx, struct err *e)
+{
+    struct secondary *s = ctx->params;
+    const struct param_addresses *all = &s->vip.addresses;
+    struct aws_session *aws = NULL;
+
+    TRY(ocf_nic(ctx, s->vip.interface, &s->nic, e));
+    TRY(ocf_aws(ctx, &aws, e));
+    TRY(ec2_find_address_owners(aws, s->nic.vpc_id, all->items, all->n, s->owners, ctx->deadline,
+                                e));
+    for (size_t i = 0; i < all->n; i++) {
+        if (!is_own_primary(s, i)) {
+            add_link(ctx, s, i);
+        } else if (ctx->operation != OCF_OP_STOP) { /* a stop releases the other addresses */
+            return err_set(e, ERR_PARAM,
+                           "ip=\"%s\" is the primary address of %s: use a secondary address",
+                           ADDR_TEXT(&all->items[i]), s->nic.eni_id);
+        }
+    }
+    return 0;
+}
+
+/*
+ * These actions have no dry run. The loopback address stands in for it: no subnet has this address,
+ * so EC2 refuses it after it has checked the permission.
+ *
+ * Source: EC2 API Reference, AssignPrivateIpAddresses, AssignIpv6Addresses and their opposites.
+ */
+static void
+call(struct ocf_ctx *ctx, const struct link *l, enum link_change change, bool dry_run,
+     struct aws_call *ret)
+{
+    const struct secondary *s = ctx->params;
+    bool ipv4 = s->vip.addresses.items[l->index].family == AF_INET;
+    const char *list = ipv4 ? "PrivateIpAddress" : "Ipv6Addresses";
+    const char *assign = ipv4 ? "AssignPrivateIpAddresses" : "AssignIpv6Addresses";
+    const char *unassign = ipv4 ? "UnassignPrivateIpAddresses" : "UnassignIpv6Addresses";
+    size_t n = 0;
+
+    aws_call_init(ret, &ec2_service, change == LINK_TAKE ? assign : unassign);
+    aws_call_param(ret, change == LINK_EVICT ? s->owners[l->index].eni_id : s->nic.eni_id,
+                   "NetworkInterfaceId");
+    if (dry_run) {
+        aws_call_param(ret, ipv4 ? "127.0.0.1" : "::1", "%s.1", list);
+        return;
+    }
+    for (size_t i = l->index; i < s->vip.addresses.n; i++) {
+        if (is_in_link(s, l->index, i)) {
+            aws_call_param(ret, ADDR_TEXT(&s->vip.addresses.items[i]), "%s.%zu", list, ++n);
+        }
+    }
+    /* An address that was free must not be taken from an interface that has got it since. */
+    if (ipv4 && change == LINK_TAKE && l->fit != LINK_MISSING) {
+        aws_call_param(ret, "true", "AllowReassignment");
     }
 }
 
-void
-secondary_preflight(struct ocf_ctx *ctx, struct secondary *s)
+/* Whether IMDS shows the addresses here. EC2 has answered already, so the wait is short. */
+static bool
+is_confirmed_by_imds(struct ocf_ctx *ctx)
 {
-    struct aws_session *session = NULL;
-    struct err e = {0};
+    struct deadline whole = ctx->deadline;
+    int shown = 0;
 
-    if (secondary_ask_aws(ctx, s, &e) == OCF_UNKNOWN || ocf_aws(ctx, &session, &e) < 0) {
-        ocf_finding_of(ctx, "ec2:DescribeNetworkInterfaces", &e);
-        return;
-    }
-    ocf_finding(ctx, 0, "ec2:DescribeNetworkInterfaces");
-    if (owners_check(ctx, s, &e) < 0) {
-        ocf_finding_of(ctx, "a start would fail", &e);
-        return;
-    }
-    vip_preflight_inside_subnet(ctx, &s->vip, &s->nic);
-    vip_preflight_replies(ctx, s->vip.addresses.items, s->vip.addresses.n, &s->nic);
-    preflight_writes(ctx, session, s);
+    ctx->deadline = deadline_cap(whole, ctx->aws_params->api_timeout_ms);
+    shown = shown_by_imds(ctx);
+    ctx->deadline = whole;
+    return shown == 1;
 }
+
+static void
+settle(struct ocf_ctx *ctx, const struct link *l, enum link_change change, struct aws_call *c)
+{
+    struct secondary *s = ctx->params;
+    bool ipv6 = s->vip.addresses.items[l->index].family == AF_INET6;
+    bool may_be_taken = false;
+
+    if (c->error.code != -ERR_REJECTED || (change != LINK_TAKE && c->write)) {
+        return;
+    }
+    /* EC2 refuses the loopback address, and an IPv6 address that the interface has already. */
+    if (!c->write || (ipv6 && l->fit == LINK_RIGHT && is_confirmed_by_imds(ctx))) {
+        c->error = (struct err){0};
+        return;
+    }
+    may_be_taken =
+        ipv6 ? ++s->n_refused < REFUSED_MAX : strstr(c->error.text, "move is not allowed") != NULL;
+    if (may_be_taken && deadline_sleep(ctx->deadline, REFUSED_MS) == 0) {
+        c->error.code = -ERR_UNCERTAIN;
+    }
+}
+
+const struct link_ops assignment_links = {.read = read_owners,
+                                          .call = call,
+                                          .settle = settle,
+                                          .shown_by_imds = shown_by_imds,
+                                          .instead_of_dry_run = "asked for a loopback address"};

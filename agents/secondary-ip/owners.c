@@ -8,8 +8,6 @@
 #include "base/log.h"
 #include "ocf/cluster_nodes.h"
 
-#include <string.h>
-
 struct machines {
     struct cluster_nodes nodes;
     /* interfaces[i] has the address that Corosync uses for nodes.items[i]. */
@@ -53,23 +51,20 @@ are_nodes(const struct machines *m, const struct secondary *s)
 static int
 find_interfaces(struct ocf_ctx *ctx, const struct secondary *s, struct machines *m, struct err *e)
 {
-    struct aws_session *session = NULL;
     struct addr addresses[ADDR_LIST_MAX];
     size_t n = m->nodes.n < ADDR_LIST_MAX ? m->nodes.n : ADDR_LIST_MAX;
-    int rc = ocf_aws(ctx, &session, e);
 
     for (size_t i = 0; i < n; i++) {
         addresses[i] = m->nodes.items[i].address;
     }
-    rc = rc < 0 ? rc
-                : ec2_find_address_owners(session, s->nic.vpc_id, addresses, n, m->interfaces,
-                                          ctx->deadline, e);
+    TRY(ec2_find_address_owners(&ctx->client.session, s->nic.vpc_id, addresses, n, m->interfaces,
+                                ctx->deadline, e));
     m->all_known = n > 0 && n == m->nodes.n;
     for (size_t i = 0; i < n; i++) {
         m->all_known = m->all_known && (m->nodes.items[i].instance[0] != '\0' ||
                                         m->interfaces[i].eni_id[0] != '\0');
     }
-    return rc;
+    return 0;
 }
 
 /* Check whether one address may be taken from the interface that has it. */
@@ -79,15 +74,13 @@ check_owner(const struct machines *m, const struct addr *a, const struct ec2_add
 {
     const char *of = owner->instance_id[0] == '\0' ? "" : " of ";
     bool known = is_node(m, owner);
-    char text[ADDR_TEXT_MAX];
+    const char *text = ADDR_TEXT(a);
 
-    (void)addr_text(a, text);
     if (!known && m->all_known) {
         (void)err_set(e, ERR_CONFLICT, "%s belongs to %s%s%s, not to a cluster node", text,
                       owner->eni_id, of, owner->instance_id);
-        err_advise(e, "free it there");
         e->may_be_stale = true;
-        return e->code;
+        return err_advise(e, "free it there");
     }
     if (owner->primary) {
         return err_set(e, ERR_PARAM,

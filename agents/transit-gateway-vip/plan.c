@@ -700,12 +700,11 @@ takeover_plan_done(struct takeover_plan *p)
 enum ocf_state
 takeover_plan_state(const struct takeover_plan *p)
 {
-    struct route_plan own = {.n_ours = p->n_ours,
-                             .n_dead = p->n_dead,
-                             .n_others = p->n_others,
-                             .n_missing = p->n_missing};
-    enum ocf_state state = route_plan_state(&own);
+    enum ocf_state state = p->n_others > 0 ? OCF_ELSEWHERE : OCF_INACTIVE;
 
+    if (p->n_ours + p->n_dead > 0 || p->n_others + p->n_missing == 0) {
+        state = p->n_others + p->n_missing + p->n_dead == 0 ? OCF_ACTIVE : OCF_DEGRADED;
+    }
     if (!p->regions[p->own].answered) {
         return OCF_UNKNOWN;
     }

@@ -33,7 +33,7 @@ list_routes(const struct takeover *t, struct route_history *ret)
             const struct addr *destination = &wanted->items[k % wanted->n];
 
             if (ec2_find_route(table, destination) != NULL) {
-                rc = route_history_add(ret, t->regions[i].name, table->id, destination);
+                route_history_add(ret, t->regions[i].name, table->id, destination);
             }
         }
     }
@@ -65,7 +65,8 @@ find_lost_routes(const struct ocf_ctx *ctx, const struct takeover *t, struct rou
                                         .arg = t};
     int rc = list_routes(t, &found);
 
-    return rc < 0 ? rc : route_history_update(ctx, &input, ret);
+    route_history_update(ctx, &input, ret);
+    return rc;
 }
 
 int

@@ -404,6 +404,14 @@ ec2_describe_route_tables(struct aws_session *s, const struct ec2_table_query *q
 }
 
 void
+ec2_ask_dry_run(struct aws_call *c, bool dry_run)
+{
+    if (dry_run) {
+        aws_call_param(c, "true", "DryRun");
+    }
+}
+
+void
 ec2_settle_dry_run(struct err *e)
 {
     if (strcmp(e->aws_code, "DryRunOperation") == 0) {

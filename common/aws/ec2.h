@@ -13,6 +13,9 @@
 
 extern const struct aws_service ec2_service;
 
+/*! \brief If \p dry_run is true, let a call only check the permission. */
+void ec2_ask_dry_run(struct aws_call *c, bool dry_run);
+
 /*! \brief Clear the error "DryRunOperation": EC2 answers a successful dry run with this error. */
 void ec2_settle_dry_run(struct err *e);
 

@@ -96,11 +96,8 @@ const char *ocf_output(void);
 /*! \brief Print the kept lines, or drop them, and print at once again. */
 void ocf_release_output(bool print);
 
-/*!
- * \brief Print a text as the exit reason. A text that is too long is first printed in full, and
- *        then shortened for the exit reason.
- */
-void ocf_print_reason(const char *text);
+/*! \brief Print an exit reason. One that is too long is first printed in full. */
+void ocf_print_reason(const char *what, const char *advice);
 
 /*! \brief Log an error and print it as the exit reason. */
 void ocf_report(const struct ocf_ctx *ctx, int priority, const char *prefix, const struct err *e);

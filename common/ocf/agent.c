@@ -222,6 +222,7 @@ close_all(struct ocf_ctx *ctx)
     if (ctx->agent->done != NULL) {
         ctx->agent->done(ctx);
     }
+    link_clear(ctx);
     ocf_client_done(&ctx->client);
     cache_close(&ctx->cache);
 }

@@ -3,8 +3,8 @@
 #define OCF_AWS_AGENT_H
 
 #include "ocf/client.h"
+#include "ocf/link.h"
 #include "ocf/metadata.h"
-#include "ocf/result.h"
 
 /*
  * The framework of an OCF resource agent. An agent describes itself in a struct ocf_agent and
@@ -15,34 +15,16 @@
  *   start    start.c    probe; acquire what is missing; probe until everything is active
  *   stop     stop.c     release_local, then release_remote
  *
+ * An agent that moves something at AWS builds its callbacks from the functions of link.h.
+ *
  * Source: OCF Resource Agent API 1.1; Pacemaker Administration, "Resource Agents".
  */
-
-/* The result of a probe. */
-struct ocf_probe {
-    enum ocf_state state;
-    enum ocf_state local; /* what this node shows without AWS: ACTIVE, INACTIVE or UNKNOWN */
-    bool unconfirmed;     /* UNKNOWN, but one read of AWS or IMDS shows the resource as lost */
-    struct err why;       /* why the state is not ACTIVE; the error if it is UNKNOWN */
-};
-
-/*
- * The result of acquire(). If several results are combined, the result that is last in this list
- * counts.
- */
-enum ocf_acquired {
-    OCF_ACQUIRE_NOTHING,             /* nothing had to be written */
-    OCF_ACQUIRE_ACCEPTED,            /* AWS accepted the writes; reads show them within seconds */
-    OCF_ACQUIRE_UNCONFIRMED,         /* no answer to a write; a probe can show if it was done */
-    OCF_ACQUIRE_REWRITE_UNCONFIRMED, /* no answer to a repeated write, see ocf_rewrite_result() */
-    OCF_ACQUIRE_REPEAT,              /* no answer to a write; no probe can show if it was done */
-    OCF_ACQUIRE_FAILED,
-};
 
 struct ocf_agent {
     struct metadata_agent metadata; /* name, texts, parameters and actions */
     size_t params_size;             /* size of the agent's parameter struct */
     size_t aws_offset;              /* offset of struct aws_params in the parameter struct */
+    const struct link_ops *links;   /* NULL: the agent changes nothing at AWS */
 
     /*!
      * Check that the parameters fit together, and call ocf_check_interface() for the network
@@ -61,8 +43,7 @@ struct ocf_agent {
     /*!
      * Write what the last probe found missing.
      *
-     * \param[in]  rewrite  true: also write what AWS already shows to be in place. Right after a
-     *                      stop or a takeover, AWS may still show an earlier state
+     * \param[in]  rewrite  true: also write what AWS already shows, see rule 5 in link.c
      * \param[out] e        the error, if a write failed or had no answer
      */
     enum ocf_acquired (*acquire)(struct ocf_ctx *ctx, bool rewrite, struct err *e);
@@ -101,7 +82,7 @@ extern const struct metadata_action ocf_standard_actions[];
 /* The worst finding of preflight(). */
 struct ocf_worst {
     int exit_code;
-    char text[ERR_TEXT_MAX];
+    char text[RESULT_REASON_MAX + 1]; /* the exit reason */
 };
 
 /* One action of one resource: its input, the node's state directory, and the AWS client. */
@@ -116,6 +97,7 @@ struct ocf_ctx {
     struct deadline deadline;
     struct cache cache;
     struct ocf_client client;
+    struct links links;
     struct ocf_worst worst;
 };
 
@@ -124,6 +106,8 @@ struct ocf_ctx {
  * is sure to show the write.
  */
 #define OCF_READ_LAG_MS 20000
+
+#define OCF_REWRITE_FAILED "active according to AWS; writing it again failed"
 
 /*! \brief Run the action that argv[1] names, and return its exit code. Called by main(). */
 int ocf_main(const struct ocf_agent *agent, int argc, char **argv);
@@ -143,24 +127,6 @@ bool ocf_is_active_monitor(const struct ocf_ctx *ctx);
  * fresh, so that a start on the standby node needs fewer requests.
  */
 bool ocf_must_query_aws(const struct ocf_ctx *ctx);
-
-/*!
- * \brief Probe a resource that instance metadata (IMDS) can show
- *
- * Evidence on this node comes first, then IMDS, then the API. A monitor that finds the resource in
- * IMDS needs no API call and no credentials. IMDS lags behind changes and may not answer, so the
- * API has to confirm that something is missing.
- *
- * \param[in]     local  state that this node shows; unless it is ACTIVE, \p p->why has the reason
- * \param[in]     shown  returns 1 if IMDS shows the whole resource on this node's interface; 0 if
- *                       not; a negative code if IMDS does not answer
- * \param[in]     ask    returns the state that the API shows
- * \param[in,out] p      the function sets `why` and `unconfirmed`
- */
-enum ocf_state ocf_probe_by_imds(struct ocf_ctx *ctx, enum ocf_state local,
-                                 int (*shown)(struct ocf_ctx *ctx),
-                                 enum ocf_state (*ask)(struct ocf_ctx *ctx, struct err *why),
-                                 struct ocf_probe *p);
 
 /*!
  * \brief Combine the state that AWS shows with the state that this node shows
@@ -207,10 +173,11 @@ void ocf_warn(const struct ocf_ctx *ctx, const char *prefix, const struct err *e
  *
  * \param[in] code  0: no problem; -ERR_x: a problem. validate-all returns the exit code of the
  *                  worst problem
- *
- * \return whether this finding is the worst so far
  */
-bool ocf_finding(struct ocf_ctx *ctx, int code, const char *format, ...) OCF_PRINTF(3, 4);
+void ocf_finding(struct ocf_ctx *ctx, int code, const char *format, ...) OCF_PRINTF(3, 4);
+
+/*! \brief Print an error as a finding, with its own text and advice and nothing else. */
+void ocf_finding_error(struct ocf_ctx *ctx, const struct err *e);
 
 /*!
  * \brief Print the result of a call as a finding: the error in \p e, or \p what if there is no

@@ -8,7 +8,6 @@
 
 #include <crm/common/results.h>
 #include <stdio.h>
-#include <string.h>
 
 /* Name of an entry in the node's state directory. Never change it, see base/state.h. */
 #define UNKNOWN_KEY "unknown-since"
@@ -159,54 +158,35 @@ is_recovered(void)
     return on_fail == NULL || strcmp(on_fail, "restart") == 0;
 }
 
-/*
- * If the reason why a resource is not active has no advice, say that the operator need not act.
- * Details of the reason are more important, so this is only added if there is room.
- */
-static void
-add_recovery(char *text, size_t size)
-{
-    static const char advice[] = "; the cluster recovers it";
-    size_t len = strlen(text);
-
-    if (is_recovered() && strstr(text, "; ") == NULL && strstr(text, ": aws ") == NULL &&
-        len + strlen(advice) <= RESULT_REASON_MAX) {
-        (void)snprintf(text + len, size - len, "%s", advice);
-    }
-}
-
 /* Print the exit reason. The text begins with the state of the resource on this node. */
 static void
 report_state(const struct ocf_ctx *ctx, const struct ocf_probe *p)
 {
-    bool may_be_active = ocf_is_active_monitor(ctx);
-    const char *effect = p->why.effect == NULL ? "active here, but" : p->why.effect;
-    const char *colon = p->why.effect == NULL ? "" : ":";
-    char text[2 * ERR_TEXT_MAX];
+    static const char recovered[] = "the cluster recovers it";
+    const char *advice = p->why.advice;
+    char what[RESULT_TEXT_MAX];
 
-    switch (p->state) {
-    case OCF_ACTIVE:
-    case OCF_PROPAGATING:
+    if (p->state == OCF_ACTIVE || p->state == OCF_PROPAGATING) {
         log_debug("%s: active", ocf_operation_name(ctx->operation));
         return;
-    case OCF_DEGRADED:
-        (void)snprintf(text, sizeof(text), "%s%s %s", effect, colon, p->why.text);
-        break;
-    case OCF_FAILED:
-    case OCF_ELSEWHERE:
-    case OCF_INACTIVE:
-        (void)snprintf(text, sizeof(text), "%s%s", may_be_active ? "not serving: " : "",
-                       p->why.text);
-        if (may_be_active) {
-            add_recovery(text, sizeof(text));
-        }
-        break;
-    case OCF_UNKNOWN:
-        (void)snprintf(text, sizeof(text), "%s", p->why.text);
-        break;
     }
-    ocf_print_reason(text);
-    log_info("%s: %s", ocf_operation_name(ctx->operation), text);
+    if (p->state == OCF_DEGRADED && p->why.effect != NULL) {
+        (void)snprintf(what, sizeof(what), "%s: %s", p->why.effect, p->why.text);
+    } else if (p->state == OCF_DEGRADED) {
+        (void)snprintf(what, sizeof(what), "active here, but %s", p->why.text);
+    } else if (ocf_is_active_monitor(ctx)) {
+        (void)snprintf(what, sizeof(what), "not serving: %s", p->why.text);
+        /* Say that the operator need not act, unless this would cost a part of the reason. */
+        if (advice[0] == '\0' && is_recovered() &&
+            strlen(what) + strlen("; ") + strlen(recovered) <= RESULT_REASON_MAX) {
+            advice = recovered;
+        }
+    } else {
+        (void)snprintf(what, sizeof(what), "%s", p->why.text);
+    }
+    ocf_print_reason(what, advice);
+    log_info("%s: %s%s%s", ocf_operation_name(ctx->operation), what, advice[0] == '\0' ? "" : "; ",
+             advice);
 }
 
 int

@@ -8,12 +8,9 @@
 #include "ocf/actions.h"
 
 #include <crm/common/results.h>
-#include <stdarg.h>
 #include <stdio.h>
-#include <string.h>
 
-#define PRINTED_MAX 1024
-#define OUTPUT_MAX  65536
+#define OUTPUT_MAX 65536
 
 static bool is_held;
 static struct buf output = {.max = OUTPUT_MAX}; /* all lines that this action has printed */
@@ -21,28 +18,19 @@ static struct buf output = {.max = OUTPUT_MAX}; /* all lines that this action ha
 const char *
 ocf_operation_name(enum ocf_operation operation)
 {
-    switch (operation) {
-    case OCF_OP_START:
-        return "start";
-    case OCF_OP_STOP:
-        return "stop";
-    case OCF_OP_MONITOR:
-        return "monitor";
-    case OCF_OP_PROBE:
-        return "probe";
-    case OCF_OP_RELOAD:
-        return "reload-agent";
-    case OCF_OP_VALIDATE:
-        return "validate-all";
-    }
-    return "action";
+    static const char *const names[] = {
+        [OCF_OP_START] = "start",         [OCF_OP_STOP] = "stop",
+        [OCF_OP_MONITOR] = "monitor",     [OCF_OP_PROBE] = "probe",
+        [OCF_OP_RELOAD] = "reload-agent", [OCF_OP_VALIDATE] = "validate-all"};
+
+    return names[operation];
 }
 
 void
 ocf_print_line(const char *format, ...)
 {
-    char text[PRINTED_MAX];
-    char line[PRINTED_MAX];
+    char text[RESULT_TEXT_MAX];
+    char line[RESULT_TEXT_MAX];
     va_list args;
 
     va_start(args, format);
@@ -78,105 +66,106 @@ ocf_release_output(bool print)
 }
 
 void
-ocf_print_reason(const char *text)
+ocf_print_reason(const char *what, const char *advice)
 {
-    char reason[2 * ERR_TEXT_MAX];
+    char text[RESULT_TEXT_MAX];
 
-    if (strlen(text) > RESULT_REASON_MAX) {
+    if (strlen(result_join(what, advice, text, sizeof(text))) > RESULT_REASON_MAX) {
         ocf_print_line("%s", text);
     }
-    (void)snprintf(reason, sizeof(reason), "%s", text);
-    result_shorten(reason);
-    ocf_print_line(OCF_REASON_PREFIX "%s", reason);
+    result_shorten(what, advice, text, RESULT_REASON_MAX + 1);
+    ocf_print_line(OCF_REASON_PREFIX "%s", text);
+}
+
+static void
+log_details(const struct ocf_ctx *ctx, int priority, const char *prefix, const struct err *e)
+{
+    log_at(priority, "%s: %s: %s%s%s%s%s", ocf_operation_name(ctx->operation), prefix,
+           RESULT_TEXT(e), e->aws_code[0] != '\0' ? " code=" : "", e->aws_code,
+           e->request_id[0] != '\0' ? " request=" : "", e->request_id);
 }
 
 void
 ocf_report(const struct ocf_ctx *ctx, int priority, const char *prefix, const struct err *e)
 {
+    const char *whole = RESULT_TEXT(e);
     char reason[RESULT_REASON_MAX + 1];
 
-    if (strlen(prefix) + strlen(": ") + strlen(e->text) > RESULT_REASON_MAX) {
-        /*
-         * The exit reason will be cut, so first print the whole text: it may contain a command that
-         * the user needs.
-         */
-        ocf_print_line("%s: %s", prefix, e->text);
+    if (strlen(prefix) + strlen(": ") + strlen(whole) > RESULT_REASON_MAX) {
+        ocf_print_line("%s: %s", prefix, whole); /* it may have a command that the user needs */
     }
     result_reason(prefix, e, reason);
     ocf_print_line(OCF_REASON_PREFIX "%s", reason);
-    log_at(priority, "%s: %s: %s%s%s%s%s", ocf_operation_name(ctx->operation), prefix, e->text,
-           e->aws_code[0] != '\0' ? " code=" : "", e->aws_code,
-           e->request_id[0] != '\0' ? " request=" : "", e->request_id);
+    log_details(ctx, priority, prefix, e);
 }
 
 void
 ocf_warn(const struct ocf_ctx *ctx, const char *prefix, const struct err *e)
 {
-    char text[PRINTED_MAX];
+    char text[RESULT_TEXT_MAX];
 
-    if (err_class(e->code) == ERR_CLASS_CONFIG) {
-        ocf_print_line("WARNING: %s: %s", prefix, e->text); /* the text ends with the remedy */
-    } else {
-        result_line(prefix, e, text, sizeof(text));
-        ocf_print_line("WARNING: %s", text);
-    }
-    log_warning("%s: %s: %s%s%s", ocf_operation_name(ctx->operation), prefix, e->text,
-                e->request_id[0] != '\0' ? " request=" : "", e->request_id);
+    result_line(prefix, e, text, sizeof(text));
+    ocf_print_line("WARNING: %s", text);
+    log_details(ctx, LOG_WARNING, prefix, e);
 }
 
-bool
-ocf_finding(struct ocf_ctx *ctx, int code, const char *format, ...)
+/* Print a finding. Returns whether it is the worst so far; the caller then sets the exit reason. */
+static bool
+print_finding(struct ocf_ctx *ctx, int code, const char *text)
 {
     int exit_code = result_exit_code_of_error(code);
+
+    ocf_print_line("%s: %s", code == 0 ? "ok" : "ERROR", text);
+    if (exit_code <= ctx->worst.exit_code) {
+        return false;
+    }
+    ctx->worst.exit_code = exit_code;
+    return true;
+}
+
+void
+ocf_finding_error(struct ocf_ctx *ctx, const struct err *e)
+{
+    if (print_finding(ctx, e->code, RESULT_TEXT(e))) {
+        result_shorten(e->text, e->advice, ctx->worst.text, sizeof(ctx->worst.text));
+    }
+}
+
+void
+ocf_finding(struct ocf_ctx *ctx, int code, const char *format, ...)
+{
     char text[ERR_TEXT_MAX];
+    struct err e;
     va_list args;
 
     va_start(args, format);
     (void)vsnprintf(text, sizeof(text), format, args);
     va_end(args);
-    ocf_print_line("%s: %s", exit_code == PCMK_OCF_OK ? "ok" : "ERROR", text);
-    if (exit_code <= ctx->worst.exit_code) {
-        return false;
-    }
-    ctx->worst.exit_code = exit_code;
-    text_one_line(text, ctx->worst.text, sizeof(ctx->worst.text));
-    return true;
-}
-
-/* If `what` is an IAM action, remove the name of this action from the beginning of the error. */
-static struct err
-without_action(const char *what, const struct err *e)
-{
-    const char *action = strchr(what, ':');
-    size_t len = action == NULL ? 0 : strlen(++action);
-    struct err ret = *e;
-
-    if (len > 0 && strncmp(e->text, action, len) == 0 && strncmp(e->text + len, ": ", 2) == 0) {
-        (void)snprintf(ret.text, sizeof(ret.text), "%s", e->text + len + 2);
-    }
-    return ret;
+    (void)err_set(&e, (enum err_code) - code, "%s", text);
+    ocf_finding_error(ctx, &e);
 }
 
 void
 ocf_finding_of(struct ocf_ctx *ctx, const char *what, const struct err *e)
 {
-    const struct err shown = without_action(what, e);
-    char text[ERR_TEXT_MAX];
+    const char *action = strchr(what, ':'); /* `what` may be an IAM action: ec2:ReplaceRoute */
+    size_t len = action == NULL ? 0 : strlen(++action);
+    struct err shown = *e;
+    char text[RESULT_TEXT_MAX];
 
     if (e->code == 0) {
         ocf_finding(ctx, 0, "%s", what);
         return;
     }
     if (err_class(e->code) == ERR_CLASS_CONFIG) {
-        /*
-         * The text already names the parameter, its value and the remedy, so `what` is not added.
-         */
-        ocf_finding(ctx, e->code, "%s", e->text);
+        ocf_finding_error(ctx, e); /* the text names the parameter, which says more than `what` */
         return;
     }
+    if (len > 0 && strncmp(e->text, action, len) == 0 && strncmp(e->text + len, ": ", 2) == 0) {
+        (void)snprintf(shown.text, sizeof(shown.text), "%s", e->text + len + 2);
+    }
     result_line(what, &shown, text, sizeof(text));
-    if (ocf_finding(ctx, e->code, "%s", text)) {
-        /* The printed text may be too long for the exit reason, so write a shorter text. */
+    if (print_finding(ctx, e->code, text)) {
         result_reason(what, &shown, ctx->worst.text);
     }
 }

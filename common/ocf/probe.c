@@ -38,40 +38,6 @@ ocf_is_cut_short(const struct ocf_ctx *ctx, const struct err *e)
 }
 
 enum ocf_state
-ocf_probe_by_imds(struct ocf_ctx *ctx, enum ocf_state local, int (*shown)(struct ocf_ctx *ctx),
-                  enum ocf_state (*ask)(struct ocf_ctx *ctx, struct err *why), struct ocf_probe *p)
-{
-    struct err remote = {0};
-    enum ocf_state state = OCF_UNKNOWN;
-    int is_shown = -ERR_NOT_FOUND;
-
-    if (local != OCF_ACTIVE && !ocf_must_query_aws(ctx)) {
-        return local;
-    }
-    if (!ocf_must_query_aws(ctx) && ctx->depth < 10) {
-        struct deadline whole = ctx->deadline;
-
-        /* IMDS gets half of the time that is left, so that the API gets the other half. */
-        ctx->deadline = deadline_cap(whole, deadline_left_ms(whole) / 2);
-        is_shown = shown(ctx);
-        ctx->deadline = whole;
-        if (is_shown == 1) {
-            return local;
-        }
-    }
-    state = ask(ctx, &remote);
-    if (state == OCF_ACTIVE) {
-        return local;
-    }
-    p->why = remote;
-    if (state == OCF_UNKNOWN && is_shown == 0) {
-        (void)err_prefix(&p->why, "not in metadata");
-        p->unconfirmed = true;
-    }
-    return state;
-}
-
-enum ocf_state
 ocf_resolve_by_aws(enum ocf_state local, const struct err *local_error, enum ocf_state aws,
                    struct err *why)
 {
@@ -105,6 +71,6 @@ ocf_rewrite_result(const struct ocf_ctx *ctx, const struct err *e)
     if (e->code == -ERR_CANCELLED) {
         return OCF_ACQUIRE_FAILED;
     }
-    ocf_warn(ctx, "active according to AWS; writing it again failed", e);
+    ocf_warn(ctx, OCF_REWRITE_FAILED, e);
     return OCF_ACQUIRE_NOTHING;
 }

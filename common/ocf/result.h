@@ -16,6 +16,27 @@ enum ocf_state {
     OCF_UNKNOWN,     /* not known; this must never count as "not running" */
 };
 
+/* The result of a probe. */
+struct ocf_probe {
+    enum ocf_state state;
+    enum ocf_state local; /* what this node shows without AWS: ACTIVE, INACTIVE or UNKNOWN */
+    bool unconfirmed;     /* UNKNOWN, but one read of AWS or IMDS shows the resource as lost */
+    struct err why;       /* why the state is not ACTIVE; the error if it is UNKNOWN */
+};
+
+/*
+ * The result of acquire(). If several results are combined, the result that is last in this list
+ * counts.
+ */
+enum ocf_acquired {
+    OCF_ACQUIRE_NOTHING,             /* nothing had to be written */
+    OCF_ACQUIRE_ACCEPTED,            /* AWS accepted the writes; reads show them within seconds */
+    OCF_ACQUIRE_UNCONFIRMED,         /* no answer to a write; a probe can show if it was done */
+    OCF_ACQUIRE_REWRITE_UNCONFIRMED, /* no answer to a rewrite, see rule 8 in link.c */
+    OCF_ACQUIRE_REPEAT,              /* no answer to a write; no probe can show if it was done */
+    OCF_ACQUIRE_FAILED,
+};
+
 enum ocf_operation {
     OCF_OP_START,
     OCF_OP_STOP,
@@ -52,34 +73,36 @@ int result_exit_code_of_error(int code);
 /*! \brief The name of a state for the log, such as "ACTIVE"; static storage. */
 const char *result_state_name(enum ocf_state v);
 
-#define RESULT_REASON_MAX 128 /* longest exit reason that Pacemaker keeps, in characters */
+/*! \brief The advice of an error, or else the advice for its code; "": there is none. */
+const char *result_advice(const struct err *e);
+
+#define RESULT_REASON_MAX 128  /* longest exit reason that Pacemaker keeps, in characters */
+#define RESULT_TEXT_MAX   1024 /* size of a message that is not cut */
+
+/*! \brief Write "what; advice" to \p out, or "what: aws ..." for a command. Returns \p out. */
+const char *result_join(const char *what, const char *advice, char *out, size_t size);
+
+/* The text of an error with its own advice, in memory that lasts until the end of the block. */
+#define RESULT_TEXT(e)                                                                             \
+    result_join((e)->text, (e)->advice, (char[RESULT_TEXT_MAX]){""}, RESULT_TEXT_MAX)
 
 /*!
- * \brief Write an exit reason: the error, the object, the AWS request id, and advice
+ * \brief The same as result_join(), but a text that is too long loses the end of \p what
  *
- * If the reason is too long, the request id is left out and the error is cut, but never the advice.
- *
- * \param[in]  prefix  state of the resource, such as "serving; cannot ask AWS"
- * \param[out] out     at most RESULT_REASON_MAX bytes and a NUL
+ * A command that does not fit is replaced by a reference to the log.
  */
-void result_reason(const char *prefix, const struct err *e, char out[RESULT_REASON_MAX + 1]);
+void result_shorten(const char *what, const char *advice, char *out, size_t size);
 
 /*!
- * \brief If a text is longer than \p room, remove the AWS CLI command that the text advises to run
+ * \brief Write a message of at most \p size - 1 characters: the error, AWS's request id, and advice
  *
- * If the command were only cut, it could look complete. Instead of the command, the text then says
- * that the command is in the log.
- */
-void result_drop_cut_command(char *text, size_t room);
-
-/*!
- * \brief Shorten a text to the length of an exit reason
+ * If the message is too long, the request id is left out and the error is cut, but not the advice.
  *
- * The advice after the last "; " is kept. An AWS CLI command in the text is not cut, but removed.
+ * \param[in] prefix  state of the resource, such as "serving; cannot ask AWS"
  */
-void result_shorten(char *text);
-
-/*! \brief Write the same text as result_reason(), but with room for \p size - 1 characters. */
 void result_line(const char *prefix, const struct err *e, char *out, size_t size);
+
+/*! \brief The same as result_line(), in the length of an exit reason. */
+void result_reason(const char *prefix, const struct err *e, char out[RESULT_REASON_MAX + 1]);
 
 #endif

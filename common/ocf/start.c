@@ -141,7 +141,7 @@ is_done(const struct ocf_ctx *ctx, const struct start *s, const struct ocf_probe
     if (s->last == OCF_ACQUIRE_REPEAT || read_ms - s->begun_ms < OCF_READ_LAG_MS) {
         return false;
     }
-    ocf_warn(ctx, "active according to AWS; writing it again failed", &s->last_error);
+    ocf_warn(ctx, OCF_REWRITE_FAILED, &s->last_error);
     return true;
 }
 

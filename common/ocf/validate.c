@@ -101,7 +101,7 @@ ocf_validate(struct ocf_ctx *ctx)
     if (ctx->agent->preflight != NULL) {
         ctx->agent->preflight(ctx);
         if (ctx->worst.exit_code != PCMK_OCF_OK) {
-            ocf_print_reason(ctx->worst.text);
+            ocf_print_reason(ctx->worst.text, "");
         }
     }
     return ctx->worst.exit_code;

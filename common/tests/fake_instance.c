@@ -24,6 +24,7 @@ fake_instance_init(struct fake *f, struct ocf_ctx *ctx, const struct ocf_agent *
 void
 fake_instance_done(struct ocf_ctx *ctx)
 {
+    link_clear(ctx);
     ocf_client_done(&ctx->client);
 }
 

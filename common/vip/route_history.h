@@ -31,9 +31,9 @@ struct route_history {
 
 void route_history_done(struct route_history *k);
 
-/*! \brief Add a route, unless it is in the list already. Returns 0 or -ERR_NOMEM. */
-int route_history_add(struct route_history *k, const char *region, const char *table_id,
-                      const struct addr *destination) OCF_MUST_CHECK;
+/*! \brief Add a route, unless it is in the list already. */
+void route_history_add(struct route_history *k, const char *region, const char *table_id,
+                       const struct addr *destination);
 
 /*! \brief Append the list as text. Returns the same as buf_add(). */
 int route_history_format(const struct route_history *k, struct buf *ret) OCF_MUST_CHECK;
@@ -43,7 +43,7 @@ int route_history_format(const struct route_history *k, struct buf *ret) OCF_MUS
  *
  * \param[out] ret  unchanged on failure; free with route_history_done()
  *
- * \return 0; -ERR_MALFORMED for a text that route_history_format() never writes; -ERR_NOMEM
+ * \return 0; -ERR_MALFORMED for a text that route_history_format() never writes
  */
 int route_history_parse(const char *text, struct route_history *ret) OCF_MUST_CHECK;
 
@@ -63,12 +63,10 @@ struct route_history_input {
  * Lost routes are reported only by a monitor on the active node and by validate-all. The list is
  * written only by a monitor on the active node, by a start and by reload-agent.
  *
- * \param[out] ret_lost  the lost routes; unchanged on failure; free with route_history_done()
- *
- * \return 0 or -ERR_NOMEM
+ * \param[out] ret_lost  the lost routes; must be empty; free with route_history_done()
  */
-int route_history_update(const struct ocf_ctx *ctx, const struct route_history_input *look,
-                         struct route_history *ret_lost) OCF_MUST_CHECK;
+void route_history_update(const struct ocf_ctx *ctx, const struct route_history_input *look,
+                          struct route_history *ret_lost);
 
 /*! \brief Remove the list, when the resource stops. */
 void route_history_drop(const struct ocf_ctx *ctx);

@@ -1,11 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Compare the routes of a VPC with those that lead to this node, and write the difference. The
- * agents choose the route tables and the destinations.
+ * Make a link of a route, and set up the call that writes it. Also the source/destination check,
+ * which must be off for packets that a route leads to this node.
  */
 #include "vip/routes.h"
-
-#include "base/log.h"
 
 #include <stdarg.h>
 #include <stdio.h>
@@ -41,12 +39,95 @@ const struct param route_rows[] = {
     {0},
 };
 
-/* A plan while it is being made. */
-struct plan_builder {
-    const struct route_plan_input *in;
-    struct route_plan plan;
-    size_t n_wrong;
-};
+struct link
+route_link(const char *table_id, const struct addr *destination, const char *target)
+{
+    struct link l = {.address = *destination};
+
+    (void)snprintf(l.container, sizeof(l.container), "%s", table_id);
+    (void)snprintf(l.target, sizeof(l.target), "%s", target);
+    return l;
+}
+
+void
+route_add_link(struct ocf_ctx *ctx, struct link *l, const struct ec2_route *shown)
+{
+    if (shown == NULL) {
+        l->fit = LINK_MISSING;
+        l->advice = "create the route";
+        link_add(ctx, l, "%s has no route to %s",
+                 l->container[0] == '\0' ? "the VPC" : l->container, CIDR_TEXT(&l->address));
+        return;
+    }
+    if (strcmp(shown->target, l->target) != 0) {
+        l->fit = LINK_ELSEWHERE;
+    } else {
+        l->fit = shown->blackhole ? LINK_DRIFTED : LINK_RIGHT;
+    }
+    l->advice = "correct the route";
+    link_add(ctx, l, "%s routes %s to %s%s", l->container, CIDR_TEXT(&l->address),
+             shown->target[0] == '\0' ? "nothing" : shown->target,
+             shown->blackhole ? " (blackhole)" : "");
+}
+
+/*
+ * Source: EC2 API Reference, ReplaceRoute, CreateRoute, ReplaceTransitGatewayRoute and
+ * CreateTransitGatewayRoute.
+ */
+void
+route_call(struct ocf_ctx *ctx, const struct link *l, enum link_change change, bool dry_run,
+           struct aws_call *ret)
+{
+    bool create = l->fit == LINK_MISSING;
+
+    (void)ctx;
+    (void)change; /* routes stay after a stop */
+    if (resource_id_is(l->container, "tgw-rtb")) {
+        aws_call_init(ret, &ec2_service,
+                      create ? "CreateTransitGatewayRoute" : "ReplaceTransitGatewayRoute");
+        aws_call_param(ret, l->container, "TransitGatewayRouteTableId");
+        aws_call_param(ret, CIDR_TEXT(&l->address), "DestinationCidrBlock");
+        aws_call_param(ret, l->target, "TransitGatewayAttachmentId");
+    } else {
+        aws_call_init(ret, &ec2_service, create ? "CreateRoute" : "ReplaceRoute");
+        aws_call_param(ret, l->container, "RouteTableId");
+        aws_call_param(ret, CIDR_TEXT(&l->address),
+                       l->address.family == AF_INET ? "DestinationCidrBlock"
+                                                    : "DestinationIpv6CidrBlock");
+        aws_call_param(ret, l->target,
+                       resource_id_is(l->target, "tgw") ? "TransitGatewayId"
+                                                        : "NetworkInterfaceId");
+    }
+    ec2_ask_dry_run(ret, dry_run);
+}
+
+void
+route_settle(struct ocf_ctx *ctx, const struct link *l, enum link_change change, struct aws_call *c)
+{
+    /* For a VPC, only the message of this general code says that the route does not exist. */
+    bool is_gone = c->error.code == -ERR_NOT_FOUND ||
+                   (strcmp(c->error.aws_code, "InvalidParameterValue") == 0 &&
+                    strstr(c->error.text, "There is no route defined") != NULL);
+
+    (void)ctx;
+    (void)l;
+    (void)change;
+    if (is_gone) {
+        c->error.code = c->write ? -ERR_UNCERTAIN : -ERR_NOT_FOUND;
+    }
+}
+
+int
+route_advise_creation(struct err *e, const char *region, const struct link *l)
+{
+    return err_advise(e,
+                      "aws ec2 create-route%s%s --route-table-id %s --destination-%s %s "
+                      "--network-interface-id %s",
+                      region[0] == '\0' ? "" : " --region ", region,
+                      l->container[0] == '\0' ? "RTB" : l->container,
+                      l->address.family == AF_INET ? "cidr-block" : "ipv6-cidr-block",
+                      CIDR_TEXT(&l->address), l->target);
+}
 
 void
 problem_note(char text[ERR_TEXT_MAX], size_t *n, const char *format, ...)
@@ -81,137 +162,6 @@ problem_note_route(char text[ERR_TEXT_MAX], size_t *n, const char *table_id,
                  target[0] == '\0' ? "nothing" : target, blackhole ? " (blackhole)" : "");
 }
 
-static void
-add_change(struct plan_builder *m, const char *table_id, const struct addr *destination,
-           struct ec2_route_change c)
-{
-    c.destination = *destination;
-    c.target = m->in->eni_id;
-    (void)snprintf(c.table_id, sizeof(c.table_id), "%s", table_id);
-    m->plan.changes[m->plan.n_changes++] = c;
-}
-
-static void
-note_missing(struct plan_builder *m, const char *table_id, const struct addr *destination)
-{
-    struct route_plan_missing *missing = &m->plan.missing[m->plan.n_missing++];
-    char text[ADDR_TEXT_MAX];
-
-    missing->destination = *destination;
-    (void)snprintf(missing->table_id, sizeof(missing->table_id), "%s", table_id);
-    problem_note(m->plan.text, &m->n_wrong, "%s has no route to %s",
-                 table_id[0] == '\0' ? "the VPC" : table_id, addr_cidr_text(destination, text));
-    if (m->in->create && table_id[0] != '\0') {
-        add_change(m, table_id, destination, (struct ec2_route_change){.create = true});
-    }
-}
-
-static void
-consider(struct plan_builder *m, const struct ec2_route_table *t, const struct addr *destination)
-{
-    const struct ec2_route *r = ec2_find_route(t, destination);
-
-    if (r == NULL) {
-        if (m->in->every_table) {
-            note_missing(m, t->id, destination);
-        }
-        return;
-    }
-    if (strcmp(r->target, m->in->eni_id) == 0 && !r->blackhole) {
-        m->plan.n_ours++;
-        if (m->in->rewrite) {
-            add_change(m, t->id, destination, (struct ec2_route_change){.rewrite = true});
-        }
-        return;
-    }
-    if (strcmp(r->target, m->in->eni_id) == 0) {
-        m->plan.n_dead++;
-    } else {
-        m->plan.n_others++;
-    }
-    problem_note_route(m->plan.text, &m->n_wrong, t->id, destination, r->target, r->blackhole);
-    add_change(m, t->id, destination, (struct ec2_route_change){0});
-}
-
-static bool
-in_any_table(const struct route_plan_input *in, const struct addr *destination)
-{
-    for (size_t i = 0; i < in->tables->n; i++) {
-        if (ec2_find_route(&in->tables->tables[i], destination) != NULL) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static int
-note_lost(struct plan_builder *m)
-{
-    int rc = 0;
-
-    for (size_t i = 0; m->in->lost != NULL && rc == 0 && i < m->in->lost->n; i++) {
-        const struct route_history_item *route = &m->in->lost->items[i];
-        char text[ADDR_TEXT_MAX];
-
-        problem_note(m->plan.text, &m->n_wrong, "%s " ROUTE_HISTORY_WHAT " %s", route->table_id,
-                     addr_cidr_text(&route->destination, text));
-        rc = route_history_add(&m->plan.lost, route->region, route->table_id, &route->destination);
-    }
-    return rc;
-}
-
-int
-route_plan_make(const struct route_plan_input *in, struct route_plan *ret)
-{
-    struct plan_builder m = {.in = in};
-    size_t max = (in->tables->n + 1) * in->n_destinations + 1;
-
-    m.plan.changes = calloc(max, sizeof(*m.plan.changes));
-    m.plan.missing = calloc(max, sizeof(*m.plan.missing));
-    if (m.plan.changes == NULL || m.plan.missing == NULL) {
-        route_plan_done(&m.plan);
-        return -ERR_NOMEM;
-    }
-    for (size_t k = 0; k < in->n_destinations; k++) {
-        if (!in->every_table && !in_any_table(in, &in->destinations[k])) {
-            note_missing(&m, "", &in->destinations[k]);
-        }
-        for (size_t i = 0; i < in->tables->n; i++) {
-            consider(&m, &in->tables->tables[i], &in->destinations[k]);
-        }
-    }
-    if (note_lost(&m) < 0) {
-        route_plan_done(&m.plan);
-        return -ERR_NOMEM;
-    }
-    problem_note_rest(m.plan.text, m.n_wrong);
-    *ret = m.plan;
-    return 0;
-}
-
-void
-route_plan_done(struct route_plan *p)
-{
-    route_history_done(&p->lost);
-    free(p->changes);
-    free(p->missing);
-    *p = (struct route_plan){0};
-}
-
-enum ocf_state
-route_plan_state(const struct route_plan *p)
-{
-    size_t n_wrong = p->n_others + p->n_missing + p->n_dead + p->lost.n;
-
-    if (n_wrong == 0) {
-        return OCF_ACTIVE;
-    }
-    if (p->n_ours + p->n_dead > 0) {
-        return OCF_DEGRADED;
-    }
-    return p->n_others > 0 ? OCF_ELSEWHERE : OCF_INACTIVE;
-}
-
 /*
  * Whether a new read is needed to find out if AWS has made a change: the answer was lost, or
  * somebody has created or deleted the route in the meantime.
@@ -222,92 +172,6 @@ is_unconfirmed(int code)
     enum err_class class = err_class(code);
 
     return class == ERR_CLASS_UNCERTAIN || class == ERR_CLASS_NOT_FOUND;
-}
-
-/* List the wanted routes that exist. */
-static int
-find_known(const struct route_plan_input *in, const char *region, struct route_history *ret)
-{
-    int rc = 0;
-
-    for (size_t i = 0; i < in->tables->n; i++) {
-        const struct ec2_route_table *t = &in->tables->tables[i];
-
-        for (size_t k = 0; rc == 0 && k < in->n_destinations; k++) {
-            if (ec2_find_route(t, &in->destinations[k]) != NULL) {
-                rc = route_history_add(ret, region, t->id, &in->destinations[k]);
-            }
-        }
-    }
-    return rc;
-}
-
-/*
- * Make a plan that also reports routes that have disappeared. If the user did not name the tables,
- * the agent finds the tables by their routes, so it does not find a table after the route was
- * deleted. The stored list of routes (route_history.h) shows which table had the route.
- */
-static int
-plan_with_known(const struct ocf_ctx *ctx, const char *region, struct route_plan_input *in,
-                struct route_plan *ret)
-{
-    OCF_CLEANUP(route_history_done) struct route_history found = {0};
-    OCF_CLEANUP(route_history_done) struct route_history lost = {0};
-    struct route_history_input look = {
-        .found = &found, .destinations = in->destinations, .n_destinations = in->n_destinations};
-    int rc = in->every_table ? 0 : find_known(in, region, &found);
-
-    if (rc == 0 && !in->every_table) {
-        rc = route_history_update(ctx, &look, &lost);
-    }
-    in->lost = &lost;
-    rc = rc < 0 ? rc : route_plan_make(in, ret);
-    in->lost = NULL;
-    return rc;
-}
-
-int
-route_plan_read(struct ocf_ctx *ctx, const struct instance_nic *nic, const struct param_ids *ids,
-                const struct param_addresses *destinations, bool create, struct route_plan *ret,
-                struct err *e)
-{
-    struct ec2_table_query query = {.vpc_id = nic->vpc_id,
-                                    .ids = ids->items,
-                                    .n_ids = ids->n,
-                                    .destinations = destinations->items,
-                                    .n_destinations = destinations->n};
-    struct ec2_route_tables tables = {0};
-    struct route_plan_input in = {.tables = &tables,
-                                  .destinations = destinations->items,
-                                  .n_destinations = destinations->n,
-                                  .eni_id = nic->eni_id,
-                                  .every_table = ids->n > 0,
-                                  .create = create,
-                                  .rewrite = ctx->operation == OCF_OP_START ||
-                                             ctx->operation == OCF_OP_VALIDATE};
-    struct route_plan plan = {0};
-    struct aws_session *aws = NULL;
-    int rc = ocf_aws(ctx, &aws, e);
-
-    rc = rc < 0 ? rc : ec2_describe_route_tables(aws, &query, &tables, ctx->deadline, e);
-    if (rc < 0) {
-        return rc;
-    }
-    rc = plan_with_known(ctx, aws->region, &in, &plan);
-    ec2_route_tables_done(&tables);
-    if (rc < 0) {
-        return err_of(e, rc);
-    }
-    route_plan_done(ret);
-    *ret = plan;
-    return 0;
-}
-
-/* Whether there are missing routes that the agent will not create. */
-static bool
-lacks_routes(const struct route_plan *p, const struct route_params *params)
-{
-    return p->n_missing > 0 && (!params->create_routes || p->missing[0].table_id[0] == '\0');
 }
 
 const char *
@@ -324,28 +188,6 @@ route_create_command(const struct route_plan_missing *missing, const char *regio
                    missing->destination.family == AF_INET ? "cidr-block" : "ipv6-cidr-block",
                    addr_cidr_text(&missing->destination, text), eni_id);
     return out;
-}
-
-/* Report a missing route with the command that creates it. */
-static int
-tell_missing(const struct route_plan_missing *missing, const char *eni_id, struct err *e)
-{
-    char command[ROUTE_COMMAND_MAX];
-    char text[ADDR_TEXT_MAX];
-
-    (void)err_set(e, ERR_PARAM, "no route to %s in %s: %s",
-                  addr_cidr_text(&missing->destination, text),
-                  missing->table_id[0] == '\0' ? "the VPC's route tables" : missing->table_id,
-                  route_create_command(missing, "", eni_id, command));
-    e->may_be_stale = true;
-    return e->code;
-}
-
-int
-route_plan_check(const struct route_plan *p, const struct route_params *params, const char *eni_id,
-                 struct err *e)
-{
-    return lacks_routes(p, params) ? tell_missing(&p->missing[0], eni_id, e) : 0;
 }
 
 /* Store an error with the id of the route table, unless an earlier error is stored already. */
@@ -425,60 +267,6 @@ route_disable_source_dest_check(struct ocf_ctx *ctx, const struct route_params *
      */
     return rewrite && err_class(rc) == ERR_CLASS_UNCERTAIN ? OCF_ACQUIRE_REPEAT
                                                            : ocf_write_result(rc);
-}
-
-/* Remove from the plan the writes of routes that lead to the ENI already. */
-static void
-drop_rewrites(struct route_plan *p)
-{
-    size_t n = 0;
-
-    for (size_t i = 0; i < p->n_changes; i++) {
-        if (!p->changes[i].rewrite) {
-            p->changes[n++] = p->changes[i];
-        }
-    }
-    p->n_changes = n;
-}
-
-enum ocf_acquired
-route_plan_apply(struct ocf_ctx *ctx, struct route_plan *p, const struct route_params *params,
-                 const char *eni_id, bool rewrite, struct err *e)
-{
-    struct route_write_results results = {.n = 0};
-    enum ocf_acquired result = OCF_ACQUIRE_NOTHING;
-    int rc = route_plan_check(p, params, eni_id, e);
-
-    if (rc < 0) {
-        return OCF_ACQUIRE_FAILED;
-    }
-    result = route_disable_source_dest_check(ctx, params, eni_id, rewrite, e);
-    if (result > OCF_ACQUIRE_ACCEPTED) {
-        return result;
-    }
-    if (!rewrite) {
-        drop_rewrites(p);
-    }
-    if (p->n_changes == 0) {
-        return OCF_ACQUIRE_NOTHING;
-    }
-    for (size_t i = 0; i < p->n_changes; i++) {
-        p->changes[i].timeout_ms = p->changes[i].rewrite ? ctx->aws_params->api_timeout_ms : 0;
-    }
-    rc = ec2_change_routes(&ctx->client.session, p->changes, p->n_changes, false, ctx->deadline);
-    if (rc == -ERR_CANCELLED || rc == -ERR_NOMEM) {
-        (void)err_of(e, rc);
-        return OCF_ACQUIRE_FAILED;
-    }
-    for (size_t i = 0; i < p->n_changes; i++) {
-        const struct ec2_route_change *c = &p->changes[i];
-        char text[ADDR_TEXT_MAX];
-
-        log_info("%s: route %s to %s: %s", c->table_id, addr_cidr_text(&c->destination, text),
-                 c->target, c->error.code == 0 ? "written" : c->error.text);
-        route_write_results_add(&results, c->table_id, c->rewrite, &c->error);
-    }
-    return route_write_results_sum(ctx, &results, e);
 }
 
 /* Whether the dry runs of two changes used the same API action and had the same result. */
@@ -569,30 +357,4 @@ route_preflight_eni(struct ocf_ctx *ctx, const struct route_params *params, cons
     } else {
         ocf_finding_of(ctx, "source/dest check", &e);
     }
-}
-
-void
-route_plan_preflight(struct ocf_ctx *ctx, struct route_plan *p, const struct route_params *params,
-                     const char *eni_id)
-{
-    bool lacking = lacks_routes(p, params);
-
-    for (size_t i = 0; lacking && i < p->n_missing; i++) {
-        struct err e = {0};
-
-        (void)tell_missing(&p->missing[i], eni_id, &e);
-        ocf_finding(ctx, -ERR_PARAM, "%s", e.text);
-    }
-    for (size_t i = 0; i < p->lost.n; i++) {
-        char text[ADDR_TEXT_MAX];
-
-        ocf_finding(ctx, -ERR_CONFLICT, "%s " ROUTE_HISTORY_WHAT " %s: " ROUTE_HISTORY_REMEDY,
-                    p->lost.items[i].table_id, addr_cidr_text(&p->lost.items[i].destination, text));
-    }
-    if (!lacking) {
-        ocf_finding(ctx, 0, "routes: %zu here, %zu elsewhere, %zu to create", p->n_ours,
-                    p->n_others + p->n_dead, p->n_missing);
-    }
-    route_preflight_changes(ctx, p->changes, p->n_changes);
-    route_preflight_eni(ctx, params, eni_id);
 }

@@ -5,11 +5,7 @@
 #include "aws/ec2.h"
 #include "vip/route_history.h"
 
-/*
- * The routes of a VPC that lead clients to this node's network interface (ENI). A plan compares the
- * routes that exist with the wanted routes, and lists the changes. route_plan_make() is a pure
- * function.
- */
+/* Routes of VPCs and Transit Gateways as links, see ocf/link.h. */
 
 /* Parameters of all agents that change routes. Each agent's struct contains this struct. */
 struct route_params {
@@ -34,75 +30,38 @@ extern const struct param route_rows[];
  */
 extern const struct param route_create_rows[];
 
-/* The input of route_plan_make(). The caller owns all memory to which the members point. */
-struct route_plan_input {
-    const struct ec2_route_tables *tables;
-    const struct addr *destinations;
-    size_t n_destinations;
-    const char *eni_id; /* the target that every route must have */
-    /*
-     * true: the user named the tables, so every table needs a route to every destination. false:
-     * every destination needs a route in at least one table.
-     */
-    bool every_table;
-    bool create;                      /* plan to create missing routes */
-    bool rewrite;                     /* also plan to write routes that lead to the ENI already */
-    const struct route_history *lost; /* routes that have disappeared; NULL: none */
-};
+/*!
+ * \brief Make the link of a route
+ *
+ * \param[in] table_id  "rtb-..." or "tgw-rtb-..."; "": no table of the VPC has the route
+ * \param[in] target    that the route must have: "eni-..." or "tgw-..." in the table of a VPC,
+ *                      "tgw-attach-..." in that of a Transit Gateway
+ */
+struct link route_link(const char *table_id, const struct addr *destination, const char *target);
+
+/*! \brief Set the fit of a link by the route that AWS shows, NULL for none, and add the link. */
+void route_add_link(struct ocf_ctx *ctx, struct link *l, const struct ec2_route *shown);
+
+/*! \brief call() of struct link_ops: create a missing route, and replace any other. */
+void route_call(struct ocf_ctx *ctx, const struct link *l, enum link_change change, bool dry_run,
+                struct aws_call *ret);
+
+/*! \brief settle() of struct link_ops: read again if a route or table has gone since the read. */
+void route_settle(struct ocf_ctx *ctx, const struct link *l, enum link_change change,
+                  struct aws_call *c);
+
+/*!
+ * \brief Advise the command that creates a missing route to an ENI. Returns e->code
+ *
+ * \param[in] region  value of the option --region; "": leave the option out
+ */
+int route_advise_creation(struct err *e, const char *region, const struct link *l);
 
 /* A route that is wanted but does not exist. */
 struct route_plan_missing {
     struct addr destination;
     char table_id[AWS_ID_MAX]; /* table without the route; "": no table of the VPC has the route */
 };
-
-struct route_plan {
-    size_t n_ours;             /* number of active routes to this node's ENI */
-    size_t n_dead;             /* number of blackhole routes to this node's ENI */
-    size_t n_others;           /* number of routes to other targets */
-    struct route_history lost; /* routes that have disappeared from their tables */
-    struct route_plan_missing *missing;
-    size_t n_missing;
-    struct ec2_route_change *changes;
-    size_t n_changes;
-    char text[ERR_TEXT_MAX]; /* first problem, and number of further problems; "": none */
-};
-
-/*! \brief Make a plan. Free it with route_plan_done(). Returns 0 or -ERR_NOMEM. */
-int route_plan_make(const struct route_plan_input *in, struct route_plan *ret) OCF_MUST_CHECK;
-
-/*!
- * \brief Read the route tables with one EC2 call, and make a plan
- *
- * \param[in]     nic  this node's ENI and its VPC
- * \param[in]     ids  the route tables. An empty list: all tables of the VPC that have a route to
- *                     one of the destinations
- * \param[in,out] ret  the plan; replaced on success, unchanged on failure
- *
- * \return 0; -ERR_NOT_FOUND: a table in \p ids does not exist; other errors as aws_call_all()
- */
-int route_plan_read(struct ocf_ctx *ctx, const struct instance_nic *nic,
-                    const struct param_ids *ids, const struct param_addresses *destinations,
-                    bool create, struct route_plan *ret, struct err *e) OCF_MUST_CHECK;
-
-void route_plan_done(struct route_plan *p);
-
-/*!
- * \brief Where the routes lead
- *
- * \return ACTIVE: all routes lead to this node's ENI; ELSEWHERE: the routes lead only to other
- *         targets; INACTIVE: there are no routes; DEGRADED: some routes lead to this node's ENI,
- *         but there are problems with other routes
- */
-enum ocf_state route_plan_state(const struct route_plan *p);
-
-/*!
- * \brief Check that each wanted route exists, or that the agent may create the route
- *
- * \return 0; -ERR_PARAM, with the command that creates the missing route in \p e
- */
-int route_plan_check(const struct route_plan *p, const struct route_params *params,
-                     const char *eni_id, struct err *e) OCF_MUST_CHECK;
 
 /*!
  * \brief Turn off the source/destination check of the ENI, if the parameters ask for it
@@ -112,20 +71,6 @@ int route_plan_check(const struct route_plan *p, const struct route_params *para
 enum ocf_acquired route_disable_source_dest_check(struct ocf_ctx *ctx,
                                                   const struct route_params *params,
                                                   const char *eni_id, bool rewrite, struct err *e);
-
-/*!
- * \brief Write all changes of a plan at once
- *
- * First turns off the source/destination check, if the parameters ask for it. If a change fails,
- * the other changes are still made.
- *
- * \param[in]  rewrite  see acquire() of struct ocf_agent
- * \param[out] e        the first error. -ERR_REJECTED: only some changes failed; other errors as
- *                      route_plan_check() and aws_call_all()
- */
-enum ocf_acquired route_plan_apply(struct ocf_ctx *ctx, struct route_plan *p,
-                                   const struct route_params *params, const char *eni_id,
-                                   bool rewrite, struct err *e);
 
 /* The results of route changes that were sent together. */
 struct route_write_results {
@@ -143,7 +88,7 @@ struct route_write_results {
 void route_write_results_add(struct route_write_results *r, const char *table_id, bool rewrite,
                              const struct err *error);
 
-/*! \brief The result of all changes together. Sets \p e like route_plan_apply(). */
+/*! \brief The result of all changes together. */
 enum ocf_acquired route_write_results_sum(const struct ocf_ctx *ctx,
                                           const struct route_write_results *r, struct err *e);
 
@@ -188,13 +133,6 @@ void problem_note_rest(char text[ERR_TEXT_MAX], size_t n);
  * Changes with the same result share one finding.
  */
 void route_preflight_changes(struct ocf_ctx *ctx, struct ec2_route_change *changes, size_t n);
-
-/*!
- * \brief For preflight(): print missing routes, changes that AWS would refuse, and the state of the
- *        source/destination check.
- */
-void route_plan_preflight(struct ocf_ctx *ctx, struct route_plan *p,
-                          const struct route_params *params, const char *eni_id);
 
 /*!
  * \brief For preflight(): print whether the source/destination check is off, or may be turned off.

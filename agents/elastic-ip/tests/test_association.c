@@ -45,10 +45,10 @@ ip(const char *text)
 }
 
 /* By address, and by allocation id when there is none. */
-static struct elastic_ip_params
+static struct elastic_ip
 params(const char *public_ip, const char *private_ip)
 {
-    struct elastic_ip_params p = {
+    struct elastic_ip p = {
         .public_ip = ip(public_ip), .private_ip = ip(private_ip), .interface = FAKE_LINK};
 
     if (public_ip == NULL) {
@@ -57,10 +57,27 @@ params(const char *public_ip, const char *private_ip)
     return p;
 }
 
+static const struct ocf_agent agent = {.links = &association_links};
+
+static int
+shown(struct ocf_ctx *ctx, struct elastic_ip *p)
+{
+    ctx->params = p;
+    return association_links.shown_by_imds(ctx);
+}
+
+static enum ocf_state
+ask(struct ocf_ctx *ctx, struct elastic_ip *p, struct err *e)
+{
+    ctx->agent = &agent;
+    ctx->params = p;
+    return link_read(ctx, e) < 0 ? OCF_UNKNOWN : link_state(ctx, e);
+}
+
 /* --- what IMDS shows ------------------------------------------------------------------------ */
 
 static void
-elastic_ip_shown_by_imds_asks_for_this_address_only(void **state)
+shown_by_imds_asks_for_this_address_only(void **state)
 {
     static const struct {
         const char *name;
@@ -86,7 +103,7 @@ elastic_ip_shown_by_imds_asks_for_this_address_only(void **state)
 
     FAKE_SCRIPT(f, IMDS_GIVES_NIC);
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        struct elastic_ip_params p = params(WEB, cases[i].private_ip);
+        struct elastic_ip p = params(WEB, cases[i].private_ip);
         size_t before = f->n_requests;
         FAKE_INSTANCE ctx;
 
@@ -95,7 +112,7 @@ elastic_ip_shown_by_imds_asks_for_this_address_only(void **state)
         FAKE_SCRIPT(f, {.url = LEAF,
                         .status = cases[i].answer == NULL ? 404 : 200,
                         .answer = cases[i].answer});
-        assert_int_equal(elastic_ip_shown_by_imds(&ctx, &p) == 1, cases[i].shown);
+        assert_int_equal(shown(&ctx, &p) == 1, cases[i].shown);
         assert_string_equal(f->requests[f->n_requests - 1].url, FAKE_IMDS LEAF);
         assert_int_equal(f->n_requests - before, i == 0 ? 6 : 1); /* warm: one request */
     }
@@ -105,150 +122,158 @@ elastic_ip_shown_by_imds_asks_for_this_address_only(void **state)
 
 /* 52.9.0.12 and 52.9.0.123: another leaf, so neither is ever taken for the other. */
 static void
-elastic_ip_shown_by_imds_longer_and_shorter_address_told_apart(void **state)
+shown_by_imds_longer_and_shorter_address_told_apart(void **state)
 {
     struct fake *f = *state;
-    struct elastic_ip_params web = params(WEB, NULL);
-    struct elastic_ip_params other = params("52.9.0.123", NULL);
+    struct elastic_ip web = params(WEB, NULL);
+    struct elastic_ip other = params("52.9.0.123", NULL);
     FAKE_INSTANCE ctx;
 
     fake_instance_init(f, &ctx, NULL);
     FAKE_SCRIPT(f, IMDS_GIVES_NIC,
                 IMDS_GIVES(FAKE_MACS "ipv4-associations/52.9.0.123", "10.0.1.10"),
                 IMDS_LACKS(LEAF));
-    assert_int_equal(elastic_ip_shown_by_imds(&ctx, &other), 1);
+    assert_int_equal(shown(&ctx, &other), 1);
     assert_string_equal(f->requests[f->n_requests - 1].url,
                         FAKE_IMDS FAKE_MACS "ipv4-associations/52.9.0.123");
-    assert_int_equal(elastic_ip_shown_by_imds(&ctx, &web), 0);
+    assert_int_equal(shown(&ctx, &web), 0);
     assert_string_equal(f->requests[f->n_requests - 1].url, FAKE_IMDS LEAF);
 }
 
 static void
-elastic_ip_shown_by_imds_not_without_imds_or_interface(void **state)
+shown_by_imds_not_without_imds_or_interface(void **state)
 {
     struct fake *f = *state;
-    struct elastic_ip_params p = params(WEB, NULL);
+    struct elastic_ip p = params(WEB, NULL);
     FAKE_INSTANCE ctx;
     FAKE_INSTANCE disabled;
     FAKE_INSTANCE silent;
 
     fake_instance_init(f, &ctx, NULL);
     p.interface = "nope";
-    assert_true(elastic_ip_shown_by_imds(&ctx, &p) < 0);
+    assert_true(shown(&ctx, &p) < 0);
     assert_int_equal(f->n_requests, 0);
     p.interface = FAKE_LINK;
     FAKE_SCRIPT(f, {.method = "PUT", .status = 403});
     fake_instance_init(f, &disabled, NULL);
-    assert_true(elastic_ip_shown_by_imds(&disabled, &p) < 0);
+    assert_true(shown(&disabled, &p) < 0);
     FAKE_SCRIPT(f, {.takes_ms = UINT64_MAX, .times = FAKE_ALWAYS});
     fake_instance_init(f, &silent, NULL);
-    assert_true(elastic_ip_shown_by_imds(&silent, &p) < 0);
+    assert_true(shown(&silent, &p) < 0);
 }
 
 /* IMDS knows addresses only: that of an allocation id is known once AWS has told it. */
 static void
-elastic_ip_shown_by_imds_by_allocation_id_once_it_is_known(void **state)
+shown_by_imds_by_allocation_id_once_it_is_known(void **state)
 {
     struct fake *f = *state;
-    struct elastic_ip_params p = params(NULL, NULL);
-    struct instance_nic nic;
-    struct ec2_elastic_ip now;
+    struct elastic_ip p = params(NULL, NULL);
     struct err e = {0};
     FAKE_INSTANCE ctx;
     FAKE_INSTANCE next;
 
     fake_instance_init(f, &ctx, NULL);
-    assert_true(elastic_ip_shown_by_imds(&ctx, &p) < 0);
+    assert_true(shown(&ctx, &p) < 0);
     assert_int_equal(f->n_requests, 0);
     FAKE_SCRIPT(f, IMDS_GIVES_NIC, LEADS_TO(WEB, FAKE_ENI, "10.0.1.10"));
-    assert_int_equal(elastic_ip_ask_aws(&ctx, &p, &nic, &now, &e), OCF_ACTIVE);
+    assert_int_equal(ask(&ctx, &p, &e), OCF_ACTIVE);
     FAKE_SCRIPT(f, IMDS_GIVES(LEAF, "10.0.1.10"));
     fake_instance_init(f, &next, NULL);
-    assert_int_equal(elastic_ip_shown_by_imds(&next, &p), 1);
+    assert_int_equal(shown(&next, &p), 1);
     assert_int_equal(fake_count(f, "Action="), 1);
     /* What is no address was not put there by us. */
     cache_put(&f->cache, ALLOC, "junk", 4);
-    assert_true(elastic_ip_shown_by_imds(&next, &p) < 0);
+    assert_true(shown(&next, &p) < 0);
 }
 
 /* --- what AWS says -------------------------------------------------------------------------- */
 
 static void
-elastic_ip_state_compares_interface_and_address(void **state)
+read_compares_interface_and_address(void **state)
 {
     static const struct {
-        const char *name;
         const char *wanted; /* private address; NULL: the primary one */
-        const char *eni;
-        const char *private;
-        enum ocf_state verdict;
+        struct fake_rule answer;
+        enum ocf_state state;
         const char *text;
     } cases[] = {
-        {"here", NULL, FAKE_ENI, "10.0.1.10", OCF_ACTIVE, ""},
-        {"here, at the address wanted", "10.0.1.10", FAKE_ENI, "10.0.1.10", OCF_ACTIVE, ""},
-        {"another address of ours", "10.0.1.1", FAKE_ENI, "10.0.1.10", OCF_DEGRADED,
+        {NULL, LEADS_TO(WEB, FAKE_ENI, "10.0.1.10"), OCF_ACTIVE, ""},
+        {"10.0.1.10", LEADS_TO(WEB, FAKE_ENI, "10.0.1.10"), OCF_ACTIVE, ""},
+        {"10.0.1.1", LEADS_TO(WEB, FAKE_ENI, "10.0.1.10"), OCF_DEGRADED,
          WEB " is associated with 10.0.1.10, another address of " FAKE_ENI},
-        {"an address of ours that begins like it", "10.0.1.10", FAKE_ENI, "10.0.1.1", OCF_DEGRADED,
+        {"10.0.1.10", LEADS_TO(WEB, FAKE_ENI, "10.0.1.1"), OCF_DEGRADED,
          WEB " is associated with 10.0.1.1, another address of " FAKE_ENI},
-        {"another interface", NULL, FAKE_ANOTHER, "10.0.1.11", OCF_ELSEWHERE,
+        {"10.0.1.10", LEADS_TO(WEB, FAKE_ANOTHER, "10.0.1.10"), OCF_ELSEWHERE,
          WEB " is associated with " FAKE_ANOTHER ", not with this node's " FAKE_ENI},
-        {"the address wanted, of another interface", "10.0.1.10", FAKE_ANOTHER, "10.0.1.10",
-         OCF_ELSEWHERE, WEB " is associated with " FAKE_ANOTHER ", not with this node's " FAKE_ENI},
-        {"an interface that ours begins like", NULL, "eni-01234567", "10.0.1.11", OCF_ELSEWHERE,
+        {NULL, LEADS_TO(WEB, "eni-01234567", "10.0.1.11"), OCF_ELSEWHERE,
          WEB " is associated with eni-01234567, not with this node's " FAKE_ENI},
-        {"none", NULL, "", NULL, OCF_INACTIVE, WEB " is associated with no interface"},
-        {"none, with an address wanted", "10.0.1.10", "", NULL, OCF_INACTIVE,
-         WEB " is associated with no interface"},
+        {NULL, LEADS_NOWHERE, OCF_INACTIVE, WEB " is associated with no interface"},
+        {"10.0.1.10", LEADS_NOWHERE, OCF_INACTIVE, WEB " is associated with no interface"},
+    };
+
+    FAKE_SCRIPT(*state, IMDS_GIVES_NIC);
+    for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+        struct elastic_ip p = params(i % 2 == 0 ? WEB : NULL, cases[i].wanted);
+        struct err why = {0};
+        FAKE_INSTANCE ctx;
+
+        fake_instance_init(*state, &ctx, NULL);
+        FAKE_SCRIPT(*state, cases[i].answer);
+        assert_int_equal(ask(&ctx, &p, &why), cases[i].state);
+        assert_string_equal(why.text, cases[i].text);
+    }
+    assert_int_equal(fake_count(*state, "&PublicIp.1=" WEB), ARRAY_LEN(cases) / 2);
+    assert_int_equal(fake_count(*state, "&AllocationId.1=" ALLOC), ARRAY_LEN(cases) / 2);
+}
+
+#define ASSOCIATE                                                                                  \
+    "Action=AssociateAddress&Version=2016-11-15&AllocationId=" ALLOC "&NetworkInterfaceId"         \
+                                                                     "=" FAKE_ENI
+#define DISASSOCIATE "Action=DisassociateAddress&Version=2016-11-15&AssociationId="
+
+/* A release names the association only, so it cannot end that of the next node. */
+static void
+calls_take_the_address_from_anybody_and_release_only_their_own(void **state)
+{
+    static const struct {
+        struct link link;
+        const char *private_ip;
+        enum link_change change;
+        bool dry_run;
+        const char *body;
+    } cases[] = {
+        {{.fit = LINK_ELSEWHERE}, NULL, LINK_TAKE, false, ASSOCIATE "&AllowReassociation=true"},
+        {{.fit = LINK_DRIFTED},
+         "10.0.1.11",
+         LINK_TAKE,
+         true,
+         ASSOCIATE "&PrivateIpAddress=10.0.1.11&AllowReassociation=true&DryRun=true"},
+        {{.fit = LINK_RIGHT}, NULL, LINK_RELEASE, false, DISASSOCIATE ASSOC},
+        {{.fit = LINK_MISSING},
+         NULL,
+         LINK_RELEASE,
+         true,
+         DISASSOCIATE "eipassoc-00000000000000000&DryRun=true"},
     };
 
     (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        struct elastic_ip_params p = params(WEB, cases[i].wanted);
-        struct ec2_elastic_ip now = {.public_ip = ip(WEB), .private_ip = ip(cases[i].private)};
-        struct err why = {0};
+        struct elastic_ip p = {.private_ip = ip(cases[i].private_ip),
+                               .nic = {.eni_id = FAKE_ENI},
+                               .now = {.allocation_id = ALLOC, .association_id = ASSOC}};
+        OCF_AWS_CALL struct aws_call c;
 
-        print_message("  %s\n", cases[i].name);
-        (void)snprintf(now.eni_id, sizeof(now.eni_id), "%s", cases[i].eni);
-        assert_int_equal(elastic_ip_state(&p, &now, FAKE_ENI, &why), cases[i].verdict);
-        assert_string_equal(why.text, cases[i].text);
-        assert_int_equal(why.code, cases[i].verdict == OCF_ACTIVE ? 0 : -ERR_NOT_FOUND);
+        association_links.call(&(struct ocf_ctx){.params = &p}, &cases[i].link, cases[i].change,
+                               cases[i].dry_run, &c);
+        assert_string_equal(buf_str(&c.body), cases[i].body);
     }
 }
 
 static void
-elastic_ip_ask_aws_by_id_and_by_address(void **state)
+read_by_both_must_agree(void **state)
 {
     struct fake *f = *state;
-    struct elastic_ip_params by_address = params(WEB, NULL);
-    struct elastic_ip_params by_id = params(NULL, NULL);
-    struct instance_nic nic = {.eni_id = ""};
-    struct ec2_elastic_ip now = {.eni_id = ""};
-    struct err e = {0};
-    FAKE_INSTANCE ctx;
-
-    fake_instance_init(f, &ctx, NULL);
-    FAKE_SCRIPT(f, IMDS_GIVES_NIC, LEADS_TO(WEB, FAKE_ENI, "10.0.1.10"),
-                LEADS_TO(WEB, FAKE_ANOTHER, "10.0.1.11"), LEADS_NOWHERE);
-    assert_int_equal(elastic_ip_ask_aws(&ctx, &by_address, &nic, &now, &e), OCF_ACTIVE);
-    assert_int_equal(fake_count(f, "&PublicIp.1=" WEB), 1);
-    assert_string_equal(nic.eni_id, FAKE_ENI);
-    assert_string_equal(nic.link.name, FAKE_LINK);
-    assert_string_equal(now.allocation_id, ALLOC);
-    assert_string_equal(now.association_id, ASSOC);
-    assert_int_equal(elastic_ip_ask_aws(&ctx, &by_id, &nic, &now, &e), OCF_ELSEWHERE);
-    assert_int_equal(fake_count(f, "&AllocationId.1=" ALLOC), 1);
-    assert_string_equal(now.eni_id, FAKE_ANOTHER);
-    assert_int_equal(elastic_ip_ask_aws(&ctx, &by_id, &nic, &now, &e), OCF_INACTIVE);
-    assert_string_equal(now.association_id, "");
-}
-
-static void
-elastic_ip_ask_aws_by_both_must_agree(void **state)
-{
-    struct fake *f = *state;
-    struct elastic_ip_params p = params(NULL, NULL);
-    struct instance_nic nic;
-    struct ec2_elastic_ip now;
+    struct elastic_ip p = params(NULL, NULL);
     struct err e = {0};
     FAKE_INSTANCE ctx;
 
@@ -256,12 +281,12 @@ elastic_ip_ask_aws_by_both_must_agree(void **state)
     FAKE_SCRIPT(f, IMDS_GIVES_NIC, LEADS_TO(WEB, FAKE_ENI, "10.0.1.10"),
                 LEADS_TO(WEB, FAKE_ENI, "10.0.1.10"));
     p.public_ip = ip(WEB);
-    assert_int_equal(elastic_ip_ask_aws(&ctx, &p, &nic, &now, &e), OCF_ACTIVE);
+    assert_int_equal(ask(&ctx, &p, &e), OCF_ACTIVE);
     p.public_ip = ip("52.9.0.13");
-    assert_int_equal(elastic_ip_ask_aws(&ctx, &p, &nic, &now, &e), OCF_UNKNOWN);
+    assert_int_equal(ask(&ctx, &p, &e), OCF_UNKNOWN);
     assert_int_equal(e.code, -ERR_PARAM);
-    assert_string_equal(e.text, "public_ip=\"52.9.0.13\": allocation_id=\"" ALLOC "\" is " WEB
-                                "; set only one");
+    assert_string_equal(RESULT_TEXT(&e), "public_ip=\"52.9.0.13\": allocation_id=\"" ALLOC
+                                         "\" is " WEB "; set only one");
 }
 
 /* The public address that our private one has is found, and not that of another private one. */
@@ -269,8 +294,7 @@ static void
 elastic_ip_find_displaced_by_the_private_address(void **state)
 {
     struct fake *f = *state;
-    struct elastic_ip_params p = params(WEB, "10.0.1.10");
-    struct instance_nic nic = {.eni_id = ""};
+    struct elastic_ip p = params(WEB, "10.0.1.10");
     struct addr displaced = ip("52.9.0.2");
     struct addr found = {0};
     struct err e = {0};
@@ -282,17 +306,18 @@ elastic_ip_find_displaced_by_the_private_address(void **state)
                 IMDS_GIVES(FAKE_MACS "ipv4-associations/52.9.0.1", "10.0.1.11"),
                 IMDS_GIVES(FAKE_MACS "ipv4-associations/52.9.0.2", "10.0.1.10"),
                 IMDS_LACKS(FAKE_MACS "public-ipv4s"));
-    assert_int_equal(ocf_nic(&ctx, FAKE_LINK, &nic, &e), 0);
-    assert_true(elastic_ip_find_displaced(&ctx, &p, &nic, &found));
+    assert_int_equal(ocf_nic(&ctx, FAKE_LINK, &p.nic, &e), 0);
+    ctx.params = &p;
+    assert_true(association_find_displaced(&ctx, &found));
     assert_true(addr_equal(&found, &displaced));
-    assert_false(elastic_ip_find_displaced(&ctx, &p, &nic, &found));
+    assert_false(association_find_displaced(&ctx, &found));
 }
 
 #define NO_SUCH ": this account has no such Elastic IP in this region"
 
 /* An Elastic IP that the account has given back is lost; a start fails on this node only. */
 static void
-elastic_ip_ask_aws_not_there_is_loss_or_configuration(void **state)
+read_not_there_is_loss_or_configuration(void **state)
 {
     static const struct {
         enum ocf_operation operation;
@@ -306,10 +331,8 @@ elastic_ip_ask_aws_not_there_is_loss_or_configuration(void **state)
 
     FAKE_SCRIPT(f, IMDS_GIVES_NIC);
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        struct elastic_ip_params by_id = params(NULL, NULL);
-        struct elastic_ip_params by_address = params(WEB, NULL);
-        struct ec2_elastic_ip now = {.allocation_id = "before"};
-        struct instance_nic nic;
+        struct elastic_ip by_id = params(NULL, NULL);
+        struct elastic_ip by_address = params(WEB, NULL);
         struct err e = {0};
         FAKE_INSTANCE ctx;
 
@@ -320,28 +343,27 @@ elastic_ip_ask_aws_not_there_is_loss_or_configuration(void **state)
         }
         FAKE_SCRIPT(f, REFUSES(400, "InvalidAllocationID.NotFound"),
                     REFUSES(400, "InvalidAddress.NotFound"));
-        assert_int_equal(elastic_ip_ask_aws(&ctx, &by_id, &nic, &now, &e), cases[i].verdict);
-        assert_int_equal(e.code, -ERR_PARAM_LOCAL);
+        assert_int_equal(ask(&ctx, &by_id, &e), cases[i].verdict);
+        assert_int_equal(e.code,
+                         cases[i].verdict == OCF_UNKNOWN ? -ERR_PARAM_LOCAL : -ERR_NOT_FOUND);
         assert_string_equal(e.text, "allocation_id=\"" ALLOC "\"" NO_SUCH);
-        assert_int_equal(elastic_ip_ask_aws(&ctx, &by_address, &nic, &now, &e), cases[i].verdict);
-        assert_int_equal(e.code, -ERR_PARAM_LOCAL);
+        assert_int_equal(ask(&ctx, &by_address, &e), cases[i].verdict);
+        assert_int_equal(e.code,
+                         cases[i].verdict == OCF_UNKNOWN ? -ERR_PARAM_LOCAL : -ERR_NOT_FOUND);
         assert_string_equal(e.text, "public_ip=\"" WEB "\"" NO_SUCH);
-        assert_string_equal(now.allocation_id, "before");
     }
 }
 
 /* Waiting does not help, and AWS knows the reason. */
 static void
-elastic_ip_ask_aws_refused_tells_the_words_of_aws(void **state)
+read_refused_tells_the_words_of_aws(void **state)
 {
     static const enum ocf_operation operations[] = {OCF_OP_START, OCF_OP_VALIDATE, OCF_OP_MONITOR};
     struct fake *f = *state;
 
     FAKE_SCRIPT(f, IMDS_GIVES_TOKEN, IMDS_GIVES_IDS);
     for (size_t i = 0; i < ARRAY_LEN(operations); i++) {
-        struct elastic_ip_params p = params(WEB, NULL);
-        struct ec2_elastic_ip now = {0};
-        struct instance_nic nic;
+        struct elastic_ip p = params(WEB, NULL);
         struct err e = {0};
         FAKE_INSTANCE ctx;
 
@@ -351,7 +373,7 @@ elastic_ip_ask_aws_refused_tells_the_words_of_aws(void **state)
                         .answer = FAKE_EC2_ERROR(
                             "AuthFailure",
                             "You do not have permission to access the specified resource.")});
-        assert_int_equal(elastic_ip_ask_aws(&ctx, &p, &nic, &now, &e), OCF_UNKNOWN);
+        assert_int_equal(ask(&ctx, &p, &e), OCF_UNKNOWN);
         assert_int_equal(e.code, -ERR_PARAM_LOCAL);
         assert_string_equal(e.text, "public_ip=\"" WEB "\": You do not have permission to access "
                                     "the specified resource.");
@@ -361,12 +383,10 @@ elastic_ip_ask_aws_refused_tells_the_words_of_aws(void **state)
 
 /* Credentials of another account must not stop what leads here. */
 static void
-elastic_ip_ask_aws_not_there_but_shown_by_imds_is_degraded(void **state)
+read_not_there_but_shown_by_imds_is_degraded(void **state)
 {
     struct fake *f = *state;
-    struct elastic_ip_params p = params(WEB, NULL);
-    struct ec2_elastic_ip now = {0};
-    struct instance_nic nic;
+    struct elastic_ip p = params(WEB, NULL);
     struct err e = {0};
     FAKE_INSTANCE ctx;
 
@@ -374,12 +394,12 @@ elastic_ip_ask_aws_not_there_but_shown_by_imds_is_degraded(void **state)
     ctx.operation = OCF_OP_MONITOR;
     FAKE_SCRIPT(f, IMDS_GIVES_NIC, IMDS_GIVES(LEAF, "10.0.1.10"),
                 REFUSES(400, "InvalidAddress.NotFound"));
-    assert_int_equal(elastic_ip_ask_aws(&ctx, &p, &nic, &now, &e), OCF_DEGRADED);
+    assert_int_equal(ask(&ctx, &p, &e), OCF_DEGRADED);
     assert_string_equal(e.text, "public_ip=\"" WEB "\"" NO_SUCH);
 }
 
 static void
-elastic_ip_ask_aws_failures_are_unknown(void **state)
+read_failures_are_unknown(void **state)
 {
     static const struct {
         struct fake_rule rule;
@@ -394,37 +414,31 @@ elastic_ip_ask_aws_failures_are_unknown(void **state)
 
     FAKE_SCRIPT(f, IMDS_GIVES_TOKEN, IMDS_GIVES_IDS);
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        struct elastic_ip_params p = params(WEB, NULL);
-        struct ec2_elastic_ip now = {.allocation_id = "before"};
-        struct instance_nic nic;
+        struct elastic_ip p = params(WEB, NULL);
         struct err e = {0};
         FAKE_INSTANCE ctx;
 
         fake_instance_init(f, &ctx, NULL);
         FAKE_SCRIPT(f, cases[i].rule);
-        assert_int_equal(elastic_ip_ask_aws(&ctx, &p, &nic, &now, &e), OCF_UNKNOWN);
+        assert_int_equal(ask(&ctx, &p, &e), OCF_UNKNOWN);
         assert_int_equal(e.code, cases[i].code);
-        assert_string_equal(now.allocation_id, "before");
     }
 }
 
 /* The service runs, and IMDS answers as if it were none: that tells nothing of the Elastic IP. */
 static void
-elastic_ip_ask_aws_without_what_imds_always_has_is_unknown(void **state)
+read_without_what_imds_always_has_is_unknown(void **state)
 {
     struct fake *f = *state;
-    struct elastic_ip_params p = params(WEB, NULL);
-    struct ec2_elastic_ip now = {.allocation_id = "before"};
-    struct instance_nic nic;
+    struct elastic_ip p = params(WEB, NULL);
     struct err e = {0};
     FAKE_INSTANCE ctx;
 
     fake_instance_init(f, &ctx, NULL);
     p.interface = NULL;
     FAKE_SCRIPT(f, IMDS_GIVES_TOKEN, IMDS_LACKS("/latest/meta-data/mac"));
-    assert_int_equal(elastic_ip_ask_aws(&ctx, &p, &nic, &now, &e), OCF_UNKNOWN);
+    assert_int_equal(ask(&ctx, &p, &e), OCF_UNKNOWN);
     assert_int_equal(e.code, -ERR_MALFORMED);
-    assert_string_equal(now.allocation_id, "before");
 }
 
 /* Which is the primary address, IMDS alone tells: while it does not, any of the NIC will do. */
@@ -432,9 +446,7 @@ static void
 elastic_ip_primary_address_unknown_any_will_do(void **state)
 {
     struct fake *f = *state;
-    struct elastic_ip_params p = params(WEB, NULL);
-    struct ec2_elastic_ip now;
-    struct instance_nic nic;
+    struct elastic_ip p = params(WEB, NULL);
     struct err e = {0};
     FAKE_INSTANCE ctx;
 
@@ -442,56 +454,53 @@ elastic_ip_primary_address_unknown_any_will_do(void **state)
     FAKE_SCRIPT(f, IMDS_GIVES_TOKEN, IMDS_GIVES_IDS, IMDS_LACKS(V4S), IMDS_GIVES(LEAF, "10.0.1.11"),
                 LEADS_TO(WEB, FAKE_ENI, "10.0.1.11"), IMDS_LACKS(V4S),
                 LEADS_TO(WEB, FAKE_ENI, "10.0.1.11"), IMDS_GIVES(V4S, "10.0.1.10\n10.0.1.11"));
-    assert_int_equal(elastic_ip_shown_by_imds(&ctx, &p), 1);
-    assert_int_equal(elastic_ip_ask_aws(&ctx, &p, &nic, &now, &e), OCF_ACTIVE);
+    assert_int_equal(shown(&ctx, &p), 1);
+    assert_int_equal(ask(&ctx, &p, &e), OCF_ACTIVE);
     assert_int_equal(p.private_ip.family, 0);
     /* Once it is known, another one is not as it should be. */
-    assert_int_equal(elastic_ip_ask_aws(&ctx, &p, &nic, &now, &e), OCF_DEGRADED);
+    assert_int_equal(ask(&ctx, &p, &e), OCF_DEGRADED);
     assert_string_equal(e.text, WEB " is associated with 10.0.1.11, another address of " FAKE_ENI);
 }
 
 static void
-elastic_ip_ask_aws_without_node_or_keys_is_unknown(void **state)
+read_without_node_or_keys_is_unknown(void **state)
 {
     struct fake *f = *state;
-    struct elastic_ip_params p = params(WEB, NULL);
-    struct ec2_elastic_ip now = {.allocation_id = "before"};
-    struct instance_nic nic;
+    struct elastic_ip p = params(WEB, NULL);
     struct err e = {0};
     FAKE_INSTANCE ctx;
 
     fake_instance_init(f, &ctx, NULL);
     p.interface = "nope";
-    assert_int_equal(elastic_ip_ask_aws(&ctx, &p, &nic, &now, &e), OCF_UNKNOWN);
+    assert_int_equal(ask(&ctx, &p, &e), OCF_UNKNOWN);
     assert_int_equal(e.code, -ERR_PARAM_LOCAL);
     p.interface = FAKE_LINK;
     f->get_error = -ERR_NO_CREDENTIALS;
     FAKE_SCRIPT(f, IMDS_GIVES_TOKEN, IMDS_GIVES_IDS);
-    assert_int_equal(elastic_ip_ask_aws(&ctx, &p, &nic, &now, &e), OCF_UNKNOWN);
+    assert_int_equal(ask(&ctx, &p, &e), OCF_UNKNOWN);
     assert_int_equal(e.code, -ERR_NO_CREDENTIALS);
     assert_int_equal(fake_count(f, "Action="), 0);
-    assert_string_equal(now.allocation_id, "before");
 }
 
 int
 main(void)
 {
     static const struct CMUnitTest tests[] = {
-        FAKE_TEST(elastic_ip_shown_by_imds_asks_for_this_address_only),
-        FAKE_TEST(elastic_ip_shown_by_imds_longer_and_shorter_address_told_apart),
-        FAKE_TEST(elastic_ip_shown_by_imds_not_without_imds_or_interface),
-        FAKE_TEST(elastic_ip_shown_by_imds_by_allocation_id_once_it_is_known),
-        FAKE_TEST(elastic_ip_state_compares_interface_and_address),
-        FAKE_TEST(elastic_ip_ask_aws_by_id_and_by_address),
-        FAKE_TEST(elastic_ip_ask_aws_by_both_must_agree),
+        FAKE_TEST(shown_by_imds_asks_for_this_address_only),
+        FAKE_TEST(shown_by_imds_longer_and_shorter_address_told_apart),
+        FAKE_TEST(shown_by_imds_not_without_imds_or_interface),
+        FAKE_TEST(shown_by_imds_by_allocation_id_once_it_is_known),
+        FAKE_TEST(read_compares_interface_and_address),
+        FAKE_TEST(calls_take_the_address_from_anybody_and_release_only_their_own),
+        FAKE_TEST(read_by_both_must_agree),
         FAKE_TEST(elastic_ip_find_displaced_by_the_private_address),
-        FAKE_TEST(elastic_ip_ask_aws_not_there_is_loss_or_configuration),
-        FAKE_TEST(elastic_ip_ask_aws_refused_tells_the_words_of_aws),
-        FAKE_TEST(elastic_ip_ask_aws_not_there_but_shown_by_imds_is_degraded),
-        FAKE_TEST(elastic_ip_ask_aws_failures_are_unknown),
-        FAKE_TEST(elastic_ip_ask_aws_without_what_imds_always_has_is_unknown),
+        FAKE_TEST(read_not_there_is_loss_or_configuration),
+        FAKE_TEST(read_refused_tells_the_words_of_aws),
+        FAKE_TEST(read_not_there_but_shown_by_imds_is_degraded),
+        FAKE_TEST(read_failures_are_unknown),
+        FAKE_TEST(read_without_what_imds_always_has_is_unknown),
         FAKE_TEST(elastic_ip_primary_address_unknown_any_will_do),
-        FAKE_TEST(elastic_ip_ask_aws_without_node_or_keys_is_unknown),
+        FAKE_TEST(read_without_node_or_keys_is_unknown),
     };
 
     return cmocka_run_group_tests_name("association", tests, NULL, NULL);

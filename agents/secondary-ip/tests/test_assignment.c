@@ -25,17 +25,6 @@
 
 #define ADDRESSES_MAX 4
 
-static bool isolated;
-
-/* Once, for all tests: the preflight looks at the host's routes, and here there are none. */
-static int
-isolate(void **state)
-{
-    (void)state;
-    isolated = harness_unshare(CLONE_NEWNET);
-    return 0;
-}
-
 /* The resource of a case. */
 static struct secondary
 resource(const char *const addresses[ADDRESSES_MAX])
@@ -48,10 +37,17 @@ resource(const char *const addresses[ADDRESSES_MAX])
     return s;
 }
 
+static int
+shown(struct ocf_ctx *ctx, struct secondary *s)
+{
+    ctx->params = s;
+    return assignment_links.shown_by_imds(ctx);
+}
+
 /* --- what IMDS shows ------------------------------------------------------------------------ */
 
 static void
-secondary_shown_by_imds_all_of_them_and_none_as_primary(void **state)
+shown_by_imds_all_of_them_and_none_as_primary(void **state)
 {
     static const struct {
         const char *name;
@@ -108,7 +104,7 @@ secondary_shown_by_imds_all_of_them_and_none_as_primary(void **state)
         FAKE_SCRIPT(
             f, {.url = V4S, .status = cases[i].v4s == NULL ? 404 : 200, .answer = cases[i].v4s},
             {.url = V6S, .status = cases[i].v6s == NULL ? 404 : 200, .answer = cases[i].v6s});
-        assert_int_equal(secondary_shown_by_imds(&ctx, &s) == 1, cases[i].shown);
+        assert_int_equal(shown(&ctx, &s) == 1, cases[i].shown);
         assert_int_equal(f->n_requests - before, i == 0 ? 6 : 2);
         assert_string_equal(f->requests[f->n_requests - 2].url, FAKE_IMDS V4S);
         assert_string_equal(f->requests[f->n_requests - 1].url, FAKE_IMDS V6S);
@@ -120,7 +116,7 @@ secondary_shown_by_imds_all_of_them_and_none_as_primary(void **state)
 }
 
 static void
-secondary_shown_by_imds_not_without_imds_or_interface(void **state)
+shown_by_imds_not_without_imds_or_interface(void **state)
 {
     struct fake *f = *state;
     struct secondary s = resource((const char *const[ADDRESSES_MAX]){"10.0.1.100"});
@@ -129,454 +125,314 @@ secondary_shown_by_imds_not_without_imds_or_interface(void **state)
 
     fake_instance_init(f, &ctx, NULL);
     s.vip.interface = "nope";
-    assert_true(secondary_shown_by_imds(&ctx, &s) < 0);
+    assert_true(shown(&ctx, &s) < 0);
     assert_int_equal(f->n_requests, 0);
     s.vip.interface = FAKE_LINK;
     FAKE_SCRIPT(f, {.method = "PUT", .status = 403});
-    assert_true(secondary_shown_by_imds(&ctx, &s) < 0);
+    assert_true(shown(&ctx, &s) < 0);
     /* Of two lists only one came. */
     FAKE_SCRIPT(f, IMDS_GIVES_TOKEN, IMDS_GIVES_IDS, IMDS_GIVES(V4S, "10.0.1.10\n10.0.1.100"),
                 {.url = V6S, .status = 403});
     fake_instance_init(f, &half, NULL);
-    assert_true(secondary_shown_by_imds(&half, &s) < 0);
+    assert_true(shown(&half, &s) < 0);
 }
 
 /* --- what AWS says -------------------------------------------------------------------------- */
 
-static void
-hold(struct ec2_address_owner *owner, const char *eni_id)
+#define OURS  FAKE_ENI
+#define OTHER FAKE_ANOTHER
+#define THIRD "eni-01234567" /* this node's id begins like it */
+
+/* An address, and the interface that has it: "": none; with '!' before it: as its primary one. */
+struct held {
+    const char *address;
+    const char *owner;
+};
+
+static struct secondary params;
+
+/* Read the owners of a resource's addresses. */
+static int
+read_owners(struct fake *f, struct ocf_ctx *ctx, enum ocf_operation operation,
+            const struct held held[ADDRESSES_MAX], struct err *e)
 {
-    *owner = (struct ec2_address_owner){.primary = eni_id[0] == '!'};
-    (void)snprintf(owner->eni_id, sizeof(owner->eni_id), "%s", eni_id + strspn(eni_id, "!"));
+    static const struct ocf_agent agent = {.links = &assignment_links};
+    OCF_BUF struct buf items = BUF_INIT(4096);
+    OCF_BUF struct buf answer = BUF_INIT(4096);
+    bool has[2] = {false, false}; /* IPv4, IPv6 */
+
+    params = (struct secondary){.vip = {.interface = FAKE_LINK}};
+    for (const struct held *h = held; h < held + ADDRESSES_MAX && h->address != NULL; h++) {
+        bool ipv6 = strchr(h->address, ':') != NULL;
+        bool primary = h->owner[0] == '!';
+
+        has[ipv6] = true;
+        assert_true(addr_parse(h->address, &params.vip.addresses.items[params.vip.addresses.n++]));
+        if (h->owner[0] != '\0' && ipv6) {
+            buf_addf(&items, INTERFACE("%s", "", V6("%s")), h->owner, h->address);
+        } else if (h->owner[0] != '\0') {
+            buf_addf(&items, INTERFACE("%s", V4("%s", "%s"), ""), h->owner + primary, h->address,
+                     primary ? "true" : "false");
+        }
+    }
+    buf_addf(&answer, INTERFACES("%s"), buf_str(&items));
+    if (f->n_rules == 0) {
+        FAKE_SCRIPT(f, IMDS_GIVES_TOKEN, IMDS_GIVES_IDS);
+    }
+    FAKE_SCRIPT(f, {.body = "&Filter.1.Value.1=" FAKE_VPC,
+                    .status = 200,
+                    .answer = answer.data,
+                    .times = has[0] + has[1]});
+    fake_instance_init(f, ctx, &agent);
+    ctx->params = &params;
+    ctx->operation = operation;
+    return link_read(ctx, e);
 }
 
+#define NOBODYS(address)     address " is assigned to no interface in AWS"
+#define THEIRS(address, eni) address " is assigned to " eni ", not to this node's " OURS
+#define PRIMARY(address)                                                                           \
+    "ip=\"" address "\" is the primary address of " OURS ": use a secondary address"
+
 static void
-secondary_state_by_holders(void **state)
+read_shows_the_state_by_the_owners(void **state)
 {
     static const struct {
-        const char *name;
-        const char *owners[3]; /* of 10.0.1.100, .101 and .102; '!': as its primary address */
-        enum ocf_state verdict;
+        struct held held[ADDRESSES_MAX];
+        enum ocf_state state;
         const char *text;
     } cases[] = {
-        {"one of ours", {FAKE_ENI}, OCF_ACTIVE, ""},
-        {"all ours", {FAKE_ENI, FAKE_ENI, FAKE_ENI}, OCF_ACTIVE, ""},
-        {"nobody's", {""}, OCF_INACTIVE, "10.0.1.100 is assigned to no interface in AWS"},
-        {"another's",
-         {FAKE_ANOTHER},
-         OCF_ELSEWHERE,
-         "10.0.1.100 is assigned to " FAKE_ANOTHER ", not to this node\'s " FAKE_ENI},
-        {"an interface that ours begins like",
-         {"eni-01234567"},
-         OCF_ELSEWHERE,
-         "10.0.1.100 is assigned to eni-01234567, not to this node's " FAKE_ENI},
-        {"the last is nobody's",
-         {FAKE_ENI, FAKE_ENI, ""},
+        {{{"10.0.1.100", OURS}, {"10.0.1.101", OURS}, {"2001:db8::1", OURS}}, OCF_ACTIVE, ""},
+        {{{"10.0.1.100", ""}, {"10.0.1.101", ""}}, OCF_INACTIVE, NOBODYS("10.0.1.100")},
+        {{{"10.0.1.100", THIRD}}, OCF_ELSEWHERE, THEIRS("10.0.1.100", THIRD)},
+        {{{"10.0.1.100", OURS}, {"10.0.1.101", OURS}, {"10.0.1.102", ""}},
          OCF_DEGRADED,
-         "10.0.1.102 is assigned to no interface in AWS"},
-        {"the first is another's",
-         {FAKE_ANOTHER, FAKE_ENI, FAKE_ENI},
+         NOBODYS("10.0.1.102")},
+        {{{"10.0.1.100", OTHER}, {"10.0.1.101", OURS}}, OCF_DEGRADED, THEIRS("10.0.1.100", OTHER)},
+        {{{"10.0.1.100", OURS}, {"2001:db8::1", OTHER}},
          OCF_DEGRADED,
-         "10.0.1.100 is assigned to " FAKE_ANOTHER ", not to this node\'s " FAKE_ENI},
-        {"the first that is not right is told",
-         {FAKE_ENI, "", FAKE_ANOTHER},
+         THEIRS("2001:db8::1", OTHER)},
+        {{{"10.0.1.100", OURS}, {"10.0.1.101", ""}, {"10.0.1.102", OTHER}},
          OCF_DEGRADED,
-         "10.0.1.101 is assigned to no interface in AWS"},
-        {"none ours",
-         {FAKE_ANOTHER, "", ""},
-         OCF_ELSEWHERE,
-         "10.0.1.100 is assigned to " FAKE_ANOTHER ", not to this node\'s " FAKE_ENI},
-        {"none anybody's",
-         {"", "", ""},
-         OCF_INACTIVE,
-         "10.0.1.100 is assigned to no interface in AWS"},
-        {"our primary one",
-         {"!" FAKE_ENI},
+         NOBODYS("10.0.1.101") " (and 1 more problem)"},
+        {{{"10.0.1.100", OURS}, {"10.0.1.101", "!" OTHER}},
+         OCF_DEGRADED,
+         THEIRS("10.0.1.101", OTHER)},
+        {{{"10.0.1.100", "!" OURS}}, OCF_UNKNOWN, PRIMARY("10.0.1.100")},
+        {{{"10.0.1.100", ""}, {"10.0.1.101", OURS}, {"10.0.1.102", "!" OURS}},
          OCF_UNKNOWN,
-         "ip=\"10.0.1.100\" is the primary address of " FAKE_ENI ": use a secondary address"},
-        {"another's primary one, behind one of ours",
-         {FAKE_ENI, "!" FAKE_ANOTHER},
-         OCF_DEGRADED,
-         "10.0.1.101 is assigned to " FAKE_ANOTHER ", not to this node\'s " FAKE_ENI},
-        {"a primary one behind one that is not right",
-         {"", FAKE_ENI, "!" FAKE_ENI},
-         OCF_UNKNOWN,
-         "ip=\"10.0.1.102\" is the primary address of " FAKE_ENI ": use a secondary address"},
+         PRIMARY("10.0.1.102")},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        struct secondary s =
-            resource((const char *const[ADDRESSES_MAX]){"10.0.1.100", "10.0.1.101", "10.0.1.102"});
         struct err why = {0};
-
-        print_message("  %s\n", cases[i].name);
-        s.vip.addresses.n = 0;
-        (void)snprintf(s.nic.eni_id, sizeof(s.nic.eni_id), FAKE_ENI);
-        while (s.vip.addresses.n < 3 && cases[i].owners[s.vip.addresses.n] != NULL) {
-            hold(&s.owners[s.vip.addresses.n], cases[i].owners[s.vip.addresses.n]);
-            s.vip.addresses.n++;
-        }
-        assert_int_equal(secondary_state(&s, &why), cases[i].verdict);
-        assert_string_equal(why.text, cases[i].text);
-        assert_int_equal(why.code, cases[i].verdict == OCF_ACTIVE    ? 0
-                                   : cases[i].verdict == OCF_UNKNOWN ? -ERR_PARAM
-                                                                     : -ERR_NOT_FOUND);
-    }
-}
-
-/* Lists of every length, with the one that is not right at every place. */
-static void
-secondary_state_every_length_and_place(void **state)
-{
-    (void)state;
-    for (size_t n = 1; n <= PARAM_LIST_MAX; n++) {
-        struct secondary s = {.vip = {.addresses = {.n = n}}};
-        struct err why = {0};
-
-        (void)snprintf(s.nic.eni_id, sizeof(s.nic.eni_id), FAKE_ENI);
-        for (size_t i = 0; i < n; i++) {
-            char text[ADDR_TEXT_MAX];
-
-            (void)snprintf(text, sizeof(text), "10.0.1.%zu", 100 + i);
-            assert_true(addr_parse(text, &s.vip.addresses.items[i]));
-            hold(&s.owners[i], FAKE_ENI);
-        }
-        assert_int_equal(secondary_state(&s, &why), OCF_ACTIVE);
-        for (size_t i = 0; i < n; i++) {
-            char begins[64];
-
-            (void)snprintf(begins, sizeof(begins), "10.0.1.%zu is assigned to no interface in AWS",
-                           100 + i);
-            hold(&s.owners[i], "");
-            assert_int_equal(secondary_state(&s, &why), n == 1 ? OCF_INACTIVE : OCF_DEGRADED);
-            assert_int_equal(strncmp(why.text, begins, strlen(begins)), 0);
-            hold(&s.owners[i], "!" FAKE_ENI);
-            assert_int_equal(secondary_state(&s, &why), OCF_UNKNOWN);
-            hold(&s.owners[i], FAKE_ENI);
-        }
-        for (size_t i = 0; i < n; i++) {
-            hold(&s.owners[i], FAKE_ANOTHER);
-        }
-        assert_int_equal(secondary_state(&s, &why), OCF_ELSEWHERE);
-    }
-}
-
-static void
-secondary_ask_aws_finds_and_judges(void **state)
-{
-    struct fake *f = *state;
-    struct secondary s =
-        resource((const char *const[ADDRESSES_MAX]){"10.0.1.100", "2001:db8::100"});
-    struct err e = {0};
-    FAKE_INSTANCE ctx;
-
-    fake_instance_init(f, &ctx, NULL);
-    FAKE_SCRIPT(
-        f, IMDS_GIVES_TOKEN, IMDS_GIVES_IDS,
-        {.body = "Filter.2.Name=addresses.private-ip-address&Filter.2.Value.1=10.0.1.100",
-         .status = 200,
-         .answer = INTERFACES(
-             INTERFACE(FAKE_ENI, V4("10.0.1.10", "true") V4("10.0.1.100", "false"), ""))},
-        {.body = "Filter.2.Name=ipv6-addresses.ipv6-address&Filter.2.Value.1=2001%3Adb8%3A%3A100",
-         .status = 200,
-         .answer = INTERFACES(
-             INTERFACE(FAKE_ANOTHER, V4("10.0.1.11", "true"), V6("2001:db8:0:0::100")))});
-    assert_int_equal(secondary_ask_aws(&ctx, &s, &e), OCF_DEGRADED);
-    assert_string_equal(e.text, "2001:db8::100 is assigned to " FAKE_ANOTHER
-                                ", not to this node\'s " FAKE_ENI);
-    assert_string_equal(s.owners[0].eni_id, FAKE_ENI);
-    assert_string_equal(s.owners[1].eni_id, FAKE_ANOTHER);
-    assert_int_equal(fake_count(f, "&Filter.1.Value.1=" FAKE_VPC), 2);
-}
-
-static void
-secondary_ask_aws_failures_are_unknown(void **state)
-{
-    static const struct {
-        struct fake_rule rule;
-        int code;
-    } cases[] = {
-        {{.status = 403, .answer = FAKE_EC2_ERROR("UnauthorizedOperation", "m")}, -ERR_DENIED},
-        {{.status = 200, .answer = "<DescribeVpcsResponse/>"}, -ERR_MALFORMED},
-        {{.status = 200, .answer = INTERFACES(INTERFACE(FAKE_ENI, V4("10.0.1.100", "true"), ""))},
-         -ERR_PARAM},
-        {{.given_up = -ERR_CANCELLED}, -ERR_CANCELLED},
-    };
-    struct fake *f = *state;
-    struct secondary none = resource((const char *const[ADDRESSES_MAX]){"10.0.1.100"});
-    struct err why = {0};
-    FAKE_INSTANCE first;
-
-    FAKE_SCRIPT(f, IMDS_GIVES_TOKEN, IMDS_GIVES_IDS);
-    for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        struct secondary s = resource((const char *const[ADDRESSES_MAX]){"10.0.1.100"});
-        struct err e = {0};
         FAKE_INSTANCE ctx;
+        int rc = read_owners(*state, &ctx, OCF_OP_MONITOR, cases[i].held, &why);
 
-        fake_instance_init(f, &ctx, NULL);
-        FAKE_SCRIPT(f, cases[i].rule);
-        assert_int_equal(secondary_ask_aws(&ctx, &s, &e), OCF_UNKNOWN);
-        assert_int_equal(e.code, cases[i].code);
+        assert_int_equal(rc, cases[i].state == OCF_UNKNOWN ? -ERR_PARAM : 0);
+        assert_int_equal(rc < 0 ? OCF_UNKNOWN : link_state(&ctx, &why), cases[i].state);
+        assert_string_equal(why.text, cases[i].text);
     }
-    fake_instance_init(f, &first, NULL);
-    none.vip.interface = "nope";
-    assert_int_equal(secondary_ask_aws(&first, &none, &why), OCF_UNKNOWN);
-    assert_int_equal(why.code, -ERR_PARAM_LOCAL);
 }
 
 /* --- moving them ---------------------------------------------------------------------------- */
 
-static int
-move(struct fake *f, struct secondary *s, struct err *e)
-{
-    FAKE_INSTANCE ctx;
-
-    fake_instance_init(f, &ctx, NULL);
-    (void)snprintf(s->nic.eni_id, sizeof(s->nic.eni_id), FAKE_ENI);
-    *e = (struct err){0};
-    return secondary_move(&ctx, s, false, e) > OCF_ACQUIRE_ACCEPTED ? e->code : 0;
-}
+#define CALL(action, eni, rest) "Action=" action "&Version=2016-11-15&NetworkInterfaceId=" eni rest
+#define IPV4(n, last)           "&PrivateIpAddress." #n "=10.0.1." #last
+#define IPV6(n, last)           "&Ipv6Addresses." #n "=2001%3Adb8%3A%3A" #last
+#define MOVE                    "&AllowReassignment=true"
 
 static void
-secondary_move_takes_what_is_not_ours(void **state)
+calls_move_the_addresses_of_an_owner_together(void **state)
 {
-    struct fake *f = *state;
-    struct secondary s =
-        resource((const char *const[ADDRESSES_MAX]){"10.0.1.100", "10.0.1.101", "10.0.1.102"});
-    struct err e = {0};
-
-    hold(&s.owners[0], FAKE_ANOTHER);
-    hold(&s.owners[1], FAKE_ENI);
-    hold(&s.owners[2], "");
-    FAKE_SCRIPT(
-        f, {.body = "Action=AssignPrivateIpAddresses", .status = 200, .answer = FINE, .times = 2});
-    assert_int_equal(move(f, &s, &e), 0);
-    assert_int_equal(f->n_requests, 2);
-    assert_non_null(strstr(f->requests[0].body,
-                           "&NetworkInterfaceId=" FAKE_ENI "&PrivateIpAddress.1=10.0.1.100"
-                           "&AllowReassignment=true"));
-    assert_string_equal(strstr(f->requests[1].body, "&NetworkInterfaceId"),
-                        "&NetworkInterfaceId=" FAKE_ENI "&PrivateIpAddress.1=10.0.1.102");
-    f->get_error = -ERR_NO_CREDENTIALS;
-    assert_int_equal(move(f, &s, &e), -ERR_NO_CREDENTIALS);
-    assert_int_equal(e.code, -ERR_NO_CREDENTIALS);
-}
-
-/* An IPv6 address that a lagging read showed nowhere: it is read again, a few times. */
-static void
-secondary_move_refused_ipv6_is_read_again_a_few_times(void **state)
-{
-    struct fake *f = *state;
-    struct secondary s = resource((const char *const[ADDRESSES_MAX]){"10.0.1.100", "2001:db8::1"});
-    struct err e = {0};
-
-    hold(&s.owners[0], FAKE_ENI);
-    for (unsigned i = 1; i <= 5; i++) {
-        FAKE_SCRIPT(f, REFUSES("Action=AssignIpv6Addresses", 400, "InvalidParameterValue"));
-        assert_int_equal(move(f, &s, &e), i < 5 ? -ERR_UNCERTAIN : -ERR_REJECTED);
-        assert_int_equal(e.code, i < 5 ? -ERR_UNCERTAIN : -ERR_REJECTED);
-        assert_int_equal(f->n_sleeps, i < 5 ? i : 4);
-    }
-    assert_int_equal(f->n_requests, 5);
-}
-
-/* Another interface got the free address after the read: the next read shows which one. */
-static void
-secondary_move_of_an_address_that_was_just_given_away_is_read_again(void **state)
-{
-    struct fake *f = *state;
-    struct secondary s = resource((const char *const[ADDRESSES_MAX]){"10.0.1.100"});
-    struct err e = {0};
-
-    for (unsigned i = 1; i <= 9; i++) {
-        FAKE_SCRIPT(f, {.body = "Action=AssignPrivateIpAddresses",
-                        .status = 400,
-                        .answer = FAKE_EC2_ERROR("InvalidParameterValue",
-                                                 "[10.0.1.100] assigned, but move is not "
-                                                 "allowed.")});
-        assert_int_equal(move(f, &s, &e), -ERR_UNCERTAIN);
-        assert_null(strstr(f->requests[i - 1].body, "AllowReassignment"));
-        assert_int_equal(f->n_sleeps, i);
-    }
-}
-
-/* EC2 refuses to assign an IPv6 address that our interface has: it stays there all the time. */
-static void
-secondary_move_ipv6_that_is_here_stays(void **state)
-{
-    struct fake *f = *state;
-    struct secondary s = resource((const char *const[ADDRESSES_MAX]){"2001:db8::1"});
-    struct err e = {0};
-    FAKE_INSTANCE ctx;
-
-    fake_instance_init(f, &ctx, NULL);
-    ctx.operation = OCF_OP_START;
-    (void)snprintf(s.nic.eni_id, sizeof(s.nic.eni_id), FAKE_ENI);
-    hold(&s.owners[0], FAKE_ENI);
-    FAKE_SCRIPT(f, REFUSES("Action=AssignIpv6Addresses", 400, "InvalidParameterValue"),
-                IMDS_GIVES_TOKEN, IMDS_GIVES_IDS, IMDS_GIVES(V4S, "10.0.1.10"),
-                IMDS_GIVES(V6S, "2001:db8::1"));
-    assert_int_equal(secondary_move(&ctx, &s, true, &e), OCF_ACQUIRE_NOTHING);
-    assert_int_equal(fake_count(f, "Action=Unassign"), 0);
-    assert_int_equal(f->n_sleeps, 0);
-}
-
-static void
-secondary_move_other_failures_are_told_at_once(void **state)
-{
+    enum { REPAIR, START, STOP };
     static const struct {
-        const char *address;
-        struct fake_rule rule;
-        int code;
+        int action;
+        struct held held[ADDRESSES_MAX];
+        const char *bodies[4];
     } cases[] = {
-        {"10.0.1.100", REFUSES("Action=Assign", 400, "InvalidParameterValue"), -ERR_REJECTED},
-        {"2001:db8::1", REFUSES("Action=Assign", 403, "UnauthorizedOperation"), -ERR_DENIED},
-        {"2001:db8::1", {.error = ERR_NETWORK, .sent = true}, -ERR_UNCERTAIN},
-        {"2001:db8::1", {.given_up = -ERR_CANCELLED}, -ERR_CANCELLED},
+        {REPAIR,
+         {{"10.0.1.100", OTHER}, {"10.0.1.101", OURS}, {"10.0.1.102", ""}, {"10.0.1.103", OTHER}},
+         {CALL("AssignPrivateIpAddresses", OURS, IPV4(1, 100) IPV4(2, 103) MOVE),
+          CALL("AssignPrivateIpAddresses", OURS, IPV4(1, 102))}},
+        {REPAIR,
+         {{"2001:db8::1", OTHER}, {"2001:db8::2", THIRD}},
+         {CALL("UnassignIpv6Addresses", OTHER, IPV6(1, 1)),
+          CALL("UnassignIpv6Addresses", THIRD, IPV6(1, 2)),
+          CALL("AssignIpv6Addresses", OURS, IPV6(1, 1)),
+          CALL("AssignIpv6Addresses", OURS, IPV6(1, 2))}},
+        /* A working IPv6 address is never taken off this node's interface. */
+        {START,
+         {{"2001:db8::1", OURS}, {"10.0.1.100", OURS}, {"2001:db8::2", OTHER}},
+         {CALL("UnassignIpv6Addresses", OTHER, IPV6(1, 2)),
+          CALL("AssignIpv6Addresses", OURS, IPV6(1, 1)),
+          CALL("AssignPrivateIpAddresses", OURS, IPV4(1, 100) MOVE),
+          CALL("AssignIpv6Addresses", OURS, IPV6(1, 2))}},
+        {STOP,
+         {{"10.0.1.10", "!" OURS},
+          {"10.0.1.100", OURS},
+          {"10.0.1.101", OTHER},
+          {"2001:db8::1", OURS}},
+         {CALL("UnassignPrivateIpAddresses", OURS, IPV4(1, 100)),
+          CALL("UnassignIpv6Addresses", OURS, IPV6(1, 1))}},
+        {STOP,
+         {{"10.0.1.100", OURS}, {"10.0.1.10", "!" OURS}},
+         {CALL("UnassignPrivateIpAddresses", OURS, IPV4(1, 100))}},
     };
     struct fake *f = *state;
 
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        struct secondary s = resource((const char *const[ADDRESSES_MAX]){cases[i].address});
         struct err e = {0};
+        size_t n = 0;
+        FAKE_INSTANCE ctx;
 
-        FAKE_SCRIPT(f, cases[i].rule);
-        assert_int_equal(move(f, &s, &e), cases[i].code);
-        assert_int_equal(e.code, cases[i].code);
-        assert_int_equal(f->n_sleeps, 0);
+        assert_int_equal(read_owners(f, &ctx, cases[i].action == STOP ? OCF_OP_STOP : OCF_OP_START,
+                                     cases[i].held, &e),
+                         0);
+        for (; n < 4 && cases[i].bodies[n] != NULL; n++) {
+            FAKE_SCRIPT(f, {.status = 200, .answer = FINE});
+        }
+        if (cases[i].action == STOP) {
+            assert_int_equal(link_release(&ctx, &e), 0);
+        } else {
+            assert_int_equal(link_take(&ctx, cases[i].action == START, &e), OCF_ACQUIRE_ACCEPTED);
+        }
+        for (size_t k = 0; k < n; k++) {
+            assert_string_equal(f->requests[f->n_requests - n + k].body, cases[i].bodies[k]);
+        }
     }
 }
 
+/* Another interface may have got the address since the read: the next read shows which one. */
 static void
-secondary_move_without_time_to_read_again_is_refused(void **state)
+refused_assignment_is_read_again_if_the_address_may_be_taken(void **state)
+{
+    static const struct {
+        const char *address;
+        struct fake_rule answer;
+        unsigned n_reads_again; /* in nine attempts */
+        int code;               /* of the other attempts */
+    } cases[] = {
+        {"2001:db8::1", REFUSES("Action=AssignIpv6", 400, "InvalidParameterValue"), 4,
+         -ERR_REJECTED},
+        {"2001:db8::1", REFUSES("Action=AssignIpv6", 403, "UnauthorizedOperation"), 0, -ERR_DENIED},
+        {"10.0.1.100", REFUSES("Action=AssignPrivate", 400, "InvalidParameterValue"), 0,
+         -ERR_REJECTED},
+        {"10.0.1.100",
+         {.status = 400,
+          .answer = FAKE_EC2_ERROR("InvalidParameterValue",
+                                   "[10.0.1.100] assigned, but move is not allowed.")},
+         9,
+         0},
+    };
+    struct fake *f = *state;
+
+    for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+        unsigned n_sleeps = f->n_sleeps;
+        struct err e = {0};
+        FAKE_INSTANCE ctx;
+
+        assert_int_equal(read_owners(f, &ctx, OCF_OP_START,
+                                     (const struct held[ADDRESSES_MAX]){{cases[i].address, ""}},
+                                     &e),
+                         0);
+        for (unsigned k = 0; k < 9; k++) {
+            bool again = k < cases[i].n_reads_again;
+
+            FAKE_SCRIPT(f, cases[i].answer);
+            assert_int_equal(link_take(&ctx, true, &e),
+                             again ? OCF_ACQUIRE_UNCONFIRMED : OCF_ACQUIRE_FAILED);
+            assert_int_equal(e.code, again ? -ERR_UNCERTAIN : cases[i].code);
+        }
+        assert_int_equal(f->n_sleeps - n_sleeps, cases[i].n_reads_again);
+    }
+    assert_int_equal(fake_count(f, "AllowReassignment"), 0);
+}
+
+static void
+refused_assignment_without_time_to_read_again_fails(void **state)
 {
     struct fake *f = *state;
-    struct secondary s = resource((const char *const[ADDRESSES_MAX]){"2001:db8::1"});
     struct err e = {0};
+    FAKE_INSTANCE ctx;
 
+    assert_int_equal(read_owners(f, &ctx, OCF_OP_START,
+                                 (const struct held[ADDRESSES_MAX]){{"2001:db8::1", ""}}, &e),
+                     0);
     f->cancel_sleep = 1;
     FAKE_SCRIPT(f, REFUSES("Action=Assign", 400, "InvalidParameterValue"));
-    assert_int_equal(move(f, &s, &e), -ERR_REJECTED);
+    assert_int_equal(link_take(&ctx, true, &e), OCF_ACQUIRE_FAILED);
     assert_int_equal(e.code, -ERR_REJECTED);
 }
 
-/* --- the preflight -------------------------------------------------------------------------- */
+/* EC2 refuses to assign an IPv6 address that our interface has: it stays there all the time. */
+static void
+rewrite_of_an_ipv6_address_that_is_here_is_no_fault(void **state)
+{
+    struct fake *f = *state;
+    struct err e = {0};
+    FAKE_INSTANCE ctx;
+
+    assert_int_equal(read_owners(f, &ctx, OCF_OP_START,
+                                 (const struct held[ADDRESSES_MAX]){{"2001:db8::1", OURS}}, &e),
+                     0);
+    FAKE_SCRIPT(f, REFUSES("Action=AssignIpv6Addresses", 400, "InvalidParameterValue"),
+                IMDS_GIVES(V4S, "10.0.1.10"), IMDS_GIVES(V6S, "2001:db8::1"));
+    assert_int_equal(link_take(&ctx, true, &e), OCF_ACQUIRE_ACCEPTED);
+    assert_int_equal(f->n_sleeps, 0);
+}
 
 #define NOT_DENIED ": not denied (asked for a loopback address: there is no dry run)\n"
+#define TRIED(action, eni, address)                                                                \
+    REFUSES(CALL(action, eni, address), 400, "InvalidParameterValue")
+#define LOOPBACK4 "&PrivateIpAddress.1=127.0.0.1"
+#define LOOPBACK6 "&Ipv6Addresses.1=%3A%3A1"
 
+/* No interface can have the loopback address: whoever is told so may make the call. */
 static void
-preflight(struct ocf_ctx *ctx, struct secondary *s, char ret[4096])
+dry_runs_ask_for_the_loopback_address_where_a_failover_would_write(void **state)
 {
+    static const struct held held[ADDRESSES_MAX] = {{"10.0.1.100", OURS}, {"2001:db8::1", OTHER}};
+    struct fake *f = *state;
     struct fake_instance_stderr caught;
+    struct err e = {0};
+    char told[1024];
+    FAKE_INSTANCE ctx;
 
+    assert_int_equal(read_owners(f, &ctx, OCF_OP_VALIDATE, held, &e), 0);
+    FAKE_SCRIPT(
+        f, TRIED("AssignPrivateIpAddresses", OURS, LOOPBACK4),
+        TRIED("AssignIpv6Addresses", OURS, LOOPBACK6),
+        TRIED("UnassignPrivateIpAddresses", OURS, LOOPBACK4),
+        TRIED("UnassignIpv6Addresses", OURS, LOOPBACK6),
+        REFUSES(CALL("UnassignIpv6Addresses", OTHER, LOOPBACK6), 403, "UnauthorizedOperation"));
     fake_instance_stderr_begin(&caught);
-    secondary_preflight(ctx, s);
-    fake_instance_stderr_end(&caught, ret, 4096);
-}
-
-static void
-secondary_preflight_tells_all_findings(void **state)
-{
-    struct fake *f = *state;
-    struct secondary s = resource((const char *const[ADDRESSES_MAX]){"10.0.1.100", "10.0.2.100"});
-    char text[4096];
-    FAKE_INSTANCE ctx;
-
-    if (!isolated) {
-        skip();
-    }
-    fake_instance_init(f, &ctx, NULL);
-    ctx.operation = OCF_OP_VALIDATE;
-    FAKE_SCRIPT(f, IMDS_GIVES_TOKEN, IMDS_GIVES_IDS,
-                {.url = FAKE_MACS "subnet-ipv4-cidr-block",
-                 .status = 200,
-                 .answer = "10.0.1.0/24",
-                 .times = 2},
-                {.body = "Action=Describe",
-                 .status = 200,
-                 .answer = INTERFACES(
-                     INTERFACE(FAKE_ENI, V4("10.0.1.10", "true") V4("10.0.1.100", "false"), ""))},
-                REFUSES("Action=AssignPrivateIpAddresses", 400, "InvalidParameterValue"),
-                REFUSES("Action=UnassignPrivateIpAddresses", 403, "UnauthorizedOperation"));
-    preflight(&ctx, &s, text);
-    assert_string_equal(text, "ok: ec2:DescribeNetworkInterfaces\n"
-                              "ok: 10.0.1.100 lies inside " FAKE_SUBNET "\n"
-                              "ERROR: ip=\"10.0.2.100\" lies outside " FAKE_SUBNET
-                              ": allowed is an address inside the subnet's networks\n"
-                              "ERROR: ec2:UnassignPrivateIpAddresses: IAM denies "
-                              "ec2:UnassignPrivateIpAddresses; allow it in the IAM policy\n"
-                              "ok: ec2:AssignPrivateIpAddresses" NOT_DENIED);
-    assert_int_equal(ctx.worst.exit_code, PCMK_OCF_INSUFFICIENT_PRIV);
-    /* Neither what this node has nor what it could have is touched. */
-    assert_int_equal(fake_count(f, "ssignPrivateIpAddresses"), 2);
-    assert_int_equal(fake_count(f, "&PrivateIpAddress.1=127.0.0.1"), 2);
-    assert_int_equal(fake_count(f, "&PrivateIpAddress.1=10."), 0);
-}
-
-static void
-secondary_preflight_asks_for_the_families_in_use(void **state)
-{
-    struct fake *f = *state;
-    struct secondary s = resource((const char *const[ADDRESSES_MAX]){"2001:db8::100"});
-    char text[4096];
-    FAKE_INSTANCE ctx;
-
-    if (!isolated) {
-        skip();
-    }
-    fake_instance_init(f, &ctx, NULL);
-    FAKE_SCRIPT(f, IMDS_GIVES_TOKEN, IMDS_GIVES_IDS,
-                IMDS_GIVES(FAKE_MACS "subnet-ipv6-cidr-blocks", "2001:db8::/64"),
-                {.body = "Action=Describe", .status = 200, .answer = INTERFACES("")},
-                REFUSES("Action=AssignIpv6Addresses", 400, "InvalidParameterValue"),
-                REFUSES("Action=UnassignIpv6Addresses", 400, "InvalidParameterValue"));
-    preflight(&ctx, &s, text);
-    assert_string_equal(text, "ok: ec2:DescribeNetworkInterfaces\n"
-                              "ok: 2001:db8::100 lies inside " FAKE_SUBNET "\n"
-                              "ok: ec2:AssignIpv6Addresses, ec2:UnassignIpv6Addresses" NOT_DENIED);
-    assert_int_equal(ctx.worst.exit_code, PCMK_OCF_OK);
-}
-
-static void
-secondary_preflight_without_the_read_says_so(void **state)
-{
-    struct fake *f = *state;
-    struct secondary s = resource((const char *const[ADDRESSES_MAX]){"10.0.1.100"});
-    char text[4096];
-    FAKE_INSTANCE ctx;
-
-    fake_instance_init(f, &ctx, NULL);
-    FAKE_SCRIPT(f, IMDS_GIVES_TOKEN, IMDS_GIVES_IDS,
-                {.body = "Action=Describe",
-                 .status = 403,
-                 .answer = FAKE_EC2_ERROR("UnauthorizedOperation", "m")});
-    preflight(&ctx, &s, text);
-    assert_string_equal(text, "ERROR: ec2:DescribeNetworkInterfaces: IAM denies "
-                              "ec2:DescribeNetworkInterfaces; allow it in the IAM policy\n");
-    assert_int_equal(ctx.worst.exit_code, PCMK_OCF_INSUFFICIENT_PRIV);
+    link_try(&ctx, LINK_TAKE);
+    link_try(&ctx, LINK_RELEASE);
+    link_try(&ctx, LINK_EVICT);
+    fake_instance_stderr_end(&caught, told, sizeof(told));
+    assert_string_equal(told, "ok: ec2:AssignPrivateIpAddresses" NOT_DENIED
+                              "ok: ec2:AssignIpv6Addresses" NOT_DENIED
+                              "ok: ec2:UnassignPrivateIpAddresses" NOT_DENIED
+                              "ok: ec2:UnassignIpv6Addresses" NOT_DENIED
+                              "ERROR: ec2:UnassignIpv6Addresses: IAM denies "
+                              "ec2:UnassignIpv6Addresses; allow it in the IAM policy\n");
+    assert_int_equal(fake_count(f, ".2="), 0);
 }
 
 int
 main(void)
 {
     static const struct CMUnitTest tests[] = {
-        FAKE_TEST(secondary_shown_by_imds_all_of_them_and_none_as_primary),
-        FAKE_TEST(secondary_shown_by_imds_not_without_imds_or_interface),
-        FAKE_TEST(secondary_state_by_holders),
-        FAKE_TEST(secondary_state_every_length_and_place),
-        FAKE_TEST(secondary_ask_aws_finds_and_judges),
-        FAKE_TEST(secondary_ask_aws_failures_are_unknown),
-        FAKE_TEST(secondary_move_takes_what_is_not_ours),
-        FAKE_TEST(secondary_move_refused_ipv6_is_read_again_a_few_times),
-        FAKE_TEST(secondary_move_of_an_address_that_was_just_given_away_is_read_again),
-        FAKE_TEST(secondary_move_ipv6_that_is_here_stays),
-        FAKE_TEST(secondary_move_other_failures_are_told_at_once),
-        FAKE_TEST(secondary_move_without_time_to_read_again_is_refused),
-        FAKE_TEST(secondary_preflight_tells_all_findings),
-        FAKE_TEST(secondary_preflight_asks_for_the_families_in_use),
-        FAKE_TEST(secondary_preflight_without_the_read_says_so),
+        FAKE_TEST(shown_by_imds_all_of_them_and_none_as_primary),
+        FAKE_TEST(shown_by_imds_not_without_imds_or_interface),
+        FAKE_TEST(read_shows_the_state_by_the_owners),
+        FAKE_TEST(calls_move_the_addresses_of_an_owner_together),
+        FAKE_TEST(refused_assignment_is_read_again_if_the_address_may_be_taken),
+        FAKE_TEST(refused_assignment_without_time_to_read_again_fails),
+        FAKE_TEST(rewrite_of_an_ipv6_address_that_is_here_is_no_fault),
+        FAKE_TEST(dry_runs_ask_for_the_loopback_address_where_a_failover_would_write),
     };
 
-    return cmocka_run_group_tests_name("assignment", tests, isolate, NULL);
+    return cmocka_run_group_tests_name("assignment", tests, NULL, NULL);
 }

@@ -292,8 +292,7 @@ make_lost_routes(struct truth *t, const struct chances *c, unsigned *seed)
             const struct ec2_route_table *table = &r->vpc_tables.tables[k];
 
             if (ec2_find_route(table, &t->destinations[0]) == NULL && chance(seed, c->lost)) {
-                assert_int_equal(
-                    route_history_add(&t->lost, r->name, table->id, &t->destinations[0]), 0);
+                route_history_add(&t->lost, r->name, table->id, &t->destinations[0]);
             }
         }
     }

@@ -5,7 +5,6 @@
 #include "aws/ec2_addresses.h"
 
 #define ALLOCATION "eipalloc-0123456789abcdef0"
-#define ENI        "eni-0123456789abcdef0"
 #define VPC        "vpc-0123456789abcdef0"
 
 FUZZ_XML_MUTATOR
@@ -37,7 +36,7 @@ read_elastic_ip(const char *text, size_t len, const char *allocation_id,
 }
 
 static void
-find_and_move(const char *text, size_t len, const struct addr *addrs, size_t n, struct buf *trace)
+find_owners(const char *text, size_t len, const struct addr *addrs, size_t n, struct buf *trace)
 {
     struct ec2_address_owner holders[4] = {{.eni_id = "untouched"}};
     struct err e = {0};
@@ -53,31 +52,6 @@ find_and_move(const char *text, size_t len, const struct addr *addrs, size_t n, 
         fuzz_id(holders[i].eni_id, "eni", true);
         fuzz_say(trace, "%s %d\n", holders[i].eni_id, holders[i].primary);
     }
-    rc = ec2_move_addresses(fuzz_answers(text, len), ENI, addrs, holders, n, true, fuzz_deadline(),
-                            fuzz_deadline(), &e);
-    fuzz_say(trace, "move %d\n", rc);
-    rc = ec2_unassign_addresses(fuzz_answers(text, len), ENI, addrs, holders, n, fuzz_deadline(),
-                                &e);
-    fuzz_say(trace, "unassign %d\n", rc);
-}
-
-/* What EC2 answers to writes of an Elastic IP, of which each asks for one. */
-static void
-write_elastic_ip(const char *text, size_t len, const struct addr *private_ip, bool dry_run,
-                 struct buf *trace)
-{
-    struct err e = {0};
-    int rc = ec2_associate_elastic_ip(fuzz_answers(text, len), ALLOCATION, ENI, private_ip, dry_run,
-                                      fuzz_deadline(), &e);
-
-    if (rc < 0) {
-        fuzz_error(trace, rc, &e);
-    }
-    rc = ec2_disassociate_elastic_ip(fuzz_answers(text, len), "eipassoc-0123456789abcdef0", dry_run,
-                                     fuzz_deadline(), &e);
-    if (rc < 0) {
-        fuzz_error(trace, rc, &e);
-    }
 }
 
 void
@@ -87,8 +61,6 @@ fuzz_run(const char *text, size_t len, struct buf *trace)
                                         "2001:db8:100::51"};
     struct addr addrs[ARRAY_LEN(texts)];
     struct addr public_ip;
-    struct err e = {0};
-    int rc = 0;
 
     for (size_t i = 0; i < ARRAY_LEN(texts); i++) {
         FUZZ_CHECK(addr_parse(texts[i], &addrs[i]));
@@ -96,12 +68,5 @@ fuzz_run(const char *text, size_t len, struct buf *trace)
     FUZZ_CHECK(addr_parse("203.0.113.10", &public_ip));
     read_elastic_ip(text, len, ALLOCATION, &public_ip, trace);
     read_elastic_ip(text, len, "", &public_ip, trace);
-    find_and_move(text, len, addrs, ARRAY_LEN(addrs), trace);
-    write_elastic_ip(text, len, &addrs[0], true, trace);
-    write_elastic_ip(text, len, &(struct addr){.family = 0}, false, trace);
-    rc = ec2_check_address_permission(fuzz_answers(text, len), ENI, AF_INET, true, fuzz_deadline(),
-                                      &e);
-    if (rc < 0) {
-        fuzz_error(trace, rc, &e);
-    }
+    find_owners(text, len, addrs, ARRAY_LEN(addrs), trace);
 }

@@ -247,105 +247,6 @@ teardown(void **state)
 
 #define TEST(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
 
-/* --- the probe of what the metadata shows ---------------------------------------------------- */
-
-static struct {
-    int is_shown;
-    enum ocf_state verdict;
-    unsigned n_shown;
-    unsigned n_asked;
-    uint64_t shown_left_ms;
-    uint64_t asked_left_ms;
-} remote;
-
-static int
-shown(struct ocf_ctx *ctx)
-{
-    remote.n_shown++;
-    remote.shown_left_ms = deadline_left_ms(ctx->deadline);
-    return remote.is_shown;
-}
-
-static enum ocf_state
-ask(struct ocf_ctx *ctx, struct err *why)
-{
-    remote.n_asked++;
-    remote.asked_left_ms = deadline_left_ms(ctx->deadline);
-    if (remote.verdict != OCF_ACTIVE) {
-        (void)err_set(why, ERR_CONNECT, "by AWS");
-    }
-    return remote.verdict;
-}
-
-static void
-ocf_probe_by_imds_asks_no_more_than_it_needs(void **state)
-{
-    static const struct {
-        const char *name;
-        enum ocf_state local;
-        bool everything;
-        unsigned depth;
-        int is_shown;
-        enum ocf_state aws;
-        enum ocf_state verdict;
-        unsigned n_shown;
-        unsigned n_asked;
-        const char *text; /* of the reason */
-    } cases[] = {
-        {"here and shown", OCF_ACTIVE, false, 0, true, OCF_INACTIVE, OCF_ACTIVE, 1, 0, "local"},
-        {"not started here", OCF_INACTIVE, false, 0, true, OCF_ACTIVE, OCF_INACTIVE, 0, 0, "local"},
-        {"this host does not tell", OCF_UNKNOWN, false, 0, true, OCF_ACTIVE, OCF_UNKNOWN, 0, 0,
-         "local"},
-        {"not started here, deep", OCF_INACTIVE, false, 20, true, OCF_ACTIVE, OCF_INACTIVE, 0, 0,
-         "local"},
-        {"not shown, yet AWS has it", OCF_ACTIVE, false, 0, false, OCF_ACTIVE, OCF_ACTIVE, 1, 1,
-         "local"},
-        {"not shown, and lost", OCF_ACTIVE, false, 0, false, OCF_ELSEWHERE, OCF_ELSEWHERE, 1, 1,
-         "by AWS"},
-        {"not shown, in part", OCF_ACTIVE, false, 0, false, OCF_DEGRADED, OCF_DEGRADED, 1, 1,
-         "by AWS"},
-        {"not shown, AWS silent", OCF_ACTIVE, false, 0, false, OCF_UNKNOWN, OCF_UNKNOWN, 1, 1,
-         "not in metadata: by AWS"},
-        {"IMDS and AWS silent", OCF_ACTIVE, false, 0, -ERR_CONNECT, OCF_UNKNOWN, OCF_UNKNOWN, 1, 1,
-         "by AWS"},
-        {"shown, at depth 9", OCF_ACTIVE, false, 9, true, OCF_INACTIVE, OCF_ACTIVE, 1, 0, "local"},
-        {"shown, at depth 10", OCF_ACTIVE, false, 10, true, OCF_INACTIVE, OCF_INACTIVE, 0, 1,
-         "by AWS"},
-        {"start, all here", OCF_ACTIVE, true, 0, true, OCF_ACTIVE, OCF_ACTIVE, 0, 1, "local"},
-        {"start, AWS has it already", OCF_INACTIVE, true, 0, true, OCF_ACTIVE, OCF_INACTIVE, 0, 1,
-         "local"},
-        {"start, elsewhere", OCF_INACTIVE, true, 0, true, OCF_ELSEWHERE, OCF_ELSEWHERE, 0, 1,
-         "by AWS"},
-        {"start, AWS silent", OCF_INACTIVE, true, 0, true, OCF_UNKNOWN, OCF_UNKNOWN, 0, 1,
-         "by AWS"},
-        {"start, this host does not tell", OCF_UNKNOWN, true, 0, true, OCF_ACTIVE, OCF_UNKNOWN, 0,
-         1, "local"},
-    };
-    struct fake *f = *state;
-
-    for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        struct ocf_probe p = {.why = {.text = "local"}};
-        FAKE_INSTANCE ctx;
-
-        print_message("  %s\n", cases[i].name);
-        fake_instance_init(f, &ctx, NULL);
-        ctx.role_stopped = cases[i].everything;
-        ctx.depth = cases[i].depth;
-        memset(&remote, 0, sizeof(remote));
-        remote.is_shown = cases[i].is_shown;
-        remote.verdict = cases[i].aws;
-        assert_int_equal(ocf_probe_by_imds(&ctx, cases[i].local, shown, ask, &p), cases[i].verdict);
-        assert_int_equal(remote.n_shown, cases[i].n_shown);
-        assert_int_equal(remote.n_asked, cases[i].n_asked);
-        assert_string_equal(p.why.text, cases[i].text);
-        assert_int_equal(p.unconfirmed, strncmp(p.why.text, "not in metadata", 15) == 0);
-        /* A silent IMDS leaves half of the time to AWS, and takes none from what comes after. */
-        assert_int_equal(remote.shown_left_ms, cases[i].n_shown > 0 ? 15000 : 0);
-        assert_int_equal(remote.asked_left_ms, cases[i].n_asked > 0 ? 30000 : 0);
-        assert_int_equal(deadline_left_ms(ctx.deadline), 30000);
-    }
-}
-
 /* --- stop ------------------------------------------------------------------------------------ */
 
 static void
@@ -1487,7 +1388,6 @@ int
 main(void)
 {
     static const struct CMUnitTest tests[] = {
-        TEST(ocf_probe_by_imds_asks_no_more_than_it_needs),
         TEST(ocf_stop_releases_then_lets_go),
         TEST(ocf_stop_that_cannot_let_go_is_a_success_with_a_warning),
         TEST(ocf_stop_ended_by_a_signal_fails),

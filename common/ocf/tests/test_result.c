@@ -282,55 +282,44 @@ result_reason_long_texts_keep_the_advice(void **state)
 static void
 result_reason_names_no_half_command(void **state)
 {
-    struct err e = {.code = -ERR_PARAM, .text = "no route: aws ec2 create-route"};
+    struct err e = {.code = -ERR_PARAM, .text = "no route", .advice = "aws ec2 create-route"};
     char reason[RESULT_REASON_MAX + 1];
 
     (void)state;
     result_reason("not started", &e, reason);
     assert_string_equal(reason, "not started: no route: aws ec2 create-route");
-    (void)snprintf(e.text, sizeof(e.text),
-                   "no route to 10.1.0.10/32 in rtb-0123456789abcdef0: aws ec2 create-route "
-                   "--route-table-id rtb-0123456789abcdef0 --destination-cidr-block 10.1.0.10/32 "
-                   "--network-interface-id eni-0123456789abcdef0");
+    (void)err_set(&e, ERR_PARAM, "no route to 10.1.0.10/32 in rtb-0123456789abcdef0");
+    (void)err_advise(&e, "aws ec2 create-route --route-table-id rtb-0123456789abcdef0 "
+                         "--destination-cidr-block 10.1.0.10/32");
     result_reason("not started", &e, reason);
     assert_string_equal(reason, "not started: no route to 10.1.0.10/32 in rtb-0123456789abcdef0; "
                                 "command in the log");
 }
 
+#define SILENT "active here, but ap-southeast-1: DescribeRouteTables: no answer in time"
+#define DENIED                                                                                     \
+    "active here, but osaka: rtb-0123456789abcdef0: IAM denies ec2:ReplaceRoute in the account"
+#define WORDS "so many words that they would leave no room for the fault itself"
+
 static void
 result_shorten_keeps_the_advice_and_whole_ids(void **state)
 {
-    static const struct {
-        const char *text;
-        const char *reason;
-    } cases[] = {
-        {"short; wait", "short; wait"},
-        {"active here, but ap-southeast-1: DescribeRouteTables: no answer in time: "
-         "ec2.ap-southeast-1.amazonaws.com; check network and security group",
-         "active here, but ap-southeast-1: DescribeRouteTables: no answer in time; check network "
-         "and security group"},
-        {"active here, but osaka: rtb-0123456789abcdef0: IAM denies ec2:ReplaceRoute in the "
-         "account "
-         "123456789012 of the gateway; allow it in the IAM policy",
-         "active here, but osaka: rtb-0123456789abcdef0: IAM denies ec2:ReplaceRoute in the "
-         "account; allow "
-         "it in the IAM policy"},
-        {"active here, but a text without any advice that is longer than an exit reason may be, "
-         "and "
-         "which therefore loses its last words",
-         "active here, but a text without any advice that is longer than an exit reason may be, "
-         "and "
-         "which therefore loses its last words"},
+    static const char *const cases[][3] = {
+        {"short", "wait", "short; wait"},
+        {SILENT ": ec2.ap-southeast-1.amazonaws.com", "check network and security group",
+         SILENT "; check network and security group"},
+        {DENIED " 123456789012 of the gateway", "allow it in the IAM policy",
+         DENIED "; allow it in the IAM policy"},
+        {DENIED " " WORDS, "", DENIED " so many words that they would leave no"},
+        {DENIED, WORDS, DENIED "; so many words that they would leave"},
     };
 
     (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        char text[ERR_TEXT_MAX];
+        char reason[RESULT_REASON_MAX + 1];
 
-        (void)snprintf(text, sizeof(text), "%s", cases[i].text);
-        result_shorten(text);
-        assert_true(strlen(text) <= RESULT_REASON_MAX);
-        assert_string_equal(text, cases[i].reason);
+        result_shorten(cases[i][0], cases[i][1], reason, sizeof(reason));
+        assert_string_equal(reason, cases[i][2]);
     }
 }
 

@@ -37,7 +37,7 @@ compare(const char *text, size_t len, const struct route_history *k, struct buf 
         look.destinations = &k->items[0].destination;
         look.n_destinations = 1;
     }
-    FUZZ_CHECK(route_history_update(&ctx, &look, &lost) == 0);
+    route_history_update(&ctx, &look, &lost);
     FUZZ_CHECK((lost.n > 0) == (k->n > 0) && lost.n <= k->n);
     fuzz_say(trace, "%zu\n", lost.n);
     route_history_done(&lost);

@@ -51,10 +51,10 @@ route_history_format_parse_round_trip(void **state)
     HISTORY nothing = parsed("");
 
     (void)state;
-    assert_int_equal(route_history_add(&k, TOKYO, A, &v4), 0);
-    assert_int_equal(route_history_add(&k, TOKYO, B, &v6), 0);
-    assert_int_equal(route_history_add(&k, TOKYO, A, &v4), 0);
-    assert_int_equal(route_history_add(&k, OSAKA, A, &v4), 0);
+    route_history_add(&k, TOKYO, A, &v4);
+    route_history_add(&k, TOKYO, B, &v6);
+    route_history_add(&k, TOKYO, A, &v4);
+    route_history_add(&k, OSAKA, A, &v4);
     assert_int_equal(k.n, 3);
     assert_lines(&k, LINES);
     assert_lines(&again, LINES);
@@ -112,7 +112,7 @@ compare(struct fake *f, enum ocf_operation operation, bool standby, const char *
     fake_instance_init(f, &ctx, NULL);
     ctx.operation = operation;
     ctx.role_stopped = standby;
-    assert_int_equal(route_history_update(&ctx, &look, &missed), 0);
+    route_history_update(&ctx, &look, &missed);
     assert_lines(&missed, lost);
 }
 
@@ -186,7 +186,7 @@ route_history_compare_forgets_what_is_not_wanted(void **state)
 
     compare(f, OCF_OP_START, false, ONE_OF_TOKYO, NULL, "");
     fake_instance_init(f, &ctx, NULL);
-    assert_int_equal(route_history_update(&ctx, &look, &lost), 0);
+    route_history_update(&ctx, &look, &lost);
     assert_int_equal(lost.n, 0);
     compare(f, OCF_OP_MONITOR, false, "", NULL, "");
 }
@@ -208,7 +208,7 @@ route_history_compare_without_a_list_that_can_be_read_misses_nothing(void **stat
     cache_put(&f->cache, buf_str(&key), "nonsense\n", strlen("nonsense\n"));
     compare(f, OCF_OP_MONITOR, false, "", NULL, "");
     ctx.cache = (struct cache){.dir_fd = -1, .dir = "/run/x/ocf-aws", .why = "no space"};
-    assert_int_equal(route_history_update(&ctx, &look, &lost), 0);
+    route_history_update(&ctx, &look, &lost);
     assert_int_equal(lost.n, 0);
 }
 
@@ -229,9 +229,9 @@ route_history_compare_more_than_an_entry_holds_is_forgotten(void **state)
     ctx.operation = OCF_OP_START;
     for (unsigned i = 0; i < 6400; i++) {
         (void)snprintf(table_id, sizeof(table_id), "rtb-%08x", i);
-        assert_int_equal(route_history_add(&found, TOKYO, table_id, &destination), 0);
+        route_history_add(&found, TOKYO, table_id, &destination);
     }
-    assert_int_equal(route_history_update(&ctx, &look, &lost), 0);
+    route_history_update(&ctx, &look, &lost);
     compare(f, OCF_OP_MONITOR, false, "", NULL, "");
 }
 

@@ -1,0 +1,175 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* List the routes of this node's VPC that lead clients to the resource, as links. */
+#include "route_tables.h"
+
+/* Why a link is `manual`; its index. */
+enum fault { FAULT_NONE, FAULT_NO_ROUTE, FAULT_LOST_ROUTE, FAULT_NO_TABLE };
+
+/* `table_id` is "" if no table of the VPC has the route. */
+static void
+add_missing(struct ocf_ctx *ctx, const char *table_id, const struct addr *destination)
+{
+    const struct route_table_vip *p = ctx->params;
+    struct link l = route_link(table_id, destination, p->nic.eni_id);
+
+    l.manual = !p->routes.create_routes || table_id[0] == '\0';
+    l.index = l.manual ? FAULT_NO_ROUTE : FAULT_NONE;
+    route_add_link(ctx, &l, NULL);
+}
+
+/* Add the routes to one destination, and note in `found` which tables have one. */
+static void
+add_routes(struct ocf_ctx *ctx, const struct ec2_route_tables *all, const struct addr *destination,
+           struct route_history *found)
+{
+    const struct route_table_vip *p = ctx->params;
+    size_t n_before = ctx->links.n;
+
+    for (size_t i = 0; i < all->n; i++) {
+        const struct ec2_route *route = ec2_find_route(&all->tables[i], destination);
+        struct link l = route_link(all->tables[i].id, destination, p->nic.eni_id);
+
+        if (route != NULL) {
+            route_add_link(ctx, &l, route);
+            route_history_add(found, ctx->client.session.region, l.container, destination);
+        } else if (p->route_tables.n > 0) {
+            add_missing(ctx, l.container, destination);
+        }
+    }
+    if (ctx->links.n == n_before) {
+        add_missing(ctx, "", destination);
+    }
+}
+
+/* Add the routes that have disappeared from tables which are only known by these routes. */
+static void
+add_lost_routes(struct ocf_ctx *ctx, const struct route_history *found,
+                const struct param_addresses *destinations)
+{
+    const struct route_history_input input = {
+        .found = found, .destinations = destinations->items, .n_destinations = destinations->n};
+    OCF_CLEANUP(route_history_done) struct route_history lost = {0};
+    const struct link l = {.fit = LINK_MISSING,
+                           .advice = "create the route",
+                           .manual = true,
+                           .index = FAULT_LOST_ROUTE};
+
+    route_history_update(ctx, &input, &lost);
+    for (size_t i = 0; i < lost.n; i++) {
+        link_add(ctx, &l, "%s " ROUTE_HISTORY_WHAT " %s", lost.items[i].table_id,
+                 CIDR_TEXT(&lost.items[i].destination));
+    }
+}
+
+/*
+ * A table of route_tables does not exist. Clients of the other tables still reach a running
+ * service. For a start it is an error on every node, because AWS never uses an id again.
+ */
+static int
+report_no_table(struct ocf_ctx *ctx, struct err *e)
+{
+    if (ctx->operation == OCF_OP_MONITOR || ctx->operation == OCF_OP_PROBE) {
+        const struct link l = {.fit = LINK_DRIFTED, .manual = true, .index = FAULT_NO_TABLE};
+
+        link_add(ctx, &l, "%s", e->text);
+        return 0;
+    }
+    e->code = -ERR_PARAM;
+    e->may_be_stale = true;
+    return err_prefix(e, "route_tables");
+}
+
+static int
+read_routes(struct ocf_ctx *ctx, struct err *e)
+{
+    struct route_table_vip *p = ctx->params;
+    struct param_addresses destinations = p->vip.addresses;
+    struct ec2_table_query query = {.vpc_id = p->nic.vpc_id,
+                                    .ids = p->route_tables.items,
+                                    .n_ids = p->route_tables.n,
+                                    .destinations = destinations.items};
+    OCF_CLEANUP(ec2_route_tables_done) struct ec2_route_tables tables = {0};
+    OCF_CLEANUP(route_history_done) struct route_history found = {0};
+    struct aws_session *aws = NULL;
+
+    for (size_t i = 0; i < p->cidr_routes.n && destinations.n < PARAM_LIST_MAX; i++) {
+        destinations.items[destinations.n++] = p->cidr_routes.items[i];
+    }
+    query.n_destinations = destinations.n;
+    TRY(ocf_nic(ctx, p->vip.interface, &p->nic, e));
+    TRY(ocf_aws(ctx, &aws, e));
+    if (ec2_describe_route_tables(aws, &query, &tables, ctx->deadline, e) < 0) {
+        return e->code == -ERR_NOT_FOUND ? report_no_table(ctx, e) : e->code;
+    }
+    for (size_t i = 0; i < destinations.n; i++) {
+        add_routes(ctx, &tables, &destinations.items[i], &found);
+    }
+    if (p->route_tables.n == 0) {
+        add_lost_routes(ctx, &found, &destinations);
+    }
+    return 0;
+}
+
+static enum ocf_state
+verify(struct ocf_ctx *ctx, enum ocf_state local, struct err *why)
+{
+    const struct route_table_vip *p = ctx->params;
+
+    return local == OCF_ACTIVE && ctx->depth >= 10 ? route_check_eni(ctx, p->nic.eni_id, why)
+                                                   : OCF_ACTIVE;
+}
+
+const struct link_ops route_table_links = {.read = read_routes,
+                                           .call = route_call,
+                                           .settle = route_settle,
+                                           .verify = verify,
+                                           .plural = "routes",
+                                           .effect = "partly serving"};
+
+static int
+report_no_route(const struct link *l, struct err *e)
+{
+    (void)err_set(e, ERR_PARAM, "no route to %s in %s", CIDR_TEXT(&l->address),
+                  l->container[0] == '\0' ? "the VPC's route tables" : l->container);
+    e->may_be_stale = true;
+    return route_advise_creation(e, "", l);
+}
+
+int
+route_tables_check(const struct ocf_ctx *ctx, struct err *e)
+{
+    for (size_t i = 0; i < ctx->links.n; i++) {
+        if (ctx->links.items[i].index == FAULT_NO_ROUTE) {
+            return report_no_route(&ctx->links.items[i], e);
+        }
+        if (ctx->links.items[i].index == FAULT_NO_TABLE) {
+            return err_set(e, ERR_CONFLICT,
+                           "the route tables could not be read: nothing was written");
+        }
+    }
+    return 0;
+}
+
+void
+route_tables_preflight(struct ocf_ctx *ctx)
+{
+    size_t n[LINK_MISSING + 1] = {0};
+    struct err e = {0};
+
+    for (size_t i = 0; i < ctx->links.n; i++) {
+        const struct link *l = &ctx->links.items[i];
+
+        if (l->index == FAULT_NO_ROUTE) {
+            (void)report_no_route(l, &e);
+            ocf_finding_error(ctx, &e);
+        } else if (l->index == FAULT_LOST_ROUTE) {
+            ocf_finding(ctx, -ERR_CONFLICT, "%s: " ROUTE_HISTORY_REMEDY, l->text);
+        } else {
+            n[l->fit]++;
+        }
+    }
+    if (e.code == 0) {
+        ocf_finding(ctx, 0, "routes: %zu here, %zu elsewhere, %zu to create", n[LINK_RIGHT],
+                    n[LINK_ELSEWHERE] + n[LINK_DRIFTED], n[LINK_MISSING]);
+    }
+}

@@ -1,0 +1,36 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#ifndef OCF_AWS_ROUTE_TABLES_H
+#define OCF_AWS_ROUTE_TABLES_H
+
+#include "vip/routes.h"
+#include "vip/vip.h"
+
+/* The parameters of route-table-vip. */
+struct route_table_vip {
+    struct aws_params aws;
+    struct vip_params vip;
+    struct param_addresses cidr_routes;
+    struct param_ids route_tables;
+    struct route_params routes;
+    struct instance_nic nic; /* not a parameter: the interface that the last read has found */
+};
+
+/*
+ * A link for each route to the addresses and networks of the resource. If route_tables is set, each
+ * of these tables needs each route. Otherwise each route must be in at least one table of the VPC.
+ * A link that the agent may not create is `manual`.
+ */
+extern const struct link_ops route_table_links;
+
+/*!
+ * \brief Check that a start can lead clients to this node: it creates routes only if it is told to
+ *
+ * \return 0; -ERR_PARAM, with the command that creates the route; -ERR_CONFLICT if a table of
+ *         route_tables does not exist
+ */
+int route_tables_check(const struct ocf_ctx *ctx, struct err *e) OCF_MUST_CHECK;
+
+/*! \brief For preflight(): print where the routes lead, and which ones are missing. */
+void route_tables_preflight(struct ocf_ctx *ctx);
+
+#endif

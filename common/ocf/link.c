@@ -1,0 +1,423 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * Read, take, release and try the links of a resource, see link.h.
+ *
+ * Reads of EC2 may lag behind a write by up to OCF_READ_LAG_MS, IMDS lags too, and the answer to a
+ * write may be lost. These are all the rules that follow, with the function that applies each.
+ *
+ * When a read is trusted:
+ *   1. A resource that this node does not have is not running here, whatever AWS shows: most links
+ *      stay after a stop. link_probe(), ocf_monitor()
+ *   2. If the node's own state is not known, links that lead here prove nothing, unless a stop
+ *      would have released them. link_probe()
+ *   3. IMDS is enough to show that all is right, but not that something is missing. read_state()
+ *   4. An object that AWS does not show may have been created moments ago. A start reads it
+ *      OCF_CONFIRM_TIMES more times before it fails. act_on() in start.c
+ *
+ * When a write is repeated:
+ *   5. A start on a node that did not have the resource also writes the links that are shown as
+ *      right: the read may be older than the last takeover. This is a rewrite. is_due()
+ *   6. A write that AWS has accepted is repeated only if reads do not show it after
+ *      OCF_READ_LAG_MS. acquire_if_due() in start.c
+ *   7. After a write without an answer, the next read decides whether to repeat it. result_of()
+ *   8. A read cannot confirm a rewrite. One without an answer is repeated until a read that began
+ *      OCF_READ_LAG_MS after the start shows all links right. One that AWS refuses is only a
+ *      warning. result_of(), is_done() in start.c
+ *
+ * When a loss counts:
+ *   9. A resource is lost only if no link leads here. Otherwise it is degraded. link_state()
+ *  10. A loss counts after OCF_CONFIRM_TIMES more reads, or after one more if the time ends then.
+ *      confirm_loss() in monitor.c
+ *  11. "AWS does not answer" is never a loss. report_unknown() in monitor.c
+ *  12. A monitor repairs a degraded resource only, so it never takes back what another node has
+ *      taken over. ocf_monitor()
+ */
+#include "ocf/link.h"
+
+#include "aws/ec2.h"
+#include "base/array.h"
+#include "base/log.h"
+#include "ocf/agent.h"
+
+#include <stdio.h>
+
+/* --- reading --------------------------------------------------------------------------------- */
+
+void
+link_add(struct ocf_ctx *ctx, const struct link *l, const char *format, ...)
+{
+    struct link copy = *l;
+    va_list args;
+
+    va_start(args, format);
+    if (l->fit != LINK_RIGHT && vasprintf(&copy.text, format, args) < 0) {
+        no_memory();
+    }
+    va_end(args);
+    ARRAY_PUSH(&ctx->links.items, &ctx->links.n, &copy);
+}
+
+void
+link_clear(struct ocf_ctx *ctx)
+{
+    for (size_t i = 0; i < ctx->links.n; i++) {
+        free(ctx->links.items[i].text);
+    }
+    free(ctx->links.items);
+    ctx->links = (struct links){0};
+}
+
+int
+link_read(struct ocf_ctx *ctx, struct err *e)
+{
+    int rc = 0;
+
+    link_clear(ctx);
+    rc = ctx->agent->links->read(ctx, e);
+    if (rc < 0) {
+        link_clear(ctx);
+    }
+    return rc;
+}
+
+static bool
+leads_here(const struct link *l)
+{
+    return l->fit == LINK_RIGHT || l->fit == LINK_DRIFTED;
+}
+
+enum ocf_state
+link_state(const struct ocf_ctx *ctx, struct err *why)
+{
+    enum ocf_state state = OCF_INACTIVE;
+    const struct link *first = NULL;
+    size_t n_more = 0;
+
+    for (size_t i = 0; i < ctx->links.n; i++) {
+        const struct link *l = &ctx->links.items[i];
+
+        if (leads_here(l)) {
+            state = OCF_DEGRADED;
+        } else if (l->fit == LINK_ELSEWHERE && state == OCF_INACTIVE) {
+            state = OCF_ELSEWHERE;
+        }
+        if (l->fit != LINK_RIGHT && first != NULL) {
+            n_more++;
+        } else if (l->fit != LINK_RIGHT) {
+            first = l;
+        }
+    }
+    if (first == NULL) {
+        return OCF_ACTIVE;
+    }
+    if (n_more == 0) {
+        (void)err_set(why, ERR_NOT_FOUND, "%s", first->text);
+    } else {
+        (void)err_set(why, ERR_NOT_FOUND, "%s (and %zu more problem%s)", first->text, n_more,
+                      n_more > 1 ? "s" : "");
+    }
+    /* If another node has taken over, there is nothing to correct. */
+    if (first->advice != NULL && (state == OCF_DEGRADED || first->fit != LINK_ELSEWHERE)) {
+        (void)err_advise(why, "%s", first->advice);
+    }
+    why->effect = state == OCF_DEGRADED ? ctx->agent->links->effect : NULL;
+    return state;
+}
+
+/* The state that AWS shows. A monitor that finds all in IMDS needs no API and no credentials. */
+static enum ocf_state
+read_state(struct ocf_ctx *ctx, struct ocf_probe *p)
+{
+    const struct link_ops *ops = ctx->agent->links;
+    enum ocf_state state = OCF_UNKNOWN;
+    int shown = -ERR_NOT_FOUND;
+
+    if (ops->shown_by_imds != NULL && !ocf_must_query_aws(ctx) && ctx->depth < 10) {
+        struct deadline whole = ctx->deadline;
+
+        /* A silent IMDS must leave time for the API. */
+        ctx->deadline = deadline_cap(whole, deadline_left_ms(whole) / 2);
+        shown = ops->shown_by_imds(ctx);
+        ctx->deadline = whole;
+    }
+    if (shown == 1) {
+        return OCF_ACTIVE;
+    }
+    if (link_read(ctx, &p->why) < 0) {
+        if (shown == 0) {
+            (void)err_prefix(&p->why, "not in metadata");
+            p->unconfirmed = true;
+        }
+        return OCF_UNKNOWN;
+    }
+    state = link_state(ctx, &p->why);
+    return state == OCF_ACTIVE && ops->verify != NULL ? ops->verify(ctx, p->local, &p->why) : state;
+}
+
+void
+link_probe(struct ocf_ctx *ctx, bool stop_releases, struct ocf_probe *p)
+{
+    const struct err local_why = p->why;
+
+    if (p->local == OCF_INACTIVE && !ocf_must_query_aws(ctx)) {
+        p->state = OCF_INACTIVE;
+        return;
+    }
+    p->why = (struct err){0};
+    p->state = read_state(ctx, p);
+    if (p->state == OCF_ELSEWHERE || p->state == OCF_INACTIVE) {
+        return;
+    }
+    if ((p->local == OCF_INACTIVE && p->state == OCF_ACTIVE) ||
+        (p->local == OCF_UNKNOWN && !stop_releases)) {
+        p->state = p->local;
+        p->why = local_why;
+    }
+}
+
+/* --- writing --------------------------------------------------------------------------------- */
+
+/* Calls that were made at the same time. calls[i] has changed links[i]. */
+struct batch {
+    struct aws_call *calls;
+    const struct link **links;
+    size_t n;
+};
+
+static void
+batch_done(struct batch *b)
+{
+    for (size_t i = 0; i < b->n; i++) {
+        aws_call_done(&b->calls[i]);
+    }
+    free(b->calls);
+    free(b->links);
+}
+
+#define OCF_BATCH OCF_CLEANUP(batch_done)
+
+/* Whether a change concerns a link. `all`: also if the link seems to need no change. */
+static bool
+is_due(const struct link *l, enum link_change change, bool all)
+{
+    switch (change) {
+    case LINK_TAKE:
+        return all || l->fit != LINK_RIGHT;
+    case LINK_RELEASE:
+        return all || leads_here(l);
+    case LINK_EVICT:
+        break;
+    }
+    return l->evict_first;
+}
+
+/* Correct the error of a call, first in the ways that hold for all agents, and log it. */
+static void
+settle(struct ocf_ctx *ctx, const struct link *l, enum link_change change, struct aws_call *c)
+{
+    enum err_class class = err_class(c->error.code);
+
+    ec2_settle_dry_run(&c->error);
+    if ((change != LINK_TAKE && class == ERR_CLASS_NOT_FOUND) ||
+        (change == LINK_EVICT && class == ERR_CLASS_CONFLICT)) {
+        c->error = (struct err){0}; /* the node has lost the link since the read */
+    }
+    if (ctx->agent->links->settle != NULL) {
+        ctx->agent->links->settle(ctx, l, change, c);
+    }
+    if (c->write) {
+        log_info("%s (%s): %s", c->action, l->text == NULL ? "it was on this node" : l->text,
+                 c->error.code == 0 ? "written" : c->error.text);
+    }
+}
+
+/* Make the calls for the links that are due. link_read() has set up the session. */
+static struct batch
+send_changes(struct ocf_ctx *ctx, enum link_change change, bool all, bool dry_run)
+{
+    struct batch b = {.calls = NEW(struct aws_call, ctx->links.n),
+                      .links = NEW(const struct link *, ctx->links.n)};
+    int rc = 0;
+
+    for (size_t i = 0; i < ctx->links.n; i++) {
+        const struct link *l = &ctx->links.items[i];
+        struct aws_call *c = &b.calls[b.n];
+
+        if (l->manual || !is_due(l, change, all)) {
+            continue;
+        }
+        ctx->agent->links->call(ctx, l, change, dry_run, c);
+        c->write = !dry_run;
+        c->session = l->session;
+        if (change == LINK_TAKE && l->fit == LINK_RIGHT && !dry_run) {
+            c->timeout_ms =
+                ctx->aws_params->api_timeout_ms; /* a rewrite is not worth a long wait */
+        }
+        b.links[b.n++] = l;
+    }
+    rc = b.n == 0 ? 0 : aws_call_all(&ctx->client.session, b.calls, b.n, ctx->deadline);
+    for (size_t i = 0; i < b.n; i++) {
+        if (rc == -ERR_CANCELLED && b.calls[i].error.code < 0) {
+            (void)err_of(&b.calls[i].error, rc); /* no other error may hide the signal */
+        }
+        settle(ctx, b.links[i], change, &b.calls[i]);
+    }
+    return b;
+}
+
+/* Release or evict links. Returns the first error. */
+static int
+lead_away(struct ocf_ctx *ctx, enum link_change change, struct err *e)
+{
+    OCF_BATCH struct batch b = send_changes(ctx, change, false, false);
+
+    for (size_t i = 0; i < b.n; i++) {
+        if (b.calls[i].error.code < 0) {
+            *e = b.calls[i].error;
+            return e->code;
+        }
+    }
+    return 0;
+}
+
+/* The result of one write. A rewrite that AWS has refused counts as OCF_ACQUIRE_NOTHING. */
+static enum ocf_acquired
+result_of(const struct link *l, int code)
+{
+    enum err_class class = err_class(code);
+
+    if (l->fit != LINK_RIGHT || code == 0 || code == -ERR_CANCELLED) {
+        return ocf_write_result(code);
+    }
+    return class == ERR_CLASS_UNCERTAIN || class == ERR_CLASS_NOT_FOUND
+               ? OCF_ACQUIRE_REWRITE_UNCONFIRMED
+               : OCF_ACQUIRE_NOTHING;
+}
+
+/* The error of calls[i], with its place, and with how many calls of its action have failed. */
+static struct err
+error_of(const struct ocf_ctx *ctx, const struct batch *b, size_t i)
+{
+    const char *container = b->links[i]->container;
+    struct err e = b->calls[i].error;
+    size_t n = 0;
+    size_t n_failed = 0;
+
+    for (size_t k = 0; k < b->n; k++) {
+        if (strcmp(b->calls[k].action, b->calls[i].action) == 0) {
+            n++;
+            n_failed += ocf_write_result(b->calls[k].error.code) == OCF_ACQUIRE_FAILED;
+        }
+    }
+    if (container[0] == '\0' || e.code == -ERR_CANCELLED) {
+        return e;
+    }
+    if (n == 1 || result_of(b->links[i], e.code) != OCF_ACQUIRE_FAILED) {
+        (void)err_prefix(&e, "%s", container);
+        return e;
+    }
+    if (n_failed < n && e.code == -ERR_DENIED) {
+        /* The exit code does not say "denied" then, so the text must. */
+        (void)snprintf(e.text, sizeof(e.text), "IAM denies %s on %s (%zu of %zu %s)", e.action,
+                       container, n_failed, n, ctx->agent->links->plural);
+        (void)err_advise(&e, "%s", result_advice(&e));
+    } else {
+        (void)err_prefix(&e, "%s (%zu of %zu %s failed)", container, n_failed, n,
+                         ctx->agent->links->plural);
+    }
+    e.code = n_failed < n ? -ERR_REJECTED : e.code;
+    return e;
+}
+
+enum ocf_acquired
+link_take(struct ocf_ctx *ctx, bool rewrite, struct err *e)
+{
+    OCF_BATCH struct batch b = {0};
+    enum ocf_acquired worst = OCF_ACQUIRE_NOTHING;
+    size_t refused = SIZE_MAX; /* the first rewrite that AWS has refused */
+
+    if (lead_away(ctx, LINK_EVICT, e) < 0) {
+        return ocf_write_result(e->code);
+    }
+    b = send_changes(ctx, LINK_TAKE, rewrite, false);
+    for (size_t i = 0; i < b.n; i++) {
+        enum ocf_acquired result = result_of(b.links[i], b.calls[i].error.code);
+
+        if (result == OCF_ACQUIRE_NOTHING && refused == SIZE_MAX) {
+            refused = i;
+        }
+        if (result > worst && result > OCF_ACQUIRE_ACCEPTED) {
+            *e = error_of(ctx, &b, i);
+        }
+        worst = result > worst ? result : worst;
+    }
+    if (refused < b.n && worst <= OCF_ACQUIRE_ACCEPTED) {
+        const struct err why = error_of(ctx, &b, refused);
+
+        ocf_warn(ctx, OCF_REWRITE_FAILED, &why);
+    }
+    return worst;
+}
+
+int
+link_release(struct ocf_ctx *ctx, struct err *e)
+{
+    return lead_away(ctx, LINK_RELEASE, e);
+}
+
+/* --- dry runs -------------------------------------------------------------------------------- */
+
+/* The number of calls from `from` on with the same action and result as calls[i]. */
+static size_t
+count_alike(const struct batch *b, size_t i, size_t from)
+{
+    const struct aws_call *c = &b->calls[i];
+    size_t n = 0;
+
+    for (const struct aws_call *other = &b->calls[from]; other < &b->calls[b->n]; other++) {
+        n += strcmp(other->action, c->action) == 0 && other->error.code == c->error.code &&
+             strcmp(other->error.aws_code, c->error.aws_code) == 0;
+    }
+    return n;
+}
+
+/* Print the result of a dry run, which stands for `n` calls. */
+static void
+report_dry_run(struct ocf_ctx *ctx, const struct link *l, const struct aws_call *c, size_t n)
+{
+    const char *instead = ctx->agent->links->instead_of_dry_run;
+    OCF_BUF struct buf what = BUF_INIT(ERR_TEXT_MAX);
+
+    if (l->session != NULL) {
+        buf_addf(&what, "%s: ", l->session->region);
+    }
+    if (l->address.family != 0) {
+        buf_addf(&what, "%s of %s", c->action, CIDR_TEXT(&l->address));
+    } else {
+        buf_addf(&what, "%s:%s", c->service->prefix, c->action);
+    }
+    if (l->container[0] != '\0') {
+        buf_addf(&what, " in %s", l->container);
+    }
+    if (l->container[0] != '\0' && n > 1) {
+        buf_addf(&what, " and %zu more", n - 1);
+    }
+    if (instead != NULL && c->error.code == 0) {
+        buf_addf(&what, ": not denied (%s: there is no dry run)", instead);
+    }
+    ocf_finding_of(ctx, buf_str(&what), &c->error);
+}
+
+void
+link_try(struct ocf_ctx *ctx, enum link_change change)
+{
+    OCF_BATCH struct batch b = send_changes(ctx, change, true, true);
+
+    for (size_t i = 0; i < b.n; i++) {
+        size_t n = count_alike(&b, i, 0);
+
+        if (count_alike(&b, i, i) == n) { /* the first of its kind */
+            report_dry_run(ctx, b.links[i], &b.calls[i], n);
+        }
+    }
+}

@@ -1,0 +1,141 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#ifndef OCF_AWS_LINK_H
+#define OCF_AWS_LINK_H
+
+#include "aws/call.h"
+#include "aws/resource_id.h"
+#include "base/address.h"
+#include "ocf/result.h"
+
+/*
+ * A link is one thing at AWS that leads clients to a node: a route, a record, the association of an
+ * address. An agent lists the links of its resource, and names the call that changes each. State,
+ * exit reason, start, repair, stop and dry runs follow from this list, by the rules in link.c.
+ */
+
+struct ocf_ctx;
+
+enum link_fit {
+    LINK_RIGHT,     /* leads to this node */
+    LINK_DRIFTED,   /* leads to this node, but not as it should */
+    LINK_ELSEWHERE, /* leads to another node */
+    LINK_MISSING,   /* leads nowhere, or does not exist */
+};
+
+struct link {
+    enum link_fit fit;
+    char *text;         /* what AWS shows; NULL if the link is right. link_add() sets it */
+    const char *advice; /* what the operator can do about it; static storage; NULL: nothing */
+    bool manual;        /* no call changes it: that is up to the operator */
+    bool evict_first;   /* AWS does not move it by one call: the other node must lose it first */
+
+    /* For messages, and for the agent's call(). Each may be empty. */
+    char container[AWS_ID_MAX];  /* the route table or hosted zone that has the link */
+    struct addr address;         /* the destination of a route */
+    char target[AWS_ID_MAX];     /* the next hop on the way to this node */
+    struct aws_session *session; /* for another region or account than that of this node */
+    size_t index;                /* the agent's own number for the link */
+};
+
+/* The links of the last read. */
+struct links {
+    struct link *items;
+    size_t n;
+};
+
+enum link_change {
+    LINK_TAKE,    /* lead it to this node */
+    LINK_RELEASE, /* lead it away from this node */
+    LINK_EVICT,   /* lead it away from another node, see `evict_first` */
+};
+
+struct link_ops {
+    /*! Ask AWS, and add each link with link_add(). Returns 0 or an error. */
+    int (*read)(struct ocf_ctx *ctx, struct err *e);
+
+    /*!
+     * Set up the call that changes a link.
+     *
+     * \param[in] dry_run  set up a call that needs the same permission, and changes nothing
+     */
+    void (*call)(struct ocf_ctx *ctx, const struct link *l, enum link_change change, bool dry_run,
+                 struct aws_call *ret);
+
+    /*!
+     * Look at the answer to a call, and correct its error: 0 if there was nothing to do, and
+     * -ERR_UNCERTAIN if a new read must decide. `c->write` is false in a dry run. May be NULL.
+     */
+    void (*settle)(struct ocf_ctx *ctx, const struct link *l, enum link_change change,
+                   struct aws_call *c);
+
+    /*!
+     * Returns 1 if instance metadata (IMDS) shows all links on this node, 0 if not, or an error.
+     * NULL: IMDS does not show such links.
+     */
+    int (*shown_by_imds)(struct ocf_ctx *ctx);
+
+    /*! Check further things after a probe has found all links right. May be NULL. */
+    enum ocf_state (*verify)(struct ocf_ctx *ctx, enum ocf_state local, struct err *why);
+
+    const char *plural; /* for "1 of 3 routes" */
+    const char *effect; /* what clients notice if only some links are right; may be NULL */
+    const char *instead_of_dry_run; /* what is asked if the API has no dry run; else NULL */
+};
+
+/* --- for read() --------------------------------------------------------------------------------
+ */
+
+/*! \brief Add a copy of a link. The text says what AWS shows, and is ignored for a right link. */
+void link_add(struct ocf_ctx *ctx, const struct link *l, const char *format, ...) OCF_PRINTF(3, 4);
+
+/*! \brief Forget all links, and free their memory. */
+void link_clear(struct ocf_ctx *ctx);
+
+/* --- for the callbacks of struct ocf_agent -----------------------------------------------------
+ */
+
+/*! \brief Replace the links by those that AWS shows now. After an error there are none. */
+int link_read(struct ocf_ctx *ctx, struct err *e) OCF_MUST_CHECK;
+
+/*!
+ * \brief The state that the links of the last read show
+ *
+ * \param[out] why  unless the result is ACTIVE: the first link that is not right
+ *
+ * \return ACTIVE: all are right; DEGRADED: some lead to this node; else ELSEWHERE if one leads to
+ *         another node; else INACTIVE
+ */
+enum ocf_state link_state(const struct ocf_ctx *ctx, struct err *why);
+
+/*!
+ * \brief For probe(): combine what this node, IMDS and the API show
+ *
+ * \param[in]     stop_releases  a stop releases all links, and leaves nothing else on the node. The
+ *                               links then decide if the node's own state is not known
+ * \param[in,out] p              has `local`, and in `why` the reason unless that is ACTIVE
+ */
+void link_probe(struct ocf_ctx *ctx, bool stop_releases, struct ocf_probe *p);
+
+/*!
+ * \brief For acquire(): lead the links of the last read to this node, all at the same time
+ *
+ * If a call fails, the others are still made.
+ *
+ * \param[in]  rewrite  see acquire() of struct ocf_agent
+ * \param[out] e        the error of the first call with the worst result. -ERR_REJECTED if AWS has
+ *                      refused only some calls of an action
+ */
+enum ocf_acquired link_take(struct ocf_ctx *ctx, bool rewrite, struct err *e);
+
+/*! \brief For release_remote(): release the links of the last read that lead to this node. */
+int link_release(struct ocf_ctx *ctx, struct err *e) OCF_MUST_CHECK;
+
+/*!
+ * \brief For preflight(): try a change of all links of the last read by dry runs
+ *
+ * Links that lead to this node are tried, too: the next failover may need the permission. Calls
+ * with the same result share one finding.
+ */
+void link_try(struct ocf_ctx *ctx, enum link_change change);
+
+#endif
