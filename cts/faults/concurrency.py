@@ -222,8 +222,12 @@ class ConcurrentAgents:
 
     def _is_short(self, count: int, calls: tuple[str, ...]) -> bool:
         """Return whether the calls of all resources exceed the capacity of a quota."""
-        service, selective = self.agent.service, {"Filter.1.Name": ""}
-        groups = Counter(quotas.group_of(service, call, selective) for call in calls)
+        service = self.agent.service
+        # An Elastic IP is read by its id, which has a smaller quota than reads with a filter.
+        groups = Counter(
+            quotas.group_of(service, call, {} if call == "DescribeAddresses" else {"Filter.1": ""})
+            for call in calls
+        )
         room = {group: quotas.LIMITS[service, group].capacity for group in groups}
         short = any(count * times > room[group] for group, times in groups.items())
         return short and not self.agent.rate_limited

@@ -30,6 +30,8 @@ def test_concurrent_agents_within_the_quotas_make_few_additional_calls() -> None
     # A quota refuses some of a hundred simultaneous changes, and the agents repeat them.
     assert problems_of(ROUTE, "start", [{}] * 600) == []
     assert problems_of(ROUTE, "start", [{}] * 601) != []
+    # So it does with a hundred reads by id.
+    assert problems_of(BY_NAME["elastic-ip"], "start", [{}] * 255) == []
 
 
 def test_rate_limited_agents_are_never_refused() -> None:
