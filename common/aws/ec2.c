@@ -9,7 +9,6 @@
 #include "base/text.h"
 
 #include <stdio.h>
-#include <string.h>
 
 #define ROUTES_MAX      1200 /* maximum number of routes per table; the quota can grow to 1000 */
 #define DESTINATION_MAX 64   /* maximum number of destinations in a filter; EC2 accepts 200 */
@@ -17,6 +16,13 @@
 
 const struct aws_service ec2_service = {
     .prefix = "ec2", .env_name = "EC2", .version = "2016-11-15"};
+
+void
+ec2_add_filter(struct aws_call *c, unsigned number, const char *name, const char *value)
+{
+    aws_call_param(c, name, "Filter.%u.Name", number);
+    aws_call_param(c, value, "Filter.%u.Value.1", number);
+}
 
 void
 ec2_route_tables_done(struct ec2_route_tables *t)
@@ -85,38 +91,29 @@ can_filter_by_destination(const struct ec2_table_query *q)
 static void
 add_filters(struct aws_call *c, const struct ec2_table_query *q)
 {
-    char text[ADDR_TEXT_MAX];
     unsigned n = 0;
 
     if (q->vpc_id != NULL) {
-        n++;
-        aws_call_param(c, "vpc-id", "Filter.%u.Name", n);
-        aws_call_param(c, q->vpc_id, "Filter.%u.Value.1", n);
+        ec2_add_filter(c, ++n, "vpc-id", q->vpc_id);
     }
-    if (q->subnet_id != NULL) {
-        n++;
-        aws_call_param(c, q->subnet_id[0] == '\0' ? "association.main" : "association.subnet-id",
-                       "Filter.%u.Name", n);
-        aws_call_param(c, q->subnet_id[0] == '\0' ? "true" : q->subnet_id, "Filter.%u.Value.1", n);
+    if (q->subnet_id != NULL && q->subnet_id[0] == '\0') {
+        ec2_add_filter(c, ++n, "association.main", "true");
+    } else if (q->subnet_id != NULL) {
+        ec2_add_filter(c, ++n, "association.subnet-id", q->subnet_id);
     }
     if (!can_filter_by_destination(q)) {
         return;
     }
-    n++;
-    aws_call_param(c,
+    ec2_add_filter(c, ++n,
                    q->destinations[0].family == AF_INET ? "route.destination-cidr-block"
                                                         : "route.destination-ipv6-cidr-block",
-                   "Filter.%u.Name", n);
-    for (size_t i = 0; i < q->n_destinations; i++) {
-        aws_call_param(c, addr_cidr_text(&q->destinations[i], text), "Filter.%u.Value.%zu", n,
-                       i + 1);
+                   CIDR_TEXT(&q->destinations[0]));
+    for (size_t i = 1; i < q->n_destinations; i++) {
+        aws_call_param(c, CIDR_TEXT(&q->destinations[i]), "Filter.%u.Value.%zu", n, i + 1);
     }
 }
 
-/*
- * Returns the id or ARN of a route's target. A route to an instance names both the instance and its
- * ENI; the ENI is returned.
- */
+/* The id or ARN of a route's target. A route to an instance names its ENI, too, which counts. */
 static const char *
 target_of(const struct xml_node *route)
 {
@@ -192,77 +189,50 @@ add_route(struct ec2_route_table *t, const struct ec2_route *r)
 }
 
 static int
-read_routes(const struct xml_node *item, const struct ec2_table_query *q,
-            struct ec2_route_table *ret)
+read_routes(const struct xml_node *item, const struct ec2_table_query *q, struct ec2_route_table *t)
 {
-    const struct xml_node *n = xml_first(xml_find(item, "routeSet"));
-    struct ec2_route r = {.blackhole = false};
-    int rc = 0;
+    for (const struct xml_node *n = xml_first(xml_find(item, "routeSet")); n != NULL;
+         n = xml_next(n)) {
+        struct ec2_route r = {.blackhole = false};
 
-    for (; rc == 0 && n != NULL; n = xml_next(n)) {
-        if (q->every_route && xml_text(n, "destinationPrefixListId") != NULL) {
-            ret->has_prefix_lists = true;
-        }
-        ret->uses_tgw = ret->uses_tgw || xml_text(n, "transitGatewayId") != NULL;
-        if (!take_route(n, q, &r)) {
-            continue;
-        }
-        if (!text_is_word(r.target)) { /* in state files the target must be a single word */
-            return -ERR_MALFORMED;
-        }
-        rc = add_route(ret, &r);
-    }
-    return rc;
-}
-
-/*
- * Add a table to `all`, or only its routes when `all` already has the table. After a success the
- * caller must not free t->routes.
- */
-static int
-append_table(struct ec2_route_tables *all, struct ec2_route_table *t)
-{
-    for (size_t i = 0; i < all->n; i++) {
-        if (strcmp(all->tables[i].id, t->id) == 0) {
-            int rc = 0;
-
-            all->tables[i].uses_tgw = all->tables[i].uses_tgw || t->uses_tgw;
-            for (size_t k = 0; rc == 0 && k < t->n_routes; k++) {
-                rc = add_route(&all->tables[i], &t->routes[k]);
-            }
-            if (rc == 0) {
-                free(t->routes);
-            }
-            return rc;
-        }
-    }
-    return ARRAY_ADD(&all->tables, &all->n, EC2_TABLES_MAX, t);
-}
-
-static int
-read_tables(const struct xml_node *root, const struct ec2_table_query *q,
-            struct ec2_route_tables *all)
-{
-    const struct xml_node *n = xml_first(xml_find(root, "routeTableSet"));
-
-    for (; n != NULL; n = xml_next(n)) {
-        struct ec2_route_table t = {0};
-        int rc = 0;
-
-        if (!ec2_copy_id(n, "routeTableId", "rtb", t.id) ||
-            !ec2_copy_id(n, "vpcId", "vpc", t.vpc_id)) {
-            return -ERR_MALFORMED;
-        }
-        rc = read_routes(n, q, &t);
-        if (rc == 0 && (t.n_routes > 0 || q->n_ids > 0)) {
-            rc = append_table(all, &t);
-        }
-        if (rc < 0) {
-            free(t.routes);
-            return rc;
+        t->has_prefix_lists |= q->every_route && xml_text(n, "destinationPrefixListId") != NULL;
+        t->uses_tgw |= xml_text(n, "transitGatewayId") != NULL;
+        if (take_route(n, q, &r)) {
+            /* In state files the target must be a single word. */
+            TRY(text_is_word(r.target) ? add_route(t, &r) : -ERR_MALFORMED);
         }
     }
     return 0;
+}
+
+/*
+ * Add a table of an answer to `all`, or only its routes if `all` has the table already. A table
+ * without selected routes is left out, unless the query names it.
+ */
+static int
+read_table(const struct xml_node *item, const struct ec2_table_query *q,
+           struct ec2_route_tables *all)
+{
+    struct ec2_route_table t = {0};
+    int rc = 0;
+
+    if (!ec2_copy_id(item, "routeTableId", "rtb", t.id) ||
+        !ec2_copy_id(item, "vpcId", "vpc", t.vpc_id)) {
+        return -ERR_MALFORMED;
+    }
+    for (size_t i = 0; i < all->n; i++) {
+        if (strcmp(all->tables[i].id, t.id) == 0) {
+            return read_routes(item, q, &all->tables[i]);
+        }
+    }
+    rc = read_routes(item, q, &t);
+    if (rc == 0 && (t.n_routes > 0 || q->n_ids > 0)) {
+        rc = ARRAY_ADD(&all->tables, &all->n, EC2_TABLES_MAX, &t);
+    }
+    if (rc < 0) {
+        free(t.routes);
+    }
+    return rc;
 }
 
 /* A query with many ids is split into several calls. Returns how many ids the next call names. */
@@ -343,45 +313,25 @@ int
 ec2_read_route_tables(const struct aws_call *c, const struct ec2_table_query *q,
                       struct ec2_route_tables *all, struct ec2_pages *pages, struct err *e)
 {
-    const struct xml_node *root = xml_root(c->answer, "DescribeRouteTablesResponse");
-    int rc = 0;
+    const struct xml_node *set =
+        xml_find(xml_root(c->answer, "DescribeRouteTablesResponse"), "routeTableSet");
 
-    if (xml_find(root, "routeTableSet") == NULL) {
+    if (set == NULL) {
         return err_set(e, ERR_MALFORMED, "%s: answer has no routeTableSet", c->action);
     }
-    rc = read_tables(root, q, all);
-    if (rc < 0) {
-        return err_set(e, (enum err_code) - rc, "%s: %s", c->action, err_text(rc));
+    for (const struct xml_node *n = xml_first(set); n != NULL; n = xml_next(n)) {
+        int rc = read_table(n, q, all);
+
+        if (rc < 0) {
+            return err_set(e, (enum err_code) - rc, "%s: %s", c->action, err_text(rc));
+        }
     }
-    rc = ec2_pages_next(pages, c, e);
-    if (rc == 0 && pages->ended) {
+    TRY(ec2_pages_next(pages, c, e));
+    if (pages->ended) {
         pages->n_ids_read += ids_of_page(q, pages);
         pages->ended = pages->n_ids_read == q->n_ids;
     }
-    return rc;
-}
-
-/*
- * Read the next page. Also returns 0 after an error that can be solved by reading all pages again;
- * `pages` is then set back to the first page.
- */
-static int
-read_page(struct aws_session *s, const struct ec2_table_query *q, struct ec2_pages *pages,
-          struct ec2_route_tables *all, struct deadline d, struct err *e)
-{
-    OCF_AWS_CALL struct aws_call c;
-    int rc = 0;
-
-    ec2_init_describe_route_tables(&c, q, pages);
-    rc = aws_call_all(s, &c, 1, d);
-    if (rc < 0 && ec2_pages_begin_again(pages, &c.error)) {
-        return 0;
-    }
-    if (rc < 0) {
-        *e = c.error;
-        return rc;
-    }
-    return ec2_read_route_tables(&c, q, all, pages, e);
+    return 0;
 }
 
 int
@@ -389,17 +339,21 @@ ec2_describe_route_tables(struct aws_session *s, const struct ec2_table_query *q
                           struct ec2_route_tables *ret, struct deadline d, struct err *e)
 {
     struct ec2_pages pages = EC2_PAGES(EC2_TABLES_PAGE);
-    struct ec2_route_tables all = {0};
-    int rc = 0;
+    OCF_CLEANUP(ec2_route_tables_done) struct ec2_route_tables all = {0};
 
-    while (rc == 0 && !pages.ended) {
-        rc = read_page(s, query, &pages, &all, d, e);
-    }
-    if (rc < 0) {
-        ec2_route_tables_done(&all);
-        return rc;
+    while (!pages.ended) {
+        OCF_AWS_CALL struct aws_call c;
+
+        ec2_init_describe_route_tables(&c, query, &pages);
+        if (aws_call_all(s, &c, 1, d) == 0) {
+            TRY(ec2_read_route_tables(&c, query, &all, &pages, e));
+        } else if (!ec2_pages_begin_again(&pages, &c.error)) {
+            *e = c.error;
+            return e->code;
+        }
     }
     *ret = all;
+    all = (struct ec2_route_tables){0};
     return 0;
 }
 
@@ -491,52 +445,39 @@ ec2_change_routes(struct aws_session *s, struct ec2_route_change *changes, size_
 }
 
 int
-ec2_describe_eni(struct aws_session *s, const char *eni_id, struct ec2_eni *ret, struct deadline d,
-                 struct err *e)
+ec2_get_source_dest_check(struct aws_session *s, const char *eni_id, bool *ret, struct deadline d,
+                          struct err *e)
 {
     OCF_AWS_CALL struct aws_call c;
     const struct xml_node *item = NULL;
-    const char *vpc_id = NULL;
-    struct ec2_eni eni = {0};
-    int rc = 0;
 
     aws_call_init(&c, &ec2_service, "DescribeNetworkInterfaces");
     aws_call_param(&c, eni_id, "NetworkInterfaceId.1");
-    rc = aws_call_all(s, &c, 1, d);
-    if (rc < 0) {
-        *e = c.error;
-        return rc;
-    }
+    TRY(aws_call_one(s, &c, d, e));
     item = xml_find(xml_root(c.answer, "DescribeNetworkInterfacesResponse"),
                     "networkInterfaceSet/item");
-    vpc_id = xml_text(item, "vpcId");
-    if (!xml_is(item, "networkInterfaceId", eni_id) || vpc_id == NULL ||
-        !resource_id_is(vpc_id, "vpc")) {
+    if (!xml_is(item, "networkInterfaceId", eni_id)) {
         return err_set(e, ERR_MALFORMED,
                        "DescribeNetworkInterfaces: the answer does not contain %s", eni_id);
     }
-    eni.source_dest_check = !xml_is(item, "sourceDestCheck", "false");
-    (void)snprintf(eni.vpc_id, sizeof(eni.vpc_id), "%s", vpc_id);
-    *ret = eni;
+    *ret = !xml_is(item, "sourceDestCheck", "false");
     return 0;
 }
 
 int
-ec2_set_source_dest_check(struct aws_session *s, const char *eni_id, bool on, bool dry_run,
-                          struct deadline d, struct err *e)
+ec2_disable_source_dest_check(struct aws_session *s, const char *eni_id, bool dry_run,
+                              struct deadline d, struct err *e)
 {
     OCF_AWS_CALL struct aws_call c;
 
     aws_call_init(&c, &ec2_service, "ModifyNetworkInterfaceAttribute");
     c.write = !dry_run;
     aws_call_param(&c, eni_id, "NetworkInterfaceId");
-    aws_call_param(&c, on ? "true" : "false", "SourceDestCheck.Value");
-    if (dry_run) {
-        aws_call_param(&c, "true", "DryRun");
+    aws_call_param(&c, "false", "SourceDestCheck.Value");
+    ec2_ask_dry_run(&c, dry_run);
+    if (aws_call_one(s, &c, d, e) == 0) {
+        return 0;
     }
-    if (aws_call_all(s, &c, 1, d) < 0) {
-        ec2_settle_dry_run(&c.error);
-        *e = c.error;
-    }
-    return c.error.code;
+    ec2_settle_dry_run(e);
+    return e->code;
 }

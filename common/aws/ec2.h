@@ -13,6 +13,9 @@
 
 extern const struct aws_service ec2_service;
 
+/*! \brief Add a filter with its first value to a call. Filters are numbered from 1. */
+void ec2_add_filter(struct aws_call *c, unsigned number, const char *name, const char *value);
+
 /*! \brief If \p dry_run is true, let a call only check the permission. */
 void ec2_ask_dry_run(struct aws_call *c, bool dry_run);
 
@@ -171,7 +174,7 @@ void ec2_init_describe_route_tables(struct aws_call *c, const struct ec2_table_q
  * \param[in]     c      a call that has succeeded
  * \param[in,out] pages  changed to the page after this answer
  *
- * \return 0; -ERR_MALFORMED; -ERR_TOO_BIG; -ERR_NOMEM
+ * \return 0; -ERR_MALFORMED; -ERR_TOO_BIG
  */
 int ec2_read_route_tables(const struct aws_call *c, const struct ec2_table_query *query,
                           struct ec2_route_tables *all, struct ec2_pages *pages,
@@ -210,21 +213,16 @@ struct ec2_route_change {
 int ec2_change_routes(struct aws_session *s, struct ec2_route_change *changes, size_t n,
                       bool dry_run, struct deadline d) OCF_MUST_CHECK;
 
-struct ec2_eni {
-    bool source_dest_check;
-    char vpc_id[AWS_ID_MAX];
-};
-
 /*!
- * \brief Read an ENI with DescribeNetworkInterfaces
+ * \brief Read whether the source/destination check of an ENI is on (DescribeNetworkInterfaces)
  *
  * \return 0; -ERR_NOT_FOUND when the ENI does not exist; other errors as aws_call_all()
  */
-int ec2_describe_eni(struct aws_session *s, const char *eni_id, struct ec2_eni *ret,
-                     struct deadline d, struct err *e) OCF_MUST_CHECK;
-
-/*! \brief Switch the source/destination check of an ENI (ModifyNetworkInterfaceAttribute). */
-int ec2_set_source_dest_check(struct aws_session *s, const char *eni_id, bool on, bool dry_run,
+int ec2_get_source_dest_check(struct aws_session *s, const char *eni_id, bool *ret,
                               struct deadline d, struct err *e) OCF_MUST_CHECK;
+
+/*! \brief Turn the source/destination check of an ENI off (ModifyNetworkInterfaceAttribute). */
+int ec2_disable_source_dest_check(struct aws_session *s, const char *eni_id, bool dry_run,
+                                  struct deadline d, struct err *e) OCF_MUST_CHECK;
 
 #endif

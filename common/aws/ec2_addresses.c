@@ -107,8 +107,7 @@ init_find(struct aws_call *c, const struct family *f, const char *vpc_id, const 
     size_t values = 0;
 
     aws_call_init(c, &ec2_service, "DescribeNetworkInterfaces");
-    aws_call_param(c, "vpc-id", "Filter.1.Name");
-    aws_call_param(c, vpc_id, "Filter.1.Value.1");
+    ec2_add_filter(c, 1, "vpc-id", vpc_id);
     aws_call_param(c, f->filter, "Filter.2.Name");
     for (size_t i = 0; i < n; i++) {
         if (addrs[i].family == f->family) {

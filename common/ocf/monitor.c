@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
  * The actions monitor and probe: decide whether the resource works on this node, and return its
- * exit code. A loss counts only after several reads.
+ * exit code. link.c has the rules for when a loss counts.
  */
 #include "base/log.h"
 #include "ocf/actions.h"
@@ -102,7 +102,6 @@ static void
 confirm_loss(struct ocf_ctx *ctx, struct ocf_probe *p)
 {
     for (unsigned i = 0; i < OCF_CONFIRM_TIMES && p->local != OCF_INACTIVE && is_lost(p); i++) {
-        char seen[ERR_TEXT_MAX];
         int rc = 0;
 
         log_info("%s: %s; reading again", ocf_operation_name(ctx->operation), p->why.text);
@@ -113,9 +112,8 @@ confirm_loss(struct ocf_ctx *ctx, struct ocf_probe *p)
             return;
         }
         if (rc < 0 && i == 0) {
-            (void)snprintf(seen, sizeof(seen), "%s", p->why.text);
             (void)err_set(&p->why, ERR_DEADLINE,
-                          "no time to read again, raise the monitor's timeout: %s", seen);
+                          "no time to read again, raise the monitor's timeout: %s", p->why.text);
             p->state = OCF_UNKNOWN;
             p->unconfirmed = true;
             return;

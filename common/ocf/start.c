@@ -1,7 +1,16 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
  * The actions start and reload-agent: let the agent write what its probe finds missing, and wait
- * until the resource is active. acquire_if_due() decides when a write is repeated.
+ * until the resource is active. link.c has the numbered rules. start_until_active() repeats this:
+ *
+ *   state of the probe   last write         next step
+ *   ------------------   ----------------   ---------------------------------------------------
+ *   ACTIVE               any but the next   done: is_done()
+ *   ACTIVE               rewrite lost       write again, until a late read is ACTIVE (rule 8)
+ *   PROPAGATING          any                wait; at the deadline: done, with a warning
+ *   UNKNOWN              any                wait, unless that cannot help: is_final() (rule 4)
+ *   any other            accepted lately    wait (rule 6)
+ *   any other            any other          write: acquire_if_due() (rules 5 and 7)
  */
 #include "base/log.h"
 #include "ocf/actions.h"
@@ -26,32 +35,17 @@ struct start {
     unsigned n_confirmed; /* number of repeated reads because of err.may_be_stale */
 };
 
-/*
- * Whether waiting cannot solve an error. The start then ends at once, so that the operator sees the
- * error.
- */
+/* Whether waiting cannot solve an error. The start then ends at once, and the operator sees it. */
 static bool
 is_final(int code)
 {
-    switch (err_class(code)) {
-    case ERR_CLASS_CONFIG:
-    case ERR_CLASS_DENIED:
-    case ERR_CLASS_BUG:
-        return true;
-    case ERR_CLASS_ENVIRONMENT:
-        return code != -ERR_TLS; /* somebody may be renewing the certificate just now */
-    case ERR_CLASS_NONE:
-    case ERR_CLASS_AUTH:
-    case ERR_CLASS_NOT_FOUND:
-    case ERR_CLASS_CONFLICT:
-    case ERR_CLASS_THROTTLED:
-    case ERR_CLASS_TRANSIENT:
-    case ERR_CLASS_UNCERTAIN:
-    case ERR_CLASS_PROTOCOL:
-    case ERR_CLASS_DEADLINE:
-        return false;
+    enum err_class class = err_class(code);
+
+    if (code == -ERR_TLS) {
+        return false; /* somebody may be renewing the certificate just now */
     }
-    return true;
+    return class == ERR_CLASS_CONFIG || class == ERR_CLASS_ENVIRONMENT ||
+           class == ERR_CLASS_DENIED || class == ERR_CLASS_BUG;
 }
 
 /* Whether acquire() must be called again, although AWS shows everything in place. */
@@ -197,9 +191,7 @@ start_until_active(struct ocf_ctx *ctx, struct err *why)
         s.is_propagating =
             p.state == OCF_PROPAGATING || (p.state == OCF_UNKNOWN && s.is_propagating);
         if (p.state == OCF_UNKNOWN && err_class(p.why.code) == ERR_CLASS_THROTTLED) {
-            /*
-             * The API call was already retried until no time was left, so do not wait here again.
-             */
+            /* The call was already repeated until no time was left. */
             *why = p.why;
             return end_waiting(ctx, &s, -ERR_DEADLINE, why);
         }

@@ -259,7 +259,7 @@ route_disable_source_dest_check(struct ocf_ctx *ctx, const struct route_params *
     int rc = params->disable_source_dest_check ? ocf_aws_for_eni(ctx, &aws, e) : 0;
 
     if (rc == 0 && aws != NULL) {
-        rc = ec2_set_source_dest_check(aws, eni_id, false, false, ctx->deadline, e);
+        rc = ec2_disable_source_dest_check(aws, eni_id, false, ctx->deadline, e);
     }
     /*
      * The routes do not show whether the source/destination check is off. If the answer to this
@@ -324,13 +324,13 @@ enum ocf_state
 route_check_eni(struct ocf_ctx *ctx, const char *eni_id, struct err *why)
 {
     struct aws_session *aws = NULL;
-    struct ec2_eni eni = {0};
+    bool is_on = true;
 
     if (ocf_aws_for_eni(ctx, &aws, why) < 0 ||
-        ec2_describe_eni(aws, eni_id, &eni, ctx->deadline, why) < 0) {
+        ec2_get_source_dest_check(aws, eni_id, &is_on, ctx->deadline, why) < 0) {
         return OCF_UNKNOWN;
     }
-    if (eni.source_dest_check) {
+    if (is_on) {
         (void)err_set(
             why, ERR_PARAM_LOCAL,
             "the source/dest check of %s is on: set disable_source_dest_check=true or turn "
@@ -349,7 +349,7 @@ route_preflight_eni(struct ocf_ctx *ctx, const struct route_params *params, cons
 
     if (params->disable_source_dest_check) {
         if (ocf_aws_for_eni(ctx, &aws, &e) == 0) {
-            (void)!ec2_set_source_dest_check(aws, eni_id, false, true, ctx->deadline, &e);
+            (void)!ec2_disable_source_dest_check(aws, eni_id, true, ctx->deadline, &e);
         }
         ocf_finding_of(ctx, "ec2:ModifyNetworkInterfaceAttribute", &e);
     } else if (route_check_eni(ctx, eni_id, &e) == OCF_ACTIVE) {

@@ -5,21 +5,15 @@
  */
 #include "vip/vip.h"
 
-#include "aws/ec2.h"
 #include "base/log.h"
-#include "base/routing.h"
 #include "base/state.h"
 #include "ocf/active_marker.h"
 
 #include <stdio.h>
-#include <string.h>
 
-/*
- * First word of a key in the state directory: "address-started 10.1.0.10". Never change it, see
- * base/state.h.
- */
-#define STARTED_KEY     "address-started"
-#define STARTED_KEY_MAX (sizeof(STARTED_KEY) + ADDR_TEXT_MAX)
+/* The key of an address's start record, until the end of the block. See base/state.h. */
+#define STARTED_KEY(a) started_key((a), (char[KEY_MAX]){""})
+#define KEY_MAX        (ADDR_TEXT_MAX + 16)
 
 const struct param vip_rows[] = {
     {.name = "assign_address",
@@ -50,22 +44,19 @@ adds_addresses(const struct vip_params *v)
     return v->assign_address && v->addresses.n > 0;
 }
 
-static void
-started_key(const struct addr *a, char ret[STARTED_KEY_MAX])
+static const char *
+started_key(const struct addr *a, char ret[KEY_MAX])
 {
-    char text[ADDR_TEXT_MAX];
-
-    (void)snprintf(ret, STARTED_KEY_MAX, STARTED_KEY " %s", addr_text(a, text));
+    (void)snprintf(ret, KEY_MAX, "address-started %s", ADDR_TEXT(a));
+    return ret;
 }
 
 static bool
 has_start_record(const struct ocf_ctx *ctx, const struct addr *a)
 {
-    char key[STARTED_KEY_MAX];
     struct err ignored = {0};
 
-    started_key(a, key);
-    return state_has(&ctx->cache, key, &ignored) == 1;
+    return state_has(&ctx->cache, STARTED_KEY(a), &ignored) == 1;
 }
 
 /*
@@ -76,12 +67,10 @@ static void
 record_start(const struct ocf_ctx *ctx, const struct vip_params *v)
 {
     for (size_t i = 0; i < v->addresses.n; i++) {
-        char key[STARTED_KEY_MAX];
         struct err e = {0};
 
-        started_key(&v->addresses.items[i], key);
         if (!has_start_record(ctx, &v->addresses.items[i]) &&
-            state_touch(&ctx->cache, key, &e) < 0) {
+            state_touch(&ctx->cache, STARTED_KEY(&v->addresses.items[i]), &e) < 0) {
             log_info("cannot record the start: %s", e.text);
         }
     }
@@ -106,7 +95,6 @@ may_be_started(const struct ocf_ctx *ctx, const struct vip_params *v)
 static enum ocf_state
 look_at_address(const struct ocf_ctx *ctx, const struct addr *a, struct err *why)
 {
-    char text[ADDR_TEXT_MAX];
     struct netif_hit hit;
     int rc = netif_has_addr(a, 0, &hit, why);
 
@@ -114,7 +102,7 @@ look_at_address(const struct ocf_ctx *ctx, const struct addr *a, struct err *why
         return OCF_UNKNOWN;
     }
     if (rc == 0) {
-        (void)err_set(why, ERR_NOT_FOUND, "%s is not on this node", addr_text(a, text));
+        (void)err_set(why, ERR_NOT_FOUND, "%s is not on this node", ADDR_TEXT(a));
         return OCF_INACTIVE;
     }
     if (ctx->operation == OCF_OP_START && a->family == AF_INET && hit.prefix_len < a->prefix_len) {
@@ -122,8 +110,8 @@ look_at_address(const struct ocf_ctx *ctx, const struct addr *a, struct err *why
          * An address with the prefix length of its network is from the operating system, which may
          * remove it later. For this reason, the start also adds the address as /32.
          */
-        (void)err_set(why, ERR_NOT_FOUND, "%s/%d was not added by this resource",
-                      addr_text(a, text), hit.prefix_len);
+        (void)err_set(why, ERR_NOT_FOUND, "%s/%d was not added by this resource", ADDR_TEXT(a),
+                      hit.prefix_len);
         return OCF_INACTIVE;
     }
     return OCF_ACTIVE;
@@ -177,8 +165,6 @@ any_network_prefix(const struct vip_params *v)
 void
 vip_conclude(const struct ocf_ctx *ctx, const struct vip_params *v, struct ocf_probe *p)
 {
-    char cause[ERR_TEXT_MAX];
-
     if (!adds_addresses(v) || p->local != OCF_ACTIVE || p->state == OCF_ELSEWHERE ||
         p->state == OCF_INACTIVE) {
         return;
@@ -197,9 +183,7 @@ vip_conclude(const struct ocf_ctx *ctx, const struct vip_params *v, struct ocf_p
         may_be_started(ctx, v)) {
         return;
     }
-    (void)snprintf(cause, sizeof(cause), "%s", p->why.text);
-    (void)err_set(&p->why, ERR_NOT_FOUND,
-                  "not started on this node, although its address is on an interface: %s", cause);
+    (void)err_prefix(&p->why, "not started on this node, although its address is on an interface");
     p->local = p->state = OCF_INACTIVE;
 }
 
@@ -253,12 +237,11 @@ refuse_own_address(struct ocf_ctx *ctx, const struct vip_params *v, struct err *
     for (size_t i = 0; i < v->addresses.n; i++) {
         const struct addr *a = &v->addresses.items[i];
         struct netif_hit hit;
-        char text[ADDR_TEXT_MAX];
 
         if (a->family == AF_INET && has_network_prefix(a, &hit) && is_primary(ctx, a, hit.index)) {
             return err_set(e, ERR_PARAM_LOCAL,
                            "ip=\"%s\" is this node's own address: use one that belongs to no node",
-                           addr_text(a, text));
+                           ADDR_TEXT(a));
         }
     }
     return 0;
@@ -268,7 +251,6 @@ int
 vip_assign(struct ocf_ctx *ctx, struct vip_params *v, const struct netif_link *link, struct err *e)
 {
     char label[IFNAMSIZ];
-    int rc = 0;
 
     if (!adds_addresses(v)) {
         return active_marker_set(ctx, e);
@@ -279,17 +261,14 @@ vip_assign(struct ocf_ctx *ctx, struct vip_params *v, const struct netif_link *l
                        "label=\"%s\": \"%s:%s\" is too long: at most %d characters", v->label,
                        link->name, v->label, NETIF_LABEL_MAX);
     }
-    rc = refuse_own_address(ctx, v, e);
-    if (rc < 0) {
-        return rc;
-    }
+    TRY(refuse_own_address(ctx, v, e));
     record_start(ctx, v);
     v->assigned = true;
-    for (size_t i = 0; rc == 0 && i < v->addresses.n; i++) {
-        rc =
-            netif_add_addr(&v->addresses.items[i], link->index, v->label == NULL ? NULL : label, e);
+    for (size_t i = 0; i < v->addresses.n; i++) {
+        TRY(netif_add_addr(&v->addresses.items[i], link->index, v->label == NULL ? NULL : label,
+                           e));
     }
-    return rc;
+    return 0;
 }
 
 int
@@ -304,7 +283,6 @@ vip_remove(struct ocf_ctx *ctx, const struct vip_params *v, struct err *e)
     }
     for (size_t i = 0; v->assign_address && i < v->addresses.n; i++) {
         const struct addr *a = &v->addresses.items[i];
-        char key[STARTED_KEY_MAX];
         struct netif_hit hit;
         int rc = 0;
 
@@ -312,8 +290,7 @@ vip_remove(struct ocf_ctx *ctx, const struct vip_params *v, struct err *e)
             rc = netif_del_addr(a, first == 0 ? e : NULL);
         }
         if (rc == 0) {
-            started_key(a, key);
-            cache_drop(&ctx->cache, key);
+            cache_drop(&ctx->cache, STARTED_KEY(a));
         }
         first = first == 0 ? rc : first;
     }
@@ -326,145 +303,14 @@ vip_warn_of_left(const struct ocf_ctx *ctx, const struct vip_params *v)
     for (size_t i = 0; v->assign_address && i < v->addresses.n; i++) {
         struct netif_hit hit;
         struct err why = {0};
-        char text[ADDR_TEXT_MAX];
 
         if (has_network_prefix(&v->addresses.items[i], &hit)) {
             (void)err_set(
                 &why, ERR_NOT_FOUND,
                 "%s/%d was not added by this resource: check the ip parameter, or remove it by "
                 "hand",
-                addr_text(&v->addresses.items[i], text), hit.prefix_len);
+                ADDR_TEXT(&v->addresses.items[i]), hit.prefix_len);
             ocf_warn(ctx, "address kept on its interface", &why);
-        }
-    }
-}
-
-/*
- * Find the network that contains the address, and write the network to `out`. `networks` has one
- * network on each line.
- */
-static bool
-covered_by(const char *networks, const struct addr *a, char out[ADDR_TEXT_MAX])
-{
-    while (*networks != '\0') {
-        size_t len = strcspn(networks, "\r\n");
-        struct addr net;
-
-        (void)snprintf(out, ADDR_TEXT_MAX, "%.*s", (int)len, networks);
-        if (addr_parse_cidr(out, &net) && addr_contains(&net, a)) {
-            return true;
-        }
-        networks += len + strspn(networks + len, "\r\n");
-    }
-    return false;
-}
-
-/* Networks in which the addresses must lie, or must not lie. */
-struct network {
-    const char *leaves[2]; /* IMDS paths of the networks: for IPv4, for IPv6 */
-    const char *id;        /* id of the subnet or VPC */
-    const char *name;      /* name for messages */
-    bool inside;           /* true: the addresses must lie inside; false: outside */
-};
-
-static void
-preflight_one(struct ocf_ctx *ctx, const struct addr *a, const char *mac, const struct network *n)
-{
-    OCF_BUF struct buf networks = BUF_INIT(16384);
-    char path[128];
-    char text[ADDR_TEXT_MAX];
-    char net[ADDR_TEXT_MAX] = "";
-    struct err e = {0};
-    bool covered = false;
-    int rc = 0;
-
-    (void)snprintf(path, sizeof(path), "meta-data/network/interfaces/macs/%s/%s", mac,
-                   n->leaves[a->family == AF_INET ? 0 : 1]);
-    rc = imds_get_one(&ctx->client.instance.imds, path, ctx->deadline, &networks, &e);
-    if (rc < 0 && rc != -ERR_NOT_FOUND) { /* not found: there is no network of this family */
-        ocf_finding_of(ctx, n->name, &e);
-        return;
-    }
-    covered = covered_by(buf_str(&networks), a, net);
-    (void)addr_text(a, text);
-    if (covered == n->inside) {
-        ocf_finding(ctx, 0, "%s lies %s %s", text, n->inside ? "inside" : "outside", n->id);
-    } else if (covered) {
-        ocf_finding(ctx, -ERR_PARAM,
-                    "ip=\"%s\" lies inside %s of %s: allowed is an address outside %s", text, net,
-                    n->id, n->name);
-    } else {
-        ocf_finding(ctx, -ERR_PARAM_LOCAL,
-                    "ip=\"%s\" lies outside %s: allowed is an address inside %s", text, n->id,
-                    n->name);
-    }
-}
-
-void
-vip_preflight_outside_vpc(struct ocf_ctx *ctx, const struct vip_params *v,
-                          const struct instance_nic *nic)
-{
-    const struct network vpc = {.leaves = {"vpc-ipv4-cidr-blocks", "vpc-ipv6-cidr-blocks"},
-                                .id = nic->vpc_id,
-                                .name = "the VPC's networks",
-                                .inside = false};
-
-    for (size_t i = 0; i < v->addresses.n; i++) {
-        preflight_one(ctx, &v->addresses.items[i], nic->link.mac, &vpc);
-    }
-}
-
-void
-vip_preflight_inside_subnet(struct ocf_ctx *ctx, const struct vip_params *v,
-                            const struct instance_nic *nic)
-{
-    const struct network subnet = {.leaves = {"subnet-ipv4-cidr-block", "subnet-ipv6-cidr-blocks"},
-                                   .id = nic->subnet_id,
-                                   .name = "the subnet's networks",
-                                   .inside = true};
-
-    for (size_t i = 0; i < v->addresses.n; i++) {
-        preflight_one(ctx, &v->addresses.items[i], nic->link.mac, &subnet);
-    }
-}
-
-/*
- * Whether AWS drops packets that leave through this interface, but have the source address of
- * another interface. AWS does this by default, so the result is also true if EC2 does not answer.
- */
-static bool
-drops_foreign_sources(struct ocf_ctx *ctx, const char *interface)
-{
-    struct aws_session *aws = NULL;
-    struct instance_nic nic = {0};
-    struct ec2_eni eni = {0};
-    struct err ignored = {0};
-
-    return ocf_nic(ctx, interface, &nic, &ignored) < 0 ||
-           ocf_aws_for_eni(ctx, &aws, &ignored) < 0 ||
-           ec2_describe_eni(aws, nic.eni_id, &eni, ctx->deadline, &ignored) < 0 ||
-           eni.source_dest_check;
-}
-
-void
-vip_preflight_replies(struct ocf_ctx *ctx, const struct addr *addresses, size_t n,
-                      const struct instance_nic *nic)
-{
-    for (size_t i = 0; i < n; i++) {
-        char other[IFNAMSIZ];
-        char text[ADDR_TEXT_MAX];
-        struct err e = {0};
-        int rc = routing_replies_leave_by(&addresses[i], nic->link.index, other, &e);
-
-        (void)addr_text(&addresses[i], text);
-        if (rc < 0) {
-            ocf_finding_of(ctx, "routing", &e);
-        } else if (rc == 0 && drops_foreign_sources(ctx, other)) {
-            ocf_finding(
-                ctx, -ERR_PARAM_LOCAL,
-                "replies from %s leave by %s, where AWS drops them: run \"ip%s rule add from "
-                "%s lookup TABLE\" with a table whose default route leaves by %s",
-                text, other, addresses[i].family == AF_INET6 ? " -6" : "", text, nic->link.name);
         }
     }
 }

@@ -54,17 +54,16 @@ read_tables(const char *text, size_t len, const struct ec2_table_query *q, struc
 static void
 read_eni(const char *text, size_t len, struct buf *trace)
 {
-    struct ec2_eni eni = {.vpc_id = "untouched"};
+    bool is_on = false;
     struct err e = {0};
-    int rc = ec2_describe_eni(fuzz_answers(text, len), ENI, &eni, fuzz_deadline(), &e);
+    int rc = ec2_get_source_dest_check(fuzz_answers(text, len), ENI, &is_on, fuzz_deadline(), &e);
 
     if (rc < 0) {
-        FUZZ_CHECK(strcmp(eni.vpc_id, "untouched") == 0);
+        FUZZ_CHECK(!is_on);
         fuzz_error(trace, rc, &e);
         return;
     }
-    fuzz_id(eni.vpc_id, "vpc", false);
-    fuzz_say(trace, "%s %d\n", eni.vpc_id, eni.source_dest_check);
+    fuzz_say(trace, "%d\n", is_on);
 }
 
 static void
@@ -121,7 +120,7 @@ fuzz_run(const char *text, size_t len, struct buf *trace)
     read_tables(text, len, &q, trace);
     read_eni(text, len, trace);
     write_routes(text, len, destinations, trace);
-    rc = ec2_set_source_dest_check(fuzz_answers(text, len), ENI, false, true, fuzz_deadline(), &e);
+    rc = ec2_disable_source_dest_check(fuzz_answers(text, len), ENI, true, fuzz_deadline(), &e);
     if (rc < 0) {
         fuzz_error(trace, rc, &e);
     }

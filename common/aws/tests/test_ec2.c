@@ -856,7 +856,7 @@ ec2_change_routes_without_credentials_writes_nothing(void **state)
     "</item></networkInterfaceSet></DescribeNetworkInterfacesResponse>"
 
 static void
-ec2_describe_eni_reads_the_check(void **state)
+ec2_get_source_dest_check_reads_the_check(void **state)
 {
     static const struct {
         const char *answer;
@@ -867,19 +867,19 @@ ec2_describe_eni_reads_the_check(void **state)
     struct fake *f = *state;
 
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        struct ec2_eni eni = {.vpc_id = ""};
+        bool is_on = !cases[i].check;
         struct err e = {0};
 
         FAKE_SCRIPT(
             f, {.body = "&NetworkInterfaceId.1=" ENI, .status = 200, .answer = cases[i].answer});
-        assert_int_equal(ec2_describe_eni(&f->session, ENI, &eni, fake_deadline(f, 30000), &e), 0);
-        assert_int_equal(eni.source_dest_check, cases[i].check);
-        assert_string_equal(eni.vpc_id, VPC);
+        assert_int_equal(
+            ec2_get_source_dest_check(&f->session, ENI, &is_on, fake_deadline(f, 30000), &e), 0);
+        assert_int_equal(is_on, cases[i].check);
     }
 }
 
 static void
-ec2_describe_eni_failures_leave_the_result(void **state)
+ec2_get_source_dest_check_failures_leave_the_result(void **state)
 {
     static const struct {
         long status;
@@ -894,34 +894,30 @@ ec2_describe_eni_failures_leave_the_result(void **state)
          "eni-00000000</networkInterfaceId><vpcId>" VPC "</vpcId></item></networkInterfaceSet>"
          "</DescribeNetworkInterfacesResponse>",
          -ERR_MALFORMED},
-        {200,
-         "<DescribeNetworkInterfacesResponse><networkInterfaceSet><item><networkInterfaceId>" ENI
-         "</networkInterfaceId><vpcId>v</vpcId></item></networkInterfaceSet>"
-         "</DescribeNetworkInterfacesResponse>",
-         -ERR_MALFORMED},
     };
     struct fake *f = *state;
 
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        struct ec2_eni eni = {.vpc_id = "before"};
+        bool is_on = false;
         struct err e = {0};
 
         FAKE_SCRIPT(f, {.status = cases[i].status, .answer = cases[i].answer});
-        assert_int_equal(ec2_describe_eni(&f->session, ENI, &eni, fake_deadline(f, 30000), &e),
-                         cases[i].code);
+        assert_int_equal(
+            ec2_get_source_dest_check(&f->session, ENI, &is_on, fake_deadline(f, 30000), &e),
+            cases[i].code);
         assert_int_equal(e.code, cases[i].code);
-        assert_string_equal(eni.vpc_id, "before");
+        assert_false(is_on);
     }
 }
 
 static int
-set_check(struct fake *f, bool check, bool dry_run, struct err *e)
+disable_check(struct fake *f, bool dry_run, struct err *e)
 {
-    return ec2_set_source_dest_check(&f->session, ENI, check, dry_run, fake_deadline(f, 30000), e);
+    return ec2_disable_source_dest_check(&f->session, ENI, dry_run, fake_deadline(f, 30000), e);
 }
 
 static void
-ec2_set_source_dest_check_asks_and_settles_dry_run(void **state)
+ec2_disable_source_dest_check_asks_and_settles_dry_run(void **state)
 {
     struct fake *f = *state;
     struct err e = {0};
@@ -932,17 +928,17 @@ ec2_set_source_dest_check_asks_and_settles_dry_run(void **state)
                  "&NetworkInterfaceId=" ENI "&SourceDestCheck.Value=false",
          .status = 200,
          .answer = "<R><return>true</return></R>"},
-        {.body = "SourceDestCheck.Value=true&DryRun=true",
+        {.body = "SourceDestCheck.Value=false&DryRun=true",
          .status = 412,
          .answer = FAKE_EC2_ERROR("DryRunOperation", "m")},
         {.status = 403, .answer = FAKE_EC2_ERROR("UnauthorizedOperation", "m"), .times = 2});
-    assert_int_equal(set_check(f, false, false, &e), 0);
+    assert_int_equal(disable_check(f, false, &e), 0);
     assert_null(strstr(f->requests[0].body, "DryRun"));
     assert_true(f->requests[0].fresh);
-    assert_int_equal(set_check(f, true, true, &e), 0);
+    assert_int_equal(disable_check(f, true, &e), 0);
     assert_int_equal(e.code, 0);
-    assert_int_equal(set_check(f, true, true, &e), -ERR_DENIED);
-    assert_int_equal(set_check(f, true, false, &e), -ERR_DENIED);
+    assert_int_equal(disable_check(f, true, &e), -ERR_DENIED);
+    assert_int_equal(disable_check(f, false, &e), -ERR_DENIED);
     assert_string_equal(e.action, "ec2:ModifyNetworkInterfaceAttribute");
 }
 
@@ -980,9 +976,9 @@ main(void)
         FAKE_TEST(ec2_change_routes_dry_run_is_no_write),
         FAKE_TEST(ec2_change_routes_cancelled_tells_so),
         FAKE_TEST(ec2_change_routes_without_credentials_writes_nothing),
-        FAKE_TEST(ec2_describe_eni_reads_the_check),
-        FAKE_TEST(ec2_describe_eni_failures_leave_the_result),
-        FAKE_TEST(ec2_set_source_dest_check_asks_and_settles_dry_run),
+        FAKE_TEST(ec2_get_source_dest_check_reads_the_check),
+        FAKE_TEST(ec2_get_source_dest_check_failures_leave_the_result),
+        FAKE_TEST(ec2_disable_source_dest_check_asks_and_settles_dry_run),
     };
 
     return cmocka_run_group_tests_name("ec2", tests, NULL, NULL);

@@ -160,6 +160,38 @@ vip_assign_refuses_the_address_of_the_node(void **state)
     assert_int_equal(prefix_len(OWN), 8);
 }
 
+static void
+vip_preflight_says_where_each_address_lies(void **state)
+{
+    const struct vip_params v = vip_of("10.0.1.100", "10.0.2.100");
+    const struct instance_nic nic = {
+        .link = {.mac = FAKE_MAC}, .vpc_id = FAKE_VPC, .subnet_id = FAKE_SUBNET};
+    struct fake_instance_stderr caught;
+    struct ec2_instance *instance = NULL;
+    struct err e = {0};
+    FAKE_INSTANCE ctx;
+
+    FAKE_SCRIPT(
+        *state, IMDS_GIVES_TOKEN,
+        {.url = "subnet-ipv4-cidr-block", .status = 200, .answer = "10.0.1.0/24", .times = 2},
+        {.url = "vpc-ipv4-cidr-blocks",
+         .status = 200,
+         .answer = "10.9.0.0/16\n10.0.1.0/24",
+         .times = 2});
+    fake_instance_init(*state, &ctx, NULL);
+    assert_int_equal(ocf_ec2_instance(&ctx, &instance, &e), 0);
+    fake_instance_stderr_begin(&caught);
+    vip_preflight_inside_subnet(&ctx, &v, &nic);
+    vip_preflight_outside_vpc(&ctx, &v, &nic);
+    fake_instance_stderr_end(&caught, told, sizeof(told));
+    assert_string_equal(told, "ok: 10.0.1.100 lies inside " FAKE_SUBNET "\n"
+                              "ERROR: ip=\"10.0.2.100\" lies outside " FAKE_SUBNET
+                              ": allowed is an address inside the subnet's networks\n"
+                              "ERROR: ip=\"10.0.1.100\" lies inside 10.0.1.0/24 of " FAKE_VPC
+                              ": allowed is an address outside the VPC's networks\n"
+                              "ok: 10.0.2.100 lies outside " FAKE_VPC "\n");
+}
+
 int
 main(void)
 {
@@ -168,6 +200,7 @@ main(void)
         FAKE_TEST(vip_remove_leaves_an_address_of_the_node),
         FAKE_TEST(vip_assign_refuses_the_address_of_the_node),
         FAKE_TEST(vip_remove_takes_off_what_a_start_has_taken_over),
+        FAKE_TEST(vip_preflight_says_where_each_address_lies),
     };
 
     return cmocka_run_group_tests_name("vip", tests, isolate, NULL);

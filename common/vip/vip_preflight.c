@@ -1,0 +1,138 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* For a validation: check that the addresses fit the network, and that their replies get out. */
+#include "vip/vip.h"
+
+#include "aws/ec2.h"
+#include "base/routing.h"
+
+#include <stdio.h>
+
+/*
+ * Find the network that contains the address, and write the network to `out`. `networks` has one
+ * network on each line.
+ */
+static bool
+covered_by(const char *networks, const struct addr *a, char out[ADDR_TEXT_MAX])
+{
+    while (*networks != '\0') {
+        size_t len = strcspn(networks, "\r\n");
+        struct addr net;
+
+        (void)snprintf(out, ADDR_TEXT_MAX, "%.*s", (int)len, networks);
+        if (addr_parse_cidr(out, &net) && addr_contains(&net, a)) {
+            return true;
+        }
+        networks += len + strspn(networks + len, "\r\n");
+    }
+    return false;
+}
+
+/*
+ * Ask IMDS for the network of the subnet or VPC that contains an address; `ret` is "" if none does.
+ * Returns false, after a finding, if IMDS does not answer.
+ */
+static bool
+find_network(struct ocf_ctx *ctx, const struct instance_nic *nic, const char *leaf,
+             const struct addr *a, char ret[ADDR_TEXT_MAX])
+{
+    OCF_BUF struct buf networks = BUF_INIT(16384);
+    char path[128];
+    struct err e = {0};
+    int rc = 0;
+
+    (void)snprintf(path, sizeof(path), "meta-data/network/interfaces/macs/%s/%s", nic->link.mac,
+                   leaf);
+    rc = imds_get_one(&ctx->client.instance.imds, path, ctx->deadline, &networks, &e);
+    if (rc < 0 && rc != -ERR_NOT_FOUND) { /* not found: there is no network of this family */
+        ocf_finding_of(ctx, "the networks of the interface", &e);
+        return false;
+    }
+    if (!covered_by(buf_str(&networks), a, ret)) {
+        ret[0] = '\0';
+    }
+    return true;
+}
+
+void
+vip_preflight_outside_vpc(struct ocf_ctx *ctx, const struct vip_params *v,
+                          const struct instance_nic *nic)
+{
+    for (const struct addr *a = v->addresses.items; a < v->addresses.items + v->addresses.n; a++) {
+        const char *leaf = a->family == AF_INET ? "vpc-ipv4-cidr-blocks" : "vpc-ipv6-cidr-blocks";
+        char net[ADDR_TEXT_MAX];
+
+        if (!find_network(ctx, nic, leaf, a, net)) {
+            continue;
+        }
+        if (net[0] == '\0') {
+            ocf_finding(ctx, 0, "%s lies outside %s", ADDR_TEXT(a), nic->vpc_id);
+        } else {
+            ocf_finding(ctx, -ERR_PARAM,
+                        "ip=\"%s\" lies inside %s of %s: allowed is an address outside the VPC's "
+                        "networks",
+                        ADDR_TEXT(a), net, nic->vpc_id);
+        }
+    }
+}
+
+void
+vip_preflight_inside_subnet(struct ocf_ctx *ctx, const struct vip_params *v,
+                            const struct instance_nic *nic)
+{
+    for (const struct addr *a = v->addresses.items; a < v->addresses.items + v->addresses.n; a++) {
+        const char *leaf =
+            a->family == AF_INET ? "subnet-ipv4-cidr-block" : "subnet-ipv6-cidr-blocks";
+        char net[ADDR_TEXT_MAX];
+
+        if (!find_network(ctx, nic, leaf, a, net)) {
+            continue;
+        }
+        if (net[0] != '\0') {
+            ocf_finding(ctx, 0, "%s lies inside %s", ADDR_TEXT(a), nic->subnet_id);
+        } else {
+            ocf_finding(ctx, -ERR_PARAM_LOCAL,
+                        "ip=\"%s\" lies outside %s: allowed is an address inside the subnet's "
+                        "networks",
+                        ADDR_TEXT(a), nic->subnet_id);
+        }
+    }
+}
+
+/*
+ * Whether AWS drops packets that leave through this interface, but have the source address of
+ * another interface. AWS does this by default, so the result is also true if EC2 does not answer.
+ */
+static bool
+drops_foreign_sources(struct ocf_ctx *ctx, const char *interface)
+{
+    struct aws_session *aws = NULL;
+    struct instance_nic nic = {0};
+    bool is_on = true;
+    struct err ignored = {0};
+
+    return ocf_nic(ctx, interface, &nic, &ignored) < 0 ||
+           ocf_aws_for_eni(ctx, &aws, &ignored) < 0 ||
+           ec2_get_source_dest_check(aws, nic.eni_id, &is_on, ctx->deadline, &ignored) < 0 || is_on;
+}
+
+void
+vip_preflight_replies(struct ocf_ctx *ctx, const struct addr *addresses, size_t n,
+                      const struct instance_nic *nic)
+{
+    for (size_t i = 0; i < n; i++) {
+        char other[IFNAMSIZ];
+        const char *text = ADDR_TEXT(&addresses[i]);
+        struct err e = {0};
+        int rc = routing_replies_leave_by(&addresses[i], nic->link.index, other, &e);
+
+        if (rc < 0) {
+            ocf_finding_of(ctx, "routing", &e);
+        } else if (rc == 0 && drops_foreign_sources(ctx, other)) {
+            ocf_finding(
+                ctx, -ERR_PARAM_LOCAL,
+                "replies from %s leave by %s, where AWS drops them: run \"ip%s rule add from "
+                "%s lookup TABLE\" with a table whose default route leaves by %s",
+                text, other, addresses[i].family == AF_INET6 ? " -6" : "", text, nic->link.name);
+        }
+    }
+}
