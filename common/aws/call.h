@@ -6,6 +6,7 @@
 #include "aws/http.h"
 #include "aws/profile.h"
 #include "aws/route53_rate.h"
+#include "aws/sigv4.h"
 #include "base/xml.h"
 
 /*
@@ -14,53 +15,23 @@
  * elbv2.h and sts.h.
  */
 
-/* AWS credentials. The buffers hold secrets and are wiped when they are freed. */
-struct aws_credentials {
-    struct buf access_key_id;
-    struct buf secret_access_key;
-    struct buf session_token; /* empty for long-term keys */
-    int64_t expires_s;        /* expiry time, seconds since 1970; 0: they never expire */
-    char source[96];          /* origin, for log messages: "instance role ocf-aws-node" */
-};
-
-#define AWS_SECRET_MAX 16384
-#define AWS_CREDENTIALS_INIT                                                                       \
-    ((struct aws_credentials){.access_key_id = BUF_INIT_SECRET(AWS_SECRET_MAX),                    \
-                              .secret_access_key = BUF_INIT_SECRET(AWS_SECRET_MAX),                \
-                              .session_token = BUF_INIT_SECRET(AWS_SECRET_MAX)})
-
-/*!
- * \brief Check the strings that a credentials provider has sent, and copy them to \p ret
- *
- * The strings must be printable ASCII without blanks, because they are sent in HTTP header lines.
- *
- * \param[in]  token  session token; NULL or "" for long-term keys
- * \param[out] ret    must be empty; the caller frees it, also after a failure
- *
- * \return 0; -ERR_MALFORMED when the key id or the secret is empty, or a string has other
- *         characters; errors of buf_add()
- */
-int aws_credentials_set(struct aws_credentials *ret, const char *key_id, const char *secret,
-                        const char *token) OCF_MUST_CHECK;
-
-/*! \brief Wipe and free the buffers of \p c. */
-void aws_credentials_done(struct aws_credentials *c);
-
-/* Where credentials come from. */
+/* Where credentials come from. All sessions with the same role share one source. */
 struct aws_credentials_source {
     /*!
-     * \brief Get credentials
+     * \brief Get credentials. NULL: `current` is fixed, and cannot be renewed
      *
      * \param[in]  renew  true when AWS refused the credentials that the last call of get()
      *                    returned: fetch new credentials instead of cached credentials
      * \param[out] ret    credentials, which belong to the source and are valid until the next call
-     *                    of get()
+     *                    of get(); untouched on failure
      */
     int (*get)(void *arg, bool renew, struct deadline d, const struct aws_credentials **ret,
                struct err *e);
     /*! Called after IAM has denied an API call that used these credentials. May be NULL. */
     void (*denied)(void *arg);
     void *arg;
+    const struct aws_credentials *current; /* the last result of get() */
+    bool renewed; /* `current` was renewed after the last request was signed */
 };
 
 struct aws_service {
@@ -77,7 +48,7 @@ struct aws_service {
  */
 struct aws_session {
     struct http_transport transport;
-    struct aws_credentials_source credentials;
+    struct aws_credentials_source *credentials; /* NULL: requests are not signed */
     const char *region;
     /* The parameter endpoint_url, which may contain {service} and {region}. NULL: not set. */
     const char *endpoint_url;
@@ -86,13 +57,12 @@ struct aws_session {
      * files.
      */
     const struct profile_files *config;
-    const char *profile; /* name of the profile to use in `config` */
-    const char *(*getenv)(const char *name);
+    const char *profile;       /* name of the profile to use in `config` */
     const struct cache *cache; /* per-node cache for rate limits and clock skew; NULL: neither is
                                   used */
     uint64_t attempt_ms;       /* timeout of one attempt */
     int64_t skew_s; /* how many seconds AWS's clock is ahead of this host; see clock_skew_get() */
-    unsigned generation; /* how often credentials were renewed or the clock skew was corrected */
+    bool skew_corrected; /* `skew_s` was corrected after the last request was signed */
 };
 
 #define AWS_FORM_MAX   65536
@@ -119,7 +89,6 @@ struct aws_call {
     int failed;          /* error while the form was built, reported by aws_call_all(); 0: none */
     bool write;          /* the call changes something in AWS: if the answer is lost, the error is
                             ERR_UNCERTAIN */
-    bool anonymous;      /* the request is not signed: AssumeRoleWithWebIdentity */
     bool secret;         /* the answer contains a secret */
     /*!
      * Called with the parsed answer of a successful call. The answer is freed when this function
@@ -171,12 +140,6 @@ int aws_call_one(struct aws_session *s, struct aws_call *c, struct deadline d,
 /*! \brief Free what the call holds. Set the call up again before reusing it. */
 void aws_call_done(struct aws_call *c);
 
-static inline void
-aws_call_done_p(struct aws_call *c)
-{
-    aws_call_done(c);
-}
-
-#define OCF_AWS_CALL OCF_CLEANUP(aws_call_done_p)
+#define OCF_AWS_CALL OCF_CLEANUP(aws_call_done)
 
 #endif

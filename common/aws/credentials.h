@@ -4,7 +4,6 @@
 
 #include "aws/call.h"
 #include "aws/imds.h"
-#include "base/state.h"
 
 /*
  * Credentials for AWS calls. The first of these that exists is used:
@@ -39,33 +38,32 @@ struct credentials_options {
     const char *external_id;
 };
 
-/*
- * A source of credentials. All pointers point to memory of the caller. This memory must stay valid
- * until credentials_done().
- */
+/* A source of credentials that has a cache, and searches the providers in the order above. */
 struct credential_chain {
     struct credentials_options options;
-    const struct aws_session *session; /* region, endpoints and transport for calls to STS */
-    const struct http_transport *transport;
-    struct imds *imds;
-    const struct cache *cache;
-    const char *(*getenv)(const char *name);
-    struct aws_credentials current; /* empty until the first credentials_get() */
-    bool renewed;        /* credentials were renewed because AWS had refused the old credentials */
-    uint64_t renewed_ms; /* monotonic time of the last renewal after a refusal by AWS */
-    int64_t renew_s;     /* when to renew `current`: seconds since 1970 by AWS's clock */
+    const struct aws_session *session;    /* region, endpoints and transport for calls to STS */
+    struct imds *imds;                    /* also has the node's cache */
+    struct aws_credentials_source source; /* for the sessions that use this chain */
+    struct aws_credentials current;       /* empty until the first credentials_get() */
+    int64_t renew_s;         /* when to renew `current`: seconds since 1970 by AWS's clock */
+    uint64_t renew_again_ms; /* monotonic time before which a refusal by AWS causes no renewal */
 };
 
 /*!
- * \brief Clear `current` and the members after it. The caller sets the members before `current`,
- *        which are the settings.
+ * \brief Find the profile that the user has named, in the parameters or in AWS_PROFILE
+ *
+ * \return "default" when only a credentials file is named; NULL when nothing is named
  */
-void credentials_init(struct credential_chain *c);
+const char *credentials_profile(const struct credentials_options *options);
+
+/*! \brief Set up a chain. What the arguments point to must stay valid until credentials_done(). */
+void credentials_init(struct credential_chain *c, struct credentials_options options,
+                      const struct aws_session *session, struct imds *imds);
 
 void credentials_done(struct credential_chain *c);
 
 /*!
- * \brief Get credentials; to be used as the member `get` of struct aws_credentials_source
+ * \brief Get credentials; the member `get` of the chain's source
  *
  * \param[in] arg    a struct credential_chain
  * \param[in] renew  true when AWS has refused the last credentials: get new credentials. The
@@ -80,8 +78,7 @@ int credentials_get(void *arg, bool renew, struct deadline d, const struct aws_c
                     struct err *e) OCF_MUST_CHECK;
 
 /*!
- * \brief Remove the credentials from the node's cache; to be used as the member `denied` of struct
- *        aws_credentials_source
+ * \brief Remove the credentials from the node's cache; the member `denied` of the chain's source
  *
  * Called when IAM has denied a call. If an administrator then switches to another instance role or
  * profile, the next action uses the new credentials at once.

@@ -5,15 +5,18 @@
 #include "base/buffer.h"
 #include "base/error.h"
 
-struct endpoint_variant {
-    bool dualstack; /* use a dual-stack endpoint (AWS_USE_DUALSTACK_ENDPOINT) */
-    bool fips;      /* use a FIPS endpoint (AWS_USE_FIPS_ENDPOINT) */
-};
+/* A variant of an endpoint is 0 or a combination of these flags. */
+#define ENDPOINT_DUALSTACK 1U /* AWS_USE_DUALSTACK_ENDPOINT */
+#define ENDPOINT_FIPS      2U /* AWS_USE_FIPS_ENDPOINT */
+
+#define ENDPOINT_HOST_MAX   160
+#define ENDPOINT_REGION_MAX 40
 
 /* The endpoint of a service for a region. */
 struct endpoint {
-    char host[160];          /* "ec2.ap-northeast-1.amazonaws.com" */
-    char signing_region[40]; /* region for which requests are signed; "us-east-1" for Route 53 */
+    char host[ENDPOINT_HOST_MAX]; /* "ec2.ap-northeast-1.amazonaws.com" */
+    /* Requests are signed for this region: the caller's string, or "us-east-1" for Route 53. */
+    const char *signing_region;
 };
 
 /*!
@@ -34,7 +37,7 @@ struct endpoint {
  * Source: AWS General Reference, "Service endpoints and quotas"; botocore's partitions.json and
  * endpoint rule sets. A test compares the result for every region with the files of botocore.
  */
-int endpoint_resolve(const char *service, const char *region, struct endpoint_variant variant,
+int endpoint_resolve(const char *service, const char *region, unsigned variant,
                      struct endpoint *ret, struct err *e) OCF_MUST_CHECK;
 
 /*!

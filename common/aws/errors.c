@@ -9,90 +9,55 @@
 #include "base/xml.h"
 
 #include <stdio.h>
-#include <string.h>
 
-/*
- * AWS error codes, grouped by enum err_code. For a code that is not in this table, aws_classify()
- * uses the ending ".NotFound" of the code, or else the HTTP status.
- */
+#define GROUP_MAX 16
+
+/* For an AWS error code that is not in this table, code_of() uses its ending or the HTTP status. */
 static const struct {
-    const char *aws_code;
     enum err_code code;
-} code_table[] = {
-    {"RequestLimitExceeded", ERR_THROTTLED},
-    {"Throttling", ERR_THROTTLED},
-    {"ThrottlingException", ERR_THROTTLED},
-    {"ThrottledException", ERR_THROTTLED},
-    {"RequestThrottled", ERR_THROTTLED},
-    {"RequestThrottledException", ERR_THROTTLED},
-    {"TooManyRequestsException", ERR_THROTTLED},
-    {"SlowDown", ERR_THROTTLED},
-    {"BandwidthLimitExceeded", ERR_THROTTLED},
-    {"EC2ThrottledException", ERR_THROTTLED},
-    {"PriorRequestNotComplete", ERR_THROTTLED},
-    {"InternalError", ERR_SERVICE},
-    {"InternalFailure", ERR_SERVICE},
-    {"ServiceUnavailable", ERR_SERVICE},
-    {"Unavailable", ERR_SERVICE},
-    {"RequestTimeout", ERR_SERVICE},
-    {"RequestTimeoutException", ERR_SERVICE},
-    {"RequestAbortedException", ERR_SERVICE},
-    {"IDPCommunicationError", ERR_SERVICE},
-    {"ExpiredToken", ERR_CREDENTIALS},
-    {"ExpiredTokenException", ERR_CREDENTIALS},
-    {"RequestExpired", ERR_CREDENTIALS},
-    {"RequestInTheFuture", ERR_CREDENTIALS},
-    {"RequestTimeTooSkewed", ERR_CREDENTIALS},
-    {"InvalidSecurity.RequestHasExpired", ERR_CREDENTIALS},
-    {"InvalidClientTokenId", ERR_CREDENTIALS},
-    {"UnrecognizedClientException", ERR_CREDENTIALS},
-    {"AuthFailure", ERR_CREDENTIALS},
-    {"SignatureDoesNotMatch", ERR_CREDENTIALS},
-    {"InvalidSignatureException", ERR_CREDENTIALS},
-    {"IncompleteSignature", ERR_CREDENTIALS},
-    {"MissingAuthenticationToken", ERR_CREDENTIALS},
-    {"UnauthorizedOperation", ERR_DENIED},
-    {"Client.UnauthorizedOperation", ERR_DENIED},
-    {"AccessDenied", ERR_DENIED},
-    {"AccessDeniedException", ERR_DENIED},
-    {"NotAuthorized", ERR_DENIED},
-    {"OptInRequired", ERR_DENIED},
-    {"NoSuchHostedZone", ERR_NOT_FOUND},
-    {"NoSuchChange", ERR_NOT_FOUND},
-    {"TargetGroupNotFound", ERR_NOT_FOUND},
-    {"IncorrectState", ERR_CONFLICT},
-    {"InvalidChangeBatch", ERR_CONFLICT},
-    {"Resource.AlreadyAssociated", ERR_CONFLICT},
-    {"RouteAlreadyExists", ERR_CONFLICT},
+    const char *aws_codes[GROUP_MAX];
+} groups[] = {
+    {ERR_THROTTLED,
+     {"RequestLimitExceeded", "Throttling", "ThrottlingException", "ThrottledException",
+      "RequestThrottled", "RequestThrottledException", "TooManyRequestsException", "SlowDown",
+      "BandwidthLimitExceeded", "EC2ThrottledException", "PriorRequestNotComplete"}},
+    {ERR_SERVICE,
+     {"InternalError", "InternalFailure", "ServiceUnavailable", "Unavailable", "RequestTimeout",
+      "RequestTimeoutException", "RequestAbortedException", "IDPCommunicationError"}},
+    {ERR_CREDENTIALS,
+     {"ExpiredToken", "ExpiredTokenException", "RequestExpired", "RequestInTheFuture",
+      "RequestTimeTooSkewed", "InvalidSecurity.RequestHasExpired", "InvalidClientTokenId",
+      "UnrecognizedClientException", "AuthFailure", "SignatureDoesNotMatch",
+      "InvalidSignatureException", "IncompleteSignature", "MissingAuthenticationToken"}},
+    {ERR_DENIED,
+     {"UnauthorizedOperation", "Client.UnauthorizedOperation", "AccessDenied",
+      "AccessDeniedException", "NotAuthorized", "OptInRequired"}},
+    {ERR_NOT_FOUND, {"NoSuchHostedZone", "NoSuchChange", "TargetGroupNotFound"}},
+    {ERR_CONFLICT,
+     {"IncorrectState", "InvalidChangeBatch", "Resource.AlreadyAssociated", "RouteAlreadyExists"}},
 };
 
-/*
- * Whether AuthFailure is about an object of another account, such as an Elastic IP address, and not
- * about the credentials. Only the message shows the difference.
- */
-static bool
-concerns_object(const struct aws_error_answer *answer)
+static enum err_code
+code_of(long status, const char *aws_code, const char *message)
 {
-    return strcmp(answer->code, "AuthFailure") == 0 && answer->message[0] != '\0' &&
-           strstr(answer->message, "validate the provided access credentials") == NULL;
-}
+    const char *ending = strrchr(aws_code, '.');
 
-enum err_code
-aws_classify(const struct aws_error_answer *answer, long status)
-{
-    const char *aws_code = answer->code;
-    size_t len = strlen(aws_code);
-
-    if (concerns_object(answer)) {
+    /*
+     * AuthFailure can also be about an object of another account, such as an Elastic IP address,
+     * and not about the credentials. Only the message shows the difference.
+     */
+    if (strcmp(aws_code, "AuthFailure") == 0 && message[0] != '\0' &&
+        strstr(message, "validate the provided access credentials") == NULL) {
         return ERR_REJECTED;
     }
-
-    for (size_t i = 0; i < ARRAY_LEN(code_table); i++) {
-        if (strcmp(aws_code, code_table[i].aws_code) == 0) {
-            return code_table[i].code;
+    for (size_t i = 0; i < ARRAY_LEN(groups); i++) {
+        for (size_t k = 0; k < GROUP_MAX && groups[i].aws_codes[k] != NULL; k++) {
+            if (strcmp(aws_code, groups[i].aws_codes[k]) == 0) {
+                return groups[i].code;
+            }
         }
     }
-    if (len > 9 && strcmp(aws_code + len - 9, ".NotFound") == 0) {
+    if (ending != NULL && ending > aws_code && strcmp(ending, ".NotFound") == 0) {
         return ERR_NOT_FOUND;
     }
     if (status == 429) {
@@ -101,14 +66,12 @@ aws_classify(const struct aws_error_answer *answer, long status)
     if (status >= 500) {
         return ERR_SERVICE;
     }
-    if (status >= 400) {
-        return aws_code[0] != '\0' ? ERR_REJECTED : ERR_MALFORMED;
-    }
-    return status == 200 ? ERR_NONE : ERR_MALFORMED;
+    return status >= 400 && aws_code[0] != '\0' ? ERR_REJECTED : ERR_MALFORMED;
 }
 
-const char *
-aws_denial_advice(const char *message)
+/* Name the policy that denies a call, if it is not an identity-based IAM policy. */
+static void
+advise_on_denial(const char *message, struct err *e)
 {
     static const struct {
         const char *policy;
@@ -121,64 +84,66 @@ aws_denial_advice(const char *message)
         {"session policy", "allow it in the session policy"},
     };
 
-    for (size_t i = 0; i < ARRAY_LEN(policies); i++) {
+    for (size_t i = 0; i < ARRAY_LEN(policies) && e->advice[0] == '\0'; i++) {
         if (strstr(message, policies[i].policy) != NULL) {
-            return policies[i].advice;
+            err_advise(e, "%s", policies[i].advice);
         }
     }
-    return NULL;
 }
 
-/*
- * Find the element that contains Code and Message. The place of this element depends on the
- * service.
- */
-static const struct xml_node *
-find_error(const struct xml_node *root)
+/* Find the code and the message in an answer. Their place depends on the service. */
+static const char *
+find_error(const struct xml_node *root, const char **ret_message)
 {
     const struct xml_node *error = xml_find(root, "Errors/Error"); /* EC2 */
 
-    return error != NULL ? error : xml_find(root, "Error"); /* all other services */
+    if (error == NULL) {
+        error = xml_find(root, "Error"); /* all other services */
+    }
+    /* For InvalidChangeBatch, Route 53 sends the error code as the name of the root element. */
+    if (error == NULL && strcmp(xml_name(root), "InvalidChangeBatch") == 0) {
+        error = root;
+    }
+    *ret_message = xml_text(error, "Message");
+    if (*ret_message == NULL) {
+        *ret_message = xml_text(error, "Messages/Message");
+    }
+    return error == root ? xml_name(root) : xml_text(error, "Code");
 }
 
-void
-aws_read_error(const struct buf *body, struct aws_error_answer *ret)
+int
+aws_classify(long status, const struct buf *body, struct err *e)
 {
     OCF_XML struct xml_document *doc = NULL;
-    const struct xml_node *error = NULL;
-    const char *code = NULL;
-    const char *message = NULL;
-    const char *end = NULL;
+    const char *found_code = NULL;
+    const char *found_message = NULL;
+    char aws_code[sizeof(e->aws_code)];
+    char message[ERR_TEXT_MAX];
+    char *empty_line = NULL;
 
-    *ret = (struct aws_error_answer){.code = ""};
-    if (xml_parse(buf_str(body), body->len, &doc, NULL) < 0) {
-        return;
+    if (xml_parse(buf_str(body), body->len, &doc, NULL) == 0) {
+        found_code = find_error(xml_root(doc, NULL), &found_message);
     }
-    error = find_error(xml_root(doc, NULL));
-    code = xml_text(error, "Code");
-    if (error == NULL && xml_root(doc, "InvalidChangeBatch") != NULL) {
-        /* For InvalidChangeBatch, Route 53 sends the error code as the name of the root element. */
-        error = xml_root(doc, NULL);
-        code = xml_name(error);
+    if (found_code == NULL || found_code[0] == '\0') {
+        return err_set(e, code_of(status, "", ""), "HTTP %ld without an AWS error code", status);
     }
-    if (code != NULL) {
-        char cut[sizeof(ret->code)];
-
-        (void)snprintf(cut, sizeof(cut), "%s", code);
-        text_one_line(cut, ret->code, sizeof(ret->code));
-    }
-    message = xml_text(error, "Message");
-    message = message != NULL ? message : xml_text(error, "Messages/Message");
-    if (message == NULL) {
-        return;
-    }
+    text_one_line(found_code, aws_code, sizeof(aws_code));
     /*
      * When a signature is wrong, the message of STS has an empty line and then the text that should
      * have been signed. This text contains the session token and must not get into a log, so the
      * message is cut at the empty line.
      */
-    message += strspn(message, "\n");
-    end = strstr(message, "\n\n");
-    (void)snprintf(ret->message, sizeof(ret->message), "%.*s",
-                   (int)(end == NULL ? strlen(message) : (size_t)(end - message)), message);
+    (void)snprintf(message, sizeof(message), "%s",
+                   found_message == NULL ? "" : found_message + strspn(found_message, "\n"));
+    empty_line = strstr(message, "\n\n");
+    if (empty_line != NULL) {
+        *empty_line = '\0';
+    }
+    (void)err_set(e, code_of(status, aws_code, message), "%s%s%s", aws_code,
+                  message[0] != '\0' ? ": " : "", message);
+    memcpy(e->aws_code, aws_code, strlen(aws_code) + 1);
+    if (e->code == -ERR_DENIED) {
+        advise_on_denial(message, e);
+    }
+    return e->code;
 }

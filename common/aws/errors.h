@@ -5,30 +5,16 @@
 #include "base/buffer.h"
 #include "base/error.h"
 
-/* The error in the body of an answer. */
-struct aws_error_answer {
-    char code[64];     /* AWS error code, one line of printable ASCII; "" when there is none */
-    char message[512]; /* message of AWS; "" when there is none */
-};
-
 /*!
- * \brief Convert an error of AWS and an HTTP status to an enum err_code
+ * \brief Turn an answer of any service with an HTTP status other than 200 into an error
  *
- * \return ERR_x, positive; ERR_NONE for status 200 without an AWS error code
+ * \param[out] e  the error, with AWS's code and message as its text. e->aws_code is "" when the
+ *                answer has no such code, like the answer of a proxy or gateway
+ *
+ * \return -ERR_x
  *
  * Source: EC2 API Reference, "Error codes"; Route 53 API Reference, "Common errors".
  */
-enum err_code aws_classify(const struct aws_error_answer *answer, long status);
-
-/*!
- * \brief Advice for a call that is denied by another policy than an identity-based IAM policy, such
- *        as a VPC endpoint policy
- *
- * \return static storage; NULL: \p message names no such policy
- */
-const char *aws_denial_advice(const char *message);
-
-/*! \brief Read the body of an error answer of any service. */
-void aws_read_error(const struct buf *body, struct aws_error_answer *ret);
+int aws_classify(long status, const struct buf *body, struct err *e);
 
 #endif

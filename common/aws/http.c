@@ -6,19 +6,13 @@
 #include "aws/http.h"
 
 #include "aws/http_addresses.h"
-#include "base/log.h"
 #include "base/text.h"
 
-#include <ctype.h>
-#include <curl/curl.h>
 #include <dirent.h>
 #include <netdb.h>
 #include <pthread.h>
 #include <stdio.h>
-#include <string.h>
-#include <strings.h>
 #include <sys/resource.h>
-#include <sys/socket.h>
 #include <sys/stat.h>
 
 #define STATUS_MIN         100 /* an HTTP status has three digits: RFC 9110, section 15 */
@@ -29,9 +23,10 @@
 #define FDS_PLENTY         1000 /* with more file descriptors, connections are not limited */
 #define RESOLVER_STACK     (512 * 1024) /* stack size of a thread that resolves a name, bytes */
 #define HEAD_MAX           65536        /* maximum number of bytes in all headers and trailers */
+#define REQUEST_ID_CHARS   "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ-_.=+/"
 
 struct http {
-    const struct http_options *options;
+    struct http_options options;
     CURLM *multi;
     struct addresses addresses;
     size_t room;       /* bytes left of HTTP_BODIES_MAX for the current exchanges */
@@ -39,32 +34,39 @@ struct http {
 };
 
 /* The state of an exchange while libcurl makes it. */
-struct running {
+struct transfer {
     struct http *h;
     struct http_exchange *x;
-    CURL *easy;
+    CURL *easy; /* NULL: the exchange has ended */
     struct address_use addresses;
     struct curl_slist *headers;
     char detail[CURL_ERROR_SIZE];
     size_t head_len;
+    bool hashed_trust; /* of `h`, when the transfer began */
     bool too_big;
     bool no_status;
-    bool ended;
 };
 
+/* --- the transport --------------------------------------------------------------------------- */
+
 /*
- * Check whether a directory of CA certificates is hashed: its files have names like "1a2b3c4d.0".
- * From such a directory OpenSSL reads only the certificates that a handshake needs. The alternative
- * is the system's bundle, a file with all certificates: parsing it takes longer than the rest of a
- * monitor action.
+ * Check whether the system's directory of CA certificates is hashed: its files have names like
+ * "1a2b3c4d.0". From such a directory OpenSSL reads only the certificates that a handshake needs.
+ * The alternative is the system's bundle, a file with all certificates: parsing it takes longer
+ * than the rest of a monitor action.
  */
 static bool
-is_hashed_directory(const char *path)
+system_trust_is_hashed(void)
 {
-    DIR *dir = path == NULL ? NULL : opendir(path);
     const struct dirent *entry = NULL;
+    DIR *dir = NULL;
     bool found = false;
 
+#if LIBCURL_VERSION_NUM >= 0x075400
+    const curl_version_info_data *v = curl_version_info(CURLVERSION_NOW);
+
+    dir = v->age >= CURLVERSION_TENTH && v->capath != NULL ? opendir(v->capath) : NULL;
+#endif
     if (dir == NULL) {
         return false;
     }
@@ -74,18 +76,6 @@ is_hashed_directory(const char *path)
     }
     (void)closedir(dir);
     return found;
-}
-
-static bool
-system_trust_is_hashed(void)
-{
-#if LIBCURL_VERSION_NUM >= 0x075400
-    const curl_version_info_data *v = curl_version_info(CURLVERSION_NOW);
-
-    return v->age >= CURLVERSION_TENTH && is_hashed_directory(v->capath);
-#else
-    return false;
-#endif
 }
 
 /*
@@ -126,16 +116,25 @@ keep_stacks_small(void)
     (void)pthread_attr_destroy(&attributes);
 }
 
-/*
- * Read /etc/nsswitch.conf. Otherwise the first thread that resolves a name reads it, and glibc ends
- * the process if there is no memory for that. The names of networks are only in a file, so this
- * call cannot wait for a server.
- */
+/* Make the lookup of host names safe for an action with a deadline and with little memory. */
 static void
-read_name_service_switch(void)
+prepare_resolver(void)
 {
+    keep_stacks_small();
+    /*
+     * Read /etc/nsswitch.conf. Otherwise the first thread that resolves a name reads it, and glibc
+     * ends the process if there is no memory for that. The names of networks are only in a file, so
+     * this call cannot wait for a server.
+     */
     setnetent(0);
     endnetent();
+    /*
+     * By default libc waits five seconds for a name server before it tries the next one. An attempt
+     * is shorter than that. Source: resolv.conf(5), "options" and RES_OPTIONS.
+     */
+    if (setenv("RES_OPTIONS", "timeout:1 attempts:1", 0) < 0) {
+        no_memory();
+    }
 }
 
 /*
@@ -163,29 +162,17 @@ int
 http_new(const struct http_options *options, struct http **ret, struct err *e)
 {
     struct http *h = NULL;
-    int rc = check_ca_file(options->ca_file, e);
 
-    if (rc < 0) {
-        return rc;
-    }
-    read_name_service_switch();
+    TRY(check_ca_file(options->ca_file, e));
+    prepare_resolver();
     if (curl_global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK) {
         return err_set(e, ERR_SYSTEM, "libcurl cannot be initialised");
     }
-    keep_stacks_small();
-    h = calloc(1, sizeof(*h));
-    if (h == NULL) {
-        return err_set(e, ERR_NOMEM, "out of memory");
-    }
-    h->options = options;
-    h->multi = curl_multi_init();
-    if (h->multi == NULL || curl_multi_setopt(h->multi, CURLMOPT_MAX_TOTAL_CONNECTIONS,
-                                              max_connections()) != CURLM_OK) {
-        (void)curl_multi_cleanup(h->multi);
-        free(h);
-        return err_set(e, ERR_NOMEM, "out of memory");
-    }
-    h->hashed_trust = system_trust_is_hashed();
+    h = NEW(struct http, 1);
+    h->options = *options;
+    h->hashed_trust = options->ca_file == NULL && system_trust_is_hashed();
+    h->multi = must_have(curl_multi_init());
+    (void)curl_multi_setopt(h->multi, CURLMOPT_MAX_TOTAL_CONNECTIONS, max_connections());
     *ret = h;
     return 0;
 }
@@ -200,168 +187,73 @@ http_free(struct http *h)
     }
 }
 
+/* --- requests -------------------------------------------------------------------------------- */
+
 static size_t
 on_body(char *data, size_t size, size_t n, void *arg)
 {
-    struct running *r = arg;
-    struct buf *body = &r->x->answer.body;
+    struct transfer *t = arg;
+    struct buf *body = &t->x->answer.body;
     size_t len = size * n;
 
-    if (len > r->h->room || buf_add(body, data, len) < 0) {
-        r->too_big = true;
+    if (len > t->h->room || buf_add(body, data, len) < 0) {
+        t->too_big = true;
         /* A partial answer is useless, so free its memory for the other exchanges. */
-        r->h->room += body->len;
+        t->h->room += body->len;
         buf_done(body);
         return 0;
     }
-    r->h->room -= len;
+    t->h->room -= len;
     return len;
 }
 
-/*
- * If the line is the header `name`, copy its value to `out` and return true. The line is not
- * NUL-terminated.
- */
-static bool
-header_value(const char *line, size_t len, const char *name, char *out, size_t out_size)
+/* Returns the text after `name` and its blanks, if `line` begins with `name`; else NULL. */
+static const char *
+header_value(const char *line, const char *name)
 {
-    size_t name_len = strlen(name);
-    size_t start = name_len + 1;
+    size_t len = strlen(name);
 
-    if (len <= name_len || line[name_len] != ':' || strncasecmp(line, name, name_len) != 0) {
-        return false;
-    }
-    while (start < len && (line[start] == ' ' || line[start] == '\t')) {
-        start++;
-    }
-    while (len > start &&
-           (line[len - 1] == '\r' || line[len - 1] == '\n' || line[len - 1] == ' ')) {
-        len--;
-    }
-    if (len - start >= out_size) {
-        return false;
-    }
-    memcpy(out, line + start, len - start);
-    out[len - start] = '\0';
-    return true;
+    return strncasecmp(line, name, len) == 0 ? line + len + strspn(line + len, " \t") : NULL;
 }
 
-/* Check a request id. The id is shown in messages, so it may have only harmless characters. */
-static bool
-is_token(const char *s)
+/* Keep a request id. The id is shown in messages, so it may have only harmless characters. */
+static void
+keep_request_id(const char *value, struct http_answer *answer)
 {
-    return *s != '\0' &&
-           s[strspn(s, "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
-                       "-_.=+/")] == '\0';
-}
+    size_t len = value == NULL ? 0 : strspn(value, REQUEST_ID_CHARS);
 
-/* Whether a status line has a status: "HTTP/1.1 200 OK". */
-static bool
-has_status(const char *line, size_t len)
-{
-    const char *blank = memchr(line, ' ', len);
-
-    return blank != NULL && blank - line <= (ptrdiff_t)strlen("HTTP/1.1") &&
-           line + len - blank > 3 && isdigit((unsigned char)blank[1]) &&
-           isdigit((unsigned char)blank[2]) && isdigit((unsigned char)blank[3]);
+    if (len > 0 && len < HTTP_REQUEST_ID_MAX && value[len + strspn(value + len, " \r\n")] == '\0') {
+        (void)snprintf(answer->request_id, HTTP_REQUEST_ID_MAX, "%.*s", (int)len, value);
+    }
 }
 
 static size_t
 on_header(char *data, size_t size, size_t n, void *arg)
 {
-    struct running *r = arg;
-    char value[HTTP_REQUEST_ID_MAX];
+    struct transfer *t = arg;
+    char line[2 * HTTP_REQUEST_ID_MAX] = ""; /* enough for the lines that are read here */
+    const char *date = NULL;
 
-    r->head_len += size * n;
-    if (r->head_len > HEAD_MAX) {
-        r->too_big = true;
+    t->head_len += size * n;
+    if (t->head_len > HEAD_MAX) {
+        t->too_big = true;
         return 0;
     }
-    if (size * n > strlen("HTTP/") && memcmp(data, "HTTP/", strlen("HTTP/")) == 0) {
-        r->no_status = !has_status(data, size * n);
-    }
-    if (header_value(data, size * n, "date", value, sizeof(value))) {
-        time_t t = curl_getdate(value, NULL);
+    memcpy(line, data, size * n < sizeof(line) ? size * n : sizeof(line) - 1);
+    if (strncmp(line, "HTTP/", strlen("HTTP/")) == 0) {
+        size_t blank = strcspn(line, " "); /* of "HTTP/1.1 200 OK" */
 
-        r->x->answer.date_s = t > 0 ? (int64_t)t : 0;
-    } else if ((header_value(data, size * n, "x-amzn-requestid", value, sizeof(value)) ||
-                header_value(data, size * n, "x-amz-request-id", value, sizeof(value))) &&
-               is_token(value)) {
-        memcpy(r->x->answer.request_id, value, sizeof(value));
+        t->no_status = blank > strlen("HTTP/1.1") || strspn(line + blank + 1, "0123456789") < 3;
     }
+    date = header_value(line, "date:");
+    if (date != NULL) {
+        time_t time_s = curl_getdate(date, NULL);
+
+        t->x->answer.date_s = time_s > 0 ? time_s : 0;
+    }
+    keep_request_id(header_value(line, "x-amzn-requestid:"), &t->x->answer);
+    keep_request_id(header_value(line, "x-amz-request-id:"), &t->x->answer);
     return size * n;
-}
-
-static bool
-set_headers(struct running *r)
-{
-    for (size_t i = 0; i < r->x->request.n_headers; i++) {
-        struct curl_slist *more = curl_slist_append(r->headers, r->x->request.headers[i]);
-
-        if (more == NULL) {
-            return false;
-        }
-        r->headers = more;
-    }
-    return curl_easy_setopt(r->easy, CURLOPT_HTTPHEADER, r->headers) == CURLE_OK;
-}
-
-/* Set the CA certificates that are trusted for AWS and for an HTTPS proxy. */
-static bool
-set_trust(const struct http *h, CURL *easy)
-{
-    const char *file = h->options->ca_file;
-
-    if (file != NULL) {
-        /* Trust only the certificates in ca_file, not the certificates of the system. */
-        return curl_easy_setopt(easy, CURLOPT_CAINFO, file) == CURLE_OK &&
-               curl_easy_setopt(easy, CURLOPT_CAPATH, NULL) == CURLE_OK &&
-               curl_easy_setopt(easy, CURLOPT_PROXY_CAINFO, file) == CURLE_OK &&
-               curl_easy_setopt(easy, CURLOPT_PROXY_CAPATH, NULL) == CURLE_OK;
-    }
-    return !h->hashed_trust || (curl_easy_setopt(easy, CURLOPT_CAINFO, NULL) == CURLE_OK &&
-                                curl_easy_setopt(easy, CURLOPT_PROXY_CAINFO, NULL) == CURLE_OK);
-}
-
-static bool
-set_schemes(CURL *easy)
-{
-#if LIBCURL_VERSION_NUM >= 0x075500
-    return curl_easy_setopt(easy, CURLOPT_PROTOCOLS_STR, "http,https") == CURLE_OK;
-#else
-    return curl_easy_setopt(easy, CURLOPT_PROTOCOLS, (long)(CURLPROTO_HTTP | CURLPROTO_HTTPS)) ==
-           CURLE_OK;
-#endif
-}
-
-/*
- * Limit the time for resolving a host name. By default libc waits five seconds for a name server
- * before it tries the next one. An attempt is shorter than that. After a timeout libcurl still
- * waits until the lookup has ended, even past the deadline, unless CURLOPT_QUICK_EXIT is set (since
- * 7.87). Source: CURLOPT_QUICK_EXIT(3); resolv.conf(5), "options" and RES_OPTIONS.
- */
-static bool
-keep_lookups_short(CURL *easy)
-{
-    bool kept = setenv("RES_OPTIONS", "timeout:1 attempts:1", 0) == 0;
-
-#if LIBCURL_VERSION_NUM >= 0x075700
-    return kept && curl_easy_setopt(easy, CURLOPT_QUICK_EXIT, 1L) == CURLE_OK;
-#else
-    return kept && easy != NULL;
-#endif
-}
-
-static bool
-set_proxy(const struct http *h, const struct http_request *q, CURL *easy)
-{
-    if (q->direct) {
-        return curl_easy_setopt(easy, CURLOPT_PROXY, "") == CURLE_OK;
-    }
-    /* Skip the headers of the proxy's answer to CONNECT: Date and request id must come from AWS. */
-    return curl_easy_setopt(easy, CURLOPT_SUPPRESS_CONNECT_HEADERS, 1L) == CURLE_OK &&
-           (h->options->proxy == NULL ||
-            curl_easy_setopt(easy, CURLOPT_PROXY, h->options->proxy) == CURLE_OK);
 }
 
 /*
@@ -391,84 +283,116 @@ on_write_socket(void *arg, curl_socket_t fd, curlsocktype purpose)
     return set_reset_on_close(fd, true) == 0 ? CURL_SOCKOPT_OK : CURL_SOCKOPT_ERROR;
 }
 
-static bool
-set_freshness(const struct http_request *q, CURL *easy)
-{
-    return !q->fresh ||
-           (curl_easy_setopt(easy, CURLOPT_FRESH_CONNECT, 1L) == CURLE_OK &&
-            curl_easy_setopt(easy, CURLOPT_SOCKOPTFUNCTION, on_write_socket) == CURLE_OK);
-}
-
-/* After an answer to a write, close its socket like any other. There is no unsent data left. */
+/* Every supported libcurl knows the options that are set here, so only a lack of memory fails. */
 static void
-close_normally(CURL *easy)
+must_be_set(CURLcode c)
 {
-    curl_socket_t fd = CURL_SOCKET_BAD;
-
-    if (curl_easy_getinfo(easy, CURLINFO_ACTIVESOCKET, &fd) == CURLE_OK && fd != CURL_SOCKET_BAD) {
-        (void)set_reset_on_close(fd, false);
+    if (c != CURLE_OK) {
+        no_memory();
     }
 }
 
-static bool
-set_body(const struct http_request *q, CURL *easy)
+#define SET(option, value) must_be_set(curl_easy_setopt(t->easy, (option), (value)))
+
+/* Decide where a request may go, and whom it trusts: AWS and an HTTPS proxy alike. */
+static void
+set_security(const struct transfer *t)
 {
-    return q->body == NULL || (curl_easy_setopt(easy, CURLOPT_POSTFIELDSIZE_LARGE,
-                                                (curl_off_t)q->body_len) == CURLE_OK &&
-                               curl_easy_setopt(easy, CURLOPT_POSTFIELDS, q->body) == CURLE_OK);
+    const struct http_options *options = &t->h->options;
+
+#if LIBCURL_VERSION_NUM >= 0x075500
+    SET(CURLOPT_PROTOCOLS_STR, "http,https");
+#else
+    SET(CURLOPT_PROTOCOLS, (long)(CURLPROTO_HTTP | CURLPROTO_HTTPS));
+#endif
+    SET(CURLOPT_FOLLOWLOCATION, 0L);
+    SET(CURLOPT_SSL_VERIFYPEER, 1L);
+    SET(CURLOPT_SSL_VERIFYHOST, 2L);
+    SET(CURLOPT_SSLVERSION, (long)CURL_SSLVERSION_TLSv1_2);
+    SET(CURLOPT_PROXY_SSLVERSION, (long)CURL_SSLVERSION_TLSv1_2);
+    /* Both replace the system's bundle: ca_file by itself, the hashed directory by NULL. */
+    if (options->ca_file != NULL || t->hashed_trust) {
+        SET(CURLOPT_CAINFO, options->ca_file);
+        SET(CURLOPT_PROXY_CAINFO, options->ca_file);
+    }
+    /* Trust only the certificates in ca_file, not the certificates of the system. */
+    if (options->ca_file != NULL) {
+        SET(CURLOPT_CAPATH, NULL);
+        SET(CURLOPT_PROXY_CAPATH, NULL);
+    }
+    SET(CURLOPT_PROXY, t->x->request.direct ? "" : options->proxy);
+    /* Skip the headers of the proxy's answer to CONNECT: Date and request id must come from AWS. */
+    SET(CURLOPT_SUPPRESS_CONNECT_HEADERS, 1L);
 }
 
-#define SET(option, value) (curl_easy_setopt(r->easy, (option), (value)) == CURLE_OK)
-
-/*
- * Set the options of a request. The timeout is at least 1 ms, because 0 means "no timeout" for
- * libcurl.
- */
-static bool
-set_options(struct http *h, struct running *r, struct deadline d)
+static void
+set_timeout(struct transfer *t, struct deadline d)
 {
-    const struct http_request *q = &r->x->request;
-    uint64_t left_ms = deadline_left_ms(deadline_cap(d, q->attempt_ms));
-    long timeout_ms = left_ms > 0 ? (long)left_ms : 1;
+    uint64_t left_ms = deadline_left_ms(deadline_cap(d, t->x->request.attempt_ms));
+    long timeout_ms = left_ms > 0 ? (long)left_ms : 1; /* 0 means "no timeout" for libcurl */
 
-    r->addresses.all = &h->addresses;
-    r->addresses.end_ms = deadline_now_ms(d) + left_ms;
-    return SET(CURLOPT_URL, q->url) && set_body(q, r->easy) &&
-           SET(CURLOPT_CUSTOMREQUEST, q->method) && set_headers(r) && set_trust(h, r->easy) &&
-           set_schemes(r->easy) && keep_lookups_short(r->easy) && set_proxy(h, q, r->easy) &&
-           SET(CURLOPT_FOLLOWLOCATION, 0L) && SET(CURLOPT_SSL_VERIFYPEER, 1L) &&
-           SET(CURLOPT_SSL_VERIFYHOST, 2L) &&
-           SET(CURLOPT_SSLVERSION, (long)CURL_SSLVERSION_TLSv1_2) &&
-           SET(CURLOPT_PROXY_SSLVERSION, (long)CURL_SSLVERSION_TLSv1_2) &&
-           SET(CURLOPT_NOSIGNAL, 1L) && SET(CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_1_1) &&
-           set_freshness(q, r->easy) && SET(CURLOPT_TIMEOUT_MS, timeout_ms) &&
-           SET(CURLOPT_CONNECTTIMEOUT_MS, timeout_ms) &&
-           SET(CURLOPT_OPENSOCKETFUNCTION, addresses_open) &&
-           SET(CURLOPT_OPENSOCKETDATA, &r->addresses) && SET(CURLOPT_WRITEFUNCTION, on_body) &&
-           SET(CURLOPT_WRITEDATA, r) && SET(CURLOPT_HEADERFUNCTION, on_header) &&
-           SET(CURLOPT_HEADERDATA, r) && SET(CURLOPT_ERRORBUFFER, r->detail) &&
-           SET(CURLOPT_PRIVATE, r);
+    SET(CURLOPT_TIMEOUT_MS, timeout_ms);
+    SET(CURLOPT_CONNECTTIMEOUT_MS, timeout_ms);
+    SET(CURLOPT_NOSIGNAL, 1L);
+#if LIBCURL_VERSION_NUM >= 0x075700
+    SET(CURLOPT_QUICK_EXIT, 1L); /* after a timeout, do not wait for the lookup of a name */
+#endif
+    t->addresses.all = &t->h->addresses;
+    t->addresses.end_ms = deadline_now_ms(d) + left_ms;
+    SET(CURLOPT_OPENSOCKETFUNCTION, addresses_open);
+    SET(CURLOPT_OPENSOCKETDATA, &t->addresses);
 }
 
-static int
-add_request(struct http *h, struct running *r, struct http_exchange *x, struct deadline d)
+static void
+begin_transfer(struct transfer *t, struct http *h, struct http_exchange *x, struct deadline d)
 {
-    r->h = h;
-    r->x = x;
+    const struct http_request *q = &x->request;
+
+    *t = (struct transfer){
+        .h = h, .x = x, .easy = must_have(curl_easy_init()), .hashed_trust = h->hashed_trust};
     http_exchange_done(x);
     x->error = (struct err){0};
-    x->answer.body = x->request.secret ? BUF_INIT_SECRET(x->request.max_answer)
-                                       : BUF_INIT(x->request.max_answer);
-    r->easy = curl_easy_init();
-    if (r->easy == NULL || !set_options(h, r, d) ||
-        curl_multi_add_handle(h->multi, r->easy) != CURLM_OK) {
-        return -ERR_NOMEM;
+    x->answer.body = q->secret ? BUF_INIT_SECRET(q->max_answer) : BUF_INIT(q->max_answer);
+    for (size_t i = 0; i < q->n_headers; i++) {
+        t->headers = must_have(curl_slist_append(t->headers, q->headers[i]));
     }
-    return 0;
+    SET(CURLOPT_URL, q->url);
+    SET(CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_1_1);
+    SET(CURLOPT_CUSTOMREQUEST, q->method);
+    SET(CURLOPT_HTTPHEADER, t->headers);
+    if (q->body != NULL) {
+        SET(CURLOPT_POSTFIELDSIZE_LARGE, (curl_off_t)q->body_len);
+        SET(CURLOPT_POSTFIELDS, q->body);
+    }
+    if (q->fresh) {
+        SET(CURLOPT_FRESH_CONNECT, 1L);
+        SET(CURLOPT_SOCKOPTFUNCTION, on_write_socket);
+    }
+    set_security(t);
+    set_timeout(t, d);
+    SET(CURLOPT_WRITEFUNCTION, on_body);
+    SET(CURLOPT_WRITEDATA, t);
+    SET(CURLOPT_HEADERFUNCTION, on_header);
+    SET(CURLOPT_HEADERDATA, t);
+    SET(CURLOPT_ERRORBUFFER, t->detail);
+    SET(CURLOPT_PRIVATE, t);
+    if (curl_multi_add_handle(h->multi, t->easy) != CURLM_OK) {
+        no_memory();
+    }
 }
 
+static void
+end_transfer(struct transfer *t)
+{
+    (void)curl_multi_remove_handle(t->h->multi, t->easy);
+    curl_easy_cleanup(OCF_STEAL(t->easy));
+    curl_slist_free_all(t->headers);
+}
+
+/* --- why there is no answer ------------------------------------------------------------------ */
+
 static enum err_code
-code_of(CURLcode c, const struct running *r)
+code_of(CURLcode c, const struct transfer *t)
 {
     switch (c) {
     case CURLE_COULDNT_RESOLVE_HOST:
@@ -488,40 +412,30 @@ code_of(CURLcode c, const struct running *r)
     case CURLE_OUT_OF_MEMORY:
         return ERR_NOMEM;
     case CURLE_WRITE_ERROR:
-        return r->too_big ? ERR_TOO_BIG : ERR_NETWORK;
+        return t->too_big ? ERR_TOO_BIG : ERR_NETWORK;
     case CURLE_URL_MALFORMAT:
         return ERR_PARAM;
     case CURLE_UNSUPPORTED_PROTOCOL: /* the server's answer or the URL's scheme is not HTTP */
-        return r->x->answer.sent ? ERR_MALFORMED : ERR_PARAM;
+        return t->x->answer.sent ? ERR_MALFORMED : ERR_PARAM;
     default:
         return ERR_NETWORK;
     }
 }
 
-/* The part "host:port" of a URL. The text is not NUL-terminated. */
-struct origin {
-    const char *start;
-    int len;
-};
-
 /*
- * Find "host:port" in a URL. Messages show only this part, because the user and the query may
- * contain secrets.
+ * Copy "host:port" of a URL to `out`, and return `out`. Messages show only this part, because the
+ * user and the query may contain secrets.
  */
-static struct origin
-origin_of(const char *url)
+static char *
+origin_of(const char *url, char out[HTTP_HOST_MAX])
 {
-    const char *host = strstr(url, "://");
-    struct origin found = {.start = host == NULL ? url : host + 3};
-    const char *user_end = NULL;
+    const char *scheme_end = strstr(url, "://");
+    const char *host = scheme_end == NULL ? url : scheme_end + 3;
+    const char *user_end = memrchr(host, '@', strcspn(host, "/?"));
 
-    found.len = (int)strcspn(found.start, "/?");
-    user_end = memrchr(found.start, '@', (size_t)found.len);
-    if (user_end != NULL) {
-        found.len -= (int)(user_end + 1 - found.start);
-        found.start = user_end + 1;
-    }
-    return found;
+    host = user_end == NULL ? host : user_end + 1;
+    (void)snprintf(out, HTTP_HOST_MAX, "%.*s", (int)strcspn(host, "/?"), host);
+    return out;
 }
 
 /* Check whether no_proxy contains the host of a URL, or a parent domain of this host. */
@@ -529,22 +443,19 @@ static bool
 is_in_no_proxy(const char *url)
 {
     const char *entry = getenv("no_proxy") != NULL ? getenv("no_proxy") : getenv("NO_PROXY");
-    struct origin host = origin_of(url);
+    char host[HTTP_HOST_MAX];
+    size_t host_len = strcspn(origin_of(url, host), ":");
 
-    host.len = (int)strcspn(host.start, ":/?");
     while (entry != NULL && *entry != '\0') {
-        int len = (int)strcspn(entry, ", ");
-        const char *name = entry + (*entry == '.' ? 1 : 0);
-        int name_len = len - (int)(name - entry);
-        int before = host.len - name_len;
+        const char *name = entry + strspn(entry, ", .");
+        size_t len = strcspn(name, ", ");
+        const char *tail = len > 0 && len <= host_len ? host + host_len - len : NULL;
 
-        if ((name_len == 1 && *name == '*') ||
-            (name_len > 0 && before >= 0 &&
-             strncasecmp(host.start + before, name, (size_t)name_len) == 0 &&
-             (before == 0 || host.start[before - 1] == '.'))) {
+        if ((len == 1 && *name == '*') || (tail != NULL && strncasecmp(tail, name, len) == 0 &&
+                                           (tail == host || tail[-1] == '.'))) {
             return true;
         }
-        entry += len + (entry[len] == '\0' ? 0 : 1);
+        entry = name + len;
     }
     return false;
 }
@@ -558,7 +469,7 @@ proxy_of(const struct http *h, const struct http_request *q)
 {
     static const char *const variables[] = {"https_proxy", "HTTPS_PROXY", "all_proxy", "ALL_PROXY"};
     bool tls = strncmp(q->url, "https:", 6) == 0;
-    const char *found = h->options->proxy;
+    const char *found = h->options.proxy;
 
     if (found == NULL && !tls) {
         found = getenv("http_proxy");
@@ -571,14 +482,14 @@ proxy_of(const struct http *h, const struct http_request *q)
 
 /* Describe what is wrong with the proxy; NULL when the proxy did not cause the failure. */
 static const char *
-fault_of_proxy(const struct running *r, CURLcode c, char status[48])
+fault_of_proxy(const struct transfer *t, CURLcode c, char status[48])
 {
-    bool tunnel = strncmp(r->x->request.url, "https:", 6) == 0;
+    bool tunnel = strncmp(t->x->request.url, "https:", 6) == 0;
     long tunnel_status = 0;
     curl_off_t connected_us = 0;
 
-    (void)curl_easy_getinfo(r->easy, CURLINFO_HTTP_CONNECTCODE, &tunnel_status);
-    (void)curl_easy_getinfo(r->easy, CURLINFO_CONNECT_TIME_T, &connected_us);
+    (void)curl_easy_getinfo(t->easy, CURLINFO_HTTP_CONNECTCODE, &tunnel_status);
+    (void)curl_easy_getinfo(t->easy, CURLINFO_CONNECT_TIME_T, &connected_us);
     if (tunnel_status >= 300) {
         (void)snprintf(status, 48, "proxy refuses (%ld)", tunnel_status);
         return status;
@@ -589,7 +500,7 @@ fault_of_proxy(const struct running *r, CURLcode c, char status[48])
     if (c == CURLE_COULDNT_CONNECT) {
         return "cannot connect to proxy";
     }
-    if (code_of(c, r) == ERR_TLS && (!tunnel || tunnel_status == 0)) {
+    if (code_of(c, t) == ERR_TLS && (!tunnel || tunnel_status == 0)) {
         return "TLS: certificate of the proxy not accepted";
     }
     return c == CURLE_OPERATION_TIMEDOUT && (connected_us == 0 || (tunnel && tunnel_status == 0))
@@ -602,67 +513,85 @@ fault_of_proxy(const struct running *r, CURLcode c, char status[48])
  * AWS or of the proxy, and libcurl's message.
  */
 static void
-explain(struct running *r, CURLcode c)
+explain(const struct transfer *t, CURLcode c)
 {
-    struct http_exchange *x = r->x;
-    const char *proxy = proxy_of(r->h, &x->request);
+    struct http_exchange *x = t->x;
+    const char *proxy = proxy_of(t->h, &x->request);
+    const char *detail = t->detail[0] != '\0' ? t->detail : curl_easy_strerror(c);
     char status[48] = "";
-    const char *fault = proxy == NULL ? NULL : fault_of_proxy(r, c, status);
-    enum err_code code = code_of(c, r);
-    struct origin origin = origin_of(fault == NULL ? x->request.url : proxy);
+    const char *fault = proxy == NULL ? NULL : fault_of_proxy(t, c, status);
+    enum err_code code = code_of(c, t);
+    char origin[HTTP_HOST_MAX];
 
-    code = fault == NULL || code == ERR_TLS ? code : ERR_PROXY;
-    (void)err_set(&x->error, code, "%s: %.*s (%s)", fault == NULL ? err_text(-(int)code) : fault,
-                  origin.len, origin.start,
-                  r->detail[0] != '\0' ? r->detail : curl_easy_strerror(c));
-    /* If the proxy has caused the failure, AWS has not received the request. */
-    x->answer.sent = x->answer.sent && fault == NULL;
+    if (fault == NULL) {
+        (void)err_set(&x->error, code, "%s: %s (%s)", err_text(-(int)code),
+                      origin_of(x->request.url, origin), detail);
+        return;
+    }
+    (void)err_set(&x->error, code == ERR_TLS ? ERR_TLS : ERR_PROXY, "%s: %s (%s)", fault,
+                  origin_of(proxy, origin), detail);
+    x->answer.sent = false; /* AWS has not received the request */
 }
+
+/* --- answers --------------------------------------------------------------------------------- */
 
 static void
-read_result(struct running *r, CURLcode c)
+read_result(const struct transfer *t, CURLcode c)
 {
-    struct http_exchange *x = r->x;
+    struct http_exchange *x = t->x;
+    curl_socket_t fd = CURL_SOCKET_BAD;
     long request_size = 0;
+    char origin[HTTP_HOST_MAX];
 
-    r->ended = true;
-    (void)curl_easy_getinfo(r->easy, CURLINFO_RESPONSE_CODE, &x->answer.status);
-    (void)curl_easy_getinfo(r->easy, CURLINFO_REQUEST_SIZE, &request_size);
+    (void)curl_easy_getinfo(t->easy, CURLINFO_RESPONSE_CODE, &x->answer.status);
+    (void)curl_easy_getinfo(t->easy, CURLINFO_REQUEST_SIZE, &request_size);
     x->answer.sent = request_size > 0;
-    if (c == CURLE_OK && x->request.fresh) {
-        close_normally(r->easy);
-    }
     if (c != CURLE_OK) {
-        explain(r, c);
-    } else if (r->no_status || x->answer.status < STATUS_MIN || x->answer.status > STATUS_MAX) {
-        /*
-         * libcurl accepts invalid status lines like "HTTP/200 OK" and "HTTP/2403403". Since 8.14 it
-         * even takes them for a success.
-         */
-        struct origin origin = origin_of(x->request.url);
-
-        (void)err_set(&x->error, ERR_MALFORMED, "%s: %.*s (no HTTP status)",
-                      err_text(-ERR_MALFORMED), origin.len, origin.start);
+        explain(t, c);
+        return;
+    }
+    /* After an answer to a write there is no unsent data, so its socket closes like any other. */
+    if (x->request.fresh && curl_easy_getinfo(t->easy, CURLINFO_ACTIVESOCKET, &fd) == CURLE_OK &&
+        fd != CURL_SOCKET_BAD) {
+        (void)set_reset_on_close(fd, false);
+    }
+    /*
+     * libcurl accepts invalid status lines like "HTTP/200 OK" and "HTTP/2403403". Since 8.14 it
+     * even takes them for a success.
+     */
+    if (t->no_status || x->answer.status < STATUS_MIN || x->answer.status > STATUS_MAX) {
+        (void)err_set(&x->error, ERR_MALFORMED, "%s: %s (no HTTP status)", err_text(-ERR_MALFORMED),
+                      origin_of(x->request.url, origin));
     }
 }
 
-/* Handle the end of an exchange. Returns true when the exchange was started again. */
+/* Handle the end of a transfer. Returns true when it has begun again. */
 static bool
-finish_or_repeat(struct http *h, struct running *r, CURLcode result)
+finish_or_repeat(struct transfer *t, CURLcode result, struct deadline d)
 {
     CURLcode c = result;
 
-    if (addresses_learn(&r->addresses, &c) &&
-        curl_multi_remove_handle(h->multi, r->easy) == CURLM_OK &&
-        curl_multi_add_handle(h->multi, r->easy) == CURLM_OK) {
+    if (addresses_learn(&t->addresses, &c) &&
+        curl_multi_remove_handle(t->h->multi, t->easy) == CURLM_OK &&
+        curl_multi_add_handle(t->h->multi, t->easy) == CURLM_OK) {
         return true;
     }
     if (c != result) {
         /* libcurl would say that the connection was reset. */
-        (void)snprintf(r->detail, sizeof(r->detail), "no address accepts a connection");
+        (void)snprintf(t->detail, sizeof(t->detail), "no address accepts a connection");
     }
-    read_result(r, c);
-    return false;
+    read_result(t, c);
+    end_transfer(t);
+    if (t->x->error.code != -ERR_TLS || !t->hashed_trust) {
+        return false;
+    }
+    /*
+     * An administrator may have added a certificate only to the system's bundle, so use the bundle
+     * from now on. Repeating a write is safe, because no request was sent before the TLS error.
+     */
+    t->h->hashed_trust = false;
+    begin_transfer(t, t->h, t->x, d);
+    return true;
 }
 
 static int
@@ -683,7 +612,8 @@ wait_for_answers(struct http *h, struct deadline d)
 
             if (m->msg == CURLMSG_DONE &&
                 curl_easy_getinfo(m->easy_handle, CURLINFO_PRIVATE, &private) == CURLE_OK) {
-                n_running += finish_or_repeat(h, (struct running *)(void *)private, m->data.result);
+                n_running +=
+                    finish_or_repeat((struct transfer *)(void *)private, m->data.result, d);
             }
         }
         if (n_running > 0 &&
@@ -698,79 +628,26 @@ wait_for_answers(struct http *h, struct deadline d)
     return 0;
 }
 
-static void
-remove_request(struct http *h, struct running *r)
-{
-    if (r->easy != NULL) {
-        (void)curl_multi_remove_handle(h->multi, r->easy);
-        curl_easy_cleanup(r->easy);
-    }
-    curl_slist_free_all(r->headers);
-    if (r->x != NULL && !r->ended) {
-        (void)err_set(&r->x->error, ERR_CANCELLED, "cancelled before the answer arrived");
-    }
-}
-
-static int
-send_once(struct http *h, struct http_exchange *const *exchanges, size_t n, struct deadline d)
-{
-    struct running *all = calloc(n, sizeof(*all));
-    int rc = 0;
-
-    if (all == NULL) {
-        return -ERR_NOMEM;
-    }
-    for (size_t i = 0; i < n && rc == 0; i++) {
-        rc = add_request(h, &all[i], exchanges[i], d);
-    }
-    if (rc == 0) {
-        rc = wait_for_answers(h, d);
-    }
-    for (size_t i = 0; i < n; i++) {
-        remove_request(h, &all[i]);
-    }
-    free(all);
-    return rc;
-}
-
-/*
- * Repeat the exchanges that failed with a TLS error, this time with the system's bundle of CA
- * certificates instead of the hashed directory: an administrator may have added a certificate only
- * to the bundle. Repeating a write is safe, because no request was sent before the TLS error.
- */
-static int
-send_again_with_bundle(struct http *h, struct http_exchange *const *exchanges, size_t n,
-                       struct deadline d)
-{
-    OCF_FREE struct http_exchange **refused = calloc(n, sizeof(struct http_exchange *));
-    size_t n_refused = 0;
-
-    if (refused == NULL) {
-        return -ERR_NOMEM;
-    }
-    for (size_t i = 0; i < n; i++) {
-        if (exchanges[i]->error.code == -ERR_TLS) {
-            refused[n_refused++] = exchanges[i];
-        }
-    }
-    if (n_refused == 0) {
-        return 0;
-    }
-    h->hashed_trust = false;
-    return send_once(h, refused, n_refused, d);
-}
-
 static int
 send_requests(void *arg, struct http_exchange *const *exchanges, size_t n, struct deadline d)
 {
+    OCF_FREE struct transfer *transfers = NEW(struct transfer, n);
     struct http *h = arg;
     int rc = 0;
 
     h->room = HTTP_BODIES_MAX;
-    rc = send_once(h, exchanges, n, d);
-    return rc == 0 && h->hashed_trust && h->options->ca_file == NULL
-               ? send_again_with_bundle(h, exchanges, n, d)
-               : rc;
+    for (size_t i = 0; i < n; i++) {
+        begin_transfer(&transfers[i], h, exchanges[i], d);
+    }
+    rc = wait_for_answers(h, d);
+    for (size_t i = 0; i < n; i++) {
+        if (transfers[i].easy != NULL) {
+            end_transfer(&transfers[i]);
+            (void)err_set(&exchanges[i]->error, ERR_CANCELLED,
+                          "cancelled before the answer arrived");
+        }
+    }
+    return rc;
 }
 
 struct http_transport
@@ -786,86 +663,69 @@ http_exchange_done(struct http_exchange *x)
     x->answer = (struct http_answer){0};
 }
 
-/* Split a base URL into its parts. Returns the same errors as http_url_parse(). */
-static int
-split_url(CURLU *u, const char *url, struct http_url *ret)
+/* --- URLs ------------------------------------------------------------------------------------ */
+
+/* Copy a part of a URL to `out`. Returns false when the URL has no such part, or it does not fit.
+ */
+static bool
+get_part(CURLU *u, CURLUPart part, char *out, size_t size)
 {
-    OCF_FREE char *path = NULL;
-    char *scheme = NULL;
-    char *host = NULL;
-    char *port = NULL;
-    char *curl_path = NULL;
-    char *other = NULL;
-    int rc = -ERR_PARAM;
+    char *text = NULL;
+    CURLUcode c = curl_url_get(u, part, &text, CURLU_NO_DEFAULT_PORT);
+    bool fits = c == CURLUE_OK && (size_t)snprintf(out, size, "%s", text) < size;
 
-    if (curl_url_set(u, CURLUPART_URL, url, CURLU_NON_SUPPORT_SCHEME) == CURLUE_OK &&
-        curl_url_get(u, CURLUPART_SCHEME, &scheme, 0) == CURLUE_OK &&
-        (strcmp(scheme, "https") == 0 || strcmp(scheme, "http") == 0) &&
-        curl_url_get(u, CURLUPART_HOST, &host, 0) == CURLUE_OK &&
-        curl_url_get(u, CURLUPART_PATH, &curl_path, 0) == CURLUE_OK &&
-        curl_url_get(u, CURLUPART_USER, &other, 0) != CURLUE_OK &&
-        curl_url_get(u, CURLUPART_QUERY, &other, 0) != CURLUE_OK &&
-        curl_url_get(u, CURLUPART_FRAGMENT, &other, 0) != CURLUE_OK) {
-        bool has_port = curl_url_get(u, CURLUPART_PORT, &port, CURLU_NO_DEFAULT_PORT) == CURLUE_OK;
-        size_t len = strlen(curl_path);
-        int n = snprintf(ret->host, sizeof(ret->host), "%s%s%s", host, has_port ? ":" : "",
-                         has_port ? port : "");
-
-        while (len > 0 && curl_path[len - 1] == '/') {
-            len--;
-        }
-        path = strndup(curl_path, len);
-        /* Check the host: libcurl has decoded percent-encoded characters in it. */
-        if (n > 0 && (size_t)n < sizeof(ret->host) && text_is_word(ret->host)) {
-            rc = -ERR_NOMEM;
-            if (path != NULL && asprintf(&ret->base, "%s://%s", scheme, ret->host) > 0) {
-                ret->path = OCF_STEAL(path);
-                rc = 0;
-            }
-        }
+    if (c == CURLUE_OUT_OF_MEMORY) {
+        no_memory();
     }
-    curl_free(scheme);
-    curl_free(host);
-    curl_free(port);
-    curl_free(curl_path);
-    curl_free(other);
-    return rc;
+    curl_free(text);
+    return fits;
+}
+
+static bool
+split_url(CURLU *u, struct http_url *ret)
+{
+    char port[sizeof(":65535")] = ":";
+
+    if (!get_part(u, CURLUPART_SCHEME, ret->scheme, sizeof(ret->scheme)) ||
+        !get_part(u, CURLUPART_HOST, ret->host, sizeof(ret->host) - strlen(":65535")) ||
+        !get_part(u, CURLUPART_PATH, ret->path, sizeof(ret->path))) {
+        return false;
+    }
+    if (get_part(u, CURLUPART_PORT, port + 1, sizeof(port) - 1)) {
+        memcpy(ret->host + strlen(ret->host), port, sizeof(port));
+    }
+    for (size_t len = strlen(ret->path); len > 0 && ret->path[len - 1] == '/'; len--) {
+        ret->path[len - 1] = '\0';
+    }
+    /* Check the host again: libcurl has decoded percent-encoded characters in it. */
+    return (strcmp(ret->scheme, "https") == 0 || strcmp(ret->scheme, "http") == 0) &&
+           text_is_word(ret->host);
 }
 
 int
 http_url_parse(const char *url, struct http_url *ret, struct err *e)
 {
-    struct http_url parsed = {0};
-    CURLU *u = curl_url();
-    int rc = u == NULL ? -ERR_NOMEM : -ERR_PARAM;
-
+    const char *rest = text_after_userinfo(url);
+    CURLU *u = must_have(curl_url());
+    struct http_url parsed;
     /*
      * Accept only printable ASCII without blanks. libcurl would convert other characters, and the
      * host or path in the request would differ from the signed host or path.
      */
-    if (u != NULL && text_is_word(url)) {
-        rc = split_url(u, url, &parsed);
-    }
+    CURLUcode c = text_is_word(url) && strpbrk(url, "?#") == NULL
+                      ? curl_url_set(u, CURLUPART_URL, url, CURLU_DISALLOW_USER)
+                      : CURLUE_MALFORMED_INPUT;
+    bool valid = c == CURLUE_OK && split_url(u, &parsed);
 
     curl_url_cleanup(u);
-    if (rc == -ERR_PARAM) {
-        const char *rest = text_after_userinfo(url);
-
+    if (c == CURLUE_OUT_OF_MEMORY) {
+        no_memory();
+    }
+    if (!valid) {
         return err_set(e, ERR_PARAM,
                        "\"%s%.200s\" is not a base URL: http://HOST[:PORT][/PATH] or https://...",
                        rest == NULL ? "" : "...@", rest == NULL ? url : rest);
     }
-    if (rc < 0) {
-        return err_set(e, ERR_NOMEM, "out of memory");
-    }
     *ret = parsed;
     return 0;
-}
-
-void
-http_url_done(struct http_url *u)
-{
-    free(u->path);
-    free(u->base);
-    *u = (struct http_url){0};
 }

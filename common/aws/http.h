@@ -15,7 +15,8 @@
  * request goes only to the host in its URL.
  */
 
-#define HTTP_HEADERS_MAX    32
+#define HTTP_HEADERS_MAX    8
+#define HTTP_URL_MAX        2048
 #define HTTP_HOST_MAX       264
 #define HTTP_REQUEST_ID_MAX 64
 /*
@@ -77,8 +78,8 @@ struct http_transport {
     /*!
      * Send \p n requests at the same time, each once, and return when all exchanges have ended.
      *
-     * \return 0 when each exchange has an answer or an error; -ERR_CANCELLED, -ERR_NOMEM or
-     *         -ERR_SYSTEM when the exchanges were abandoned
+     * \return 0 when each exchange has an answer or an error; -ERR_CANCELLED or -ERR_SYSTEM when
+     *         the exchanges were abandoned
      */
     int (*send)(void *arg, struct http_exchange *const *exchanges, size_t n, struct deadline d);
     void *arg;
@@ -94,11 +95,11 @@ struct http;
 /*!
  * \brief Create a transport that uses libcurl and reuses its connections
  *
- * \param[in]  options  must stay valid until http_free()
+ * \param[in]  options  copied; its strings must stay valid until http_free()
  * \param[out] ret      untouched on failure; free with http_free()
  *
  * \return 0; -ERR_PARAM_LOCAL when ca_file exists but is not a regular file or is writable by all
- *         users; -ERR_SYSTEM; -ERR_NOMEM
+ *         users; -ERR_SYSTEM
  */
 int http_new(const struct http_options *options, struct http **ret, struct err *e) OCF_MUST_CHECK;
 
@@ -113,20 +114,20 @@ void http_exchange_done(struct http_exchange *x);
 
 /* The parts of a base URL. */
 struct http_url {
+    char scheme[sizeof("https")];
     char host[HTTP_HOST_MAX]; /* value of the Host header: "host", or "host:port" when the port is
                                  not the default port */
-    char *path; /* path without a trailing '/', never NULL; free with http_url_done() */
-    char *base; /* "scheme://host[:port]"; free with http_url_done() */
+    char path[HTTP_URL_MAX];  /* without a trailing '/' */
 };
 
 /*!
  * \brief Split a base URL into its parts
  *
+ * \param[out] ret  untouched on failure
+ *
  * \return 0; -ERR_PARAM when the URL does not begin with http:// or https:// and a host, or has a
- *         user, a query or a fragment; -ERR_NOMEM
+ *         user, a query or a fragment
  */
 int http_url_parse(const char *url, struct http_url *ret, struct err *e) OCF_MUST_CHECK;
-
-void http_url_done(struct http_url *u);
 
 #endif

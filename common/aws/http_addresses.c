@@ -9,7 +9,6 @@
 
 #include <netinet/in.h>
 #include <netinet/tcp.h>
-#include <string.h>
 
 /*
  * Time for connecting to an address. A connection between two continents takes 0.3 s. If no address

@@ -1,304 +1,204 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Repeat HTTP requests that failed, with growing random pauses, until they succeed or their time is
- * over. The callers build the requests, and classify the answers.
+ * Repeat HTTP requests that failed, until they succeed or their time is over. All requests to AWS
+ * and to IMDS are made in this way. The class of the error decides:
+ *
+ *   1. THROTTLED and TRANSIENT: repeat after a random pause. Its upper bound begins at 500 ms
+ *      (THROTTLED) or 200 ms (TRANSIENT), and doubles with each attempt up to 5 s.
+ *   2. AUTH: repeat once without a pause, after the caller has renewed the credentials.
+ *   3. Any other class: do not repeat. After an UNCERTAIN write, for example, the agent must first
+ *      read whether AWS has done the write.
+ *
+ * When the time is over, the error of the last complete attempt is reported, because "throttled"
+ * explains more than "timed out".
+ *
+ * Source: AWS SDKs and Tools Reference Guide, "Retry behavior"; AWS Architecture Blog,
+ * "Exponential Backoff And Jitter".
  */
 #include "aws/http_retry.h"
 
 #include "base/log.h"
 
+#include <assert.h>
 #include <sys/random.h>
 
-#define SLEEP_TRANSIENT_MS 200
-#define SLEEP_THROTTLED_MS 500
-#define SLEEP_MAX_MS       5000
+#define PAUSE_TRANSIENT_MS 200
+#define PAUSE_THROTTLED_MS 500
+#define PAUSE_MAX_MS       5000
 
-/*
- * Returns a random time between 0 and an upper bound that doubles with each attempt ("full
- * jitter").
- */
-static uint64_t
-random_sleep_ms(uint64_t base_ms, unsigned attempt, uint32_t random)
+void
+http_job_add_header(struct http_job *job, const char *name, const char *value)
 {
-    uint64_t bound_ms = base_ms;
+    struct http_request *q = &job->x.request;
+    struct buf *line = &job->lines[q->n_headers];
 
-    for (unsigned i = 1; i < attempt && bound_ms < SLEEP_MAX_MS; i++) {
+    assert(q->n_headers < HTTP_HEADERS_MAX);
+    buf_done(line);
+    *line = BUF_INIT_SECRET(strlen(name) + strlen(": ") + strlen(value));
+    buf_adds(line, name);
+    buf_adds(line, ": ");
+    buf_adds(line, value);
+    q->headers[q->n_headers++] = line->data;
+}
+
+void
+http_job_done(struct http_job *job)
+{
+    for (size_t i = 0; i < HTTP_HEADERS_MAX; i++) {
+        buf_done(&job->lines[i]);
+    }
+    http_exchange_done(&job->x);
+}
+
+/* Returns a random time below a bound that doubles with each attempt ("full jitter"). */
+static uint64_t
+random_pause_ms(uint64_t first_bound_ms, unsigned attempts)
+{
+    uint64_t bound_ms = first_bound_ms;
+    uint32_t random = 0;
+
+    for (unsigned i = 1; i < attempts && bound_ms < PAUSE_MAX_MS; i++) {
         bound_ms *= 2;
     }
-    if (bound_ms > SLEEP_MAX_MS) {
-        bound_ms = SLEEP_MAX_MS;
+    if (getrandom(&random, sizeof(random), GRND_NONBLOCK) != sizeof(random)) {
+        random = UINT32_MAX; /* the kernel has no random numbers yet */
     }
-    return bound_ms * random >> 32;
+    return (bound_ms < PAUSE_MAX_MS ? bound_ms : PAUSE_MAX_MS) * random >> 32;
 }
 
-enum retry_decision
-retry_decide(const struct retry_input *in, uint64_t *ret_sleep_ms)
-{
-    uint64_t sleep_ms = 0;
-
-    switch (in->class) {
-    case ERR_CLASS_AUTH:
-        return in->refreshed == 0 && in->left_ms > 0 ? RETRY_REFRESH : RETRY_STOP;
-    case ERR_CLASS_THROTTLED:
-        sleep_ms = random_sleep_ms(SLEEP_THROTTLED_MS, in->attempt, in->random);
-        break;
-    case ERR_CLASS_TRANSIENT:
-        sleep_ms = random_sleep_ms(SLEEP_TRANSIENT_MS, in->attempt, in->random);
-        break;
-    case ERR_CLASS_NONE:
-    case ERR_CLASS_CONFIG:
-    case ERR_CLASS_ENVIRONMENT:
-    case ERR_CLASS_DENIED:
-    case ERR_CLASS_NOT_FOUND:
-    case ERR_CLASS_CONFLICT:
-    case ERR_CLASS_UNCERTAIN:
-    case ERR_CLASS_PROTOCOL:
-    case ERR_CLASS_DEADLINE:
-    case ERR_CLASS_BUG:
-        return RETRY_STOP;
-    }
-    if (sleep_ms >= in->left_ms) {
-        return RETRY_STOP;
-    }
-    *ret_sleep_ms = sleep_ms;
-    return RETRY_SLEEP;
-}
-
-struct item {
-    bool ended;
-    unsigned attempts;
-    unsigned refreshed;
-    uint64_t due_ms; /* when the next attempt may begin */
-    struct deadline deadline;
-};
-
-/* The state of one call of http_retry_all(). */
-struct batch {
-    const struct http_transport *transport;
-    const struct http_retry_ops *ops;
-    void *arg;
-    struct http_exchange *x;
-    struct err *errs;
-    struct item *items;
-    size_t n;
-    struct http_exchange **due; /* exchanges that are attempted together now */
-    size_t *due_items;          /* for each exchange in `due`: its index in `items` */
-    struct deadline deadline;
-};
-
-static uint32_t
-random_bits(void)
-{
-    uint32_t bits = 0;
-
-    /* If the kernel has no random numbers yet, each sleep has its maximum length. */
-    return getrandom(&bits, sizeof(bits), GRND_NONBLOCK) == sizeof(bits) ? bits : UINT32_MAX;
-}
-
-/* Build the request for the next attempt of item i. If this fails, the item is not retried. */
-static int
-prepare_item(struct batch *b, size_t i)
-{
-    uint64_t left_ms = deadline_left_ms(b->items[i].deadline);
-    struct http_request *q = &b->x[i].request;
-    int rc = 0;
-
-    if (left_ms == 0) {
-        /* Keep the error of the last attempt: it explains more than "timed out". */
-        return b->errs[i].code < 0
-                   ? b->errs[i].code
-                   : err_set(&b->errs[i], ERR_TIMEOUT, "timed out before the first attempt");
-    }
-    rc = b->ops->prepare(b->arg, i, &b->x[i], &b->errs[i]);
-    if (rc == 0 && q->attempt_ms > left_ms) {
-        q->attempt_ms = left_ms;
-    }
-    return rc;
-}
-
-/* Prepare all items whose next attempt may begin now. Returns the number of these items. */
-static size_t
-prepare_round(struct batch *b)
-{
-    uint64_t now_ms = deadline_now_ms(b->deadline);
-    size_t m = 0;
-
-    for (size_t i = 0; i < b->n; i++) {
-        int rc = 0;
-
-        if (b->items[i].ended || b->items[i].due_ms > now_ms) {
-            continue;
-        }
-        rc = prepare_item(b, i);
-        if (rc < 0) {
-            b->errs[i].code = rc;
-            b->items[i].ended = true;
-            continue;
-        }
-        b->due_items[m] = i;
-        b->due[m++] = &b->x[i];
-    }
-    return m;
-}
-
-/* Decide what to do after an attempt of item i has failed. */
-static void
-handle_failure(struct batch *b, size_t i)
-{
-    struct item *item = &b->items[i];
-    struct err *e = &b->errs[i];
-    struct retry_input in = {.class = err_class(e->code),
-                             .attempt = item->attempts,
-                             .refreshed = item->refreshed,
-                             .left_ms = deadline_left_ms(item->deadline),
-                             .random = random_bits()};
-    uint64_t sleep_ms = 0;
-
-    switch (retry_decide(&in, &sleep_ms)) {
-    case RETRY_STOP:
-        item->ended = true;
-        break;
-    case RETRY_SLEEP:
-        log_debug("attempt %u failed: %s; retrying in %llu ms", item->attempts, e->text,
-                  (unsigned long long)sleep_ms);
-        item->due_ms = deadline_now_ms(b->deadline) + sleep_ms;
-        break;
-    case RETRY_REFRESH:
-        item->refreshed++;
-        log_debug("attempt %u failed: %s; renewing the credentials", item->attempts, e->text);
-        item->ended =
-            b->ops->refresh == NULL || b->ops->refresh(b->arg, i, e->code, item->deadline, e) < 0;
-        break;
-    }
-}
-
-/* Make the next attempt for the m exchanges in b->due. */
-static int
-make_attempts(struct batch *b, size_t m)
-{
-    int rc = b->transport->send(b->transport->arg, b->due, m, b->deadline);
-
-    if (rc < 0) {
-        return rc;
-    }
-    for (size_t k = 0; k < m; k++) {
-        size_t i = b->due_items[k];
-        struct err last_error = b->errs[i];
-
-        b->items[i].attempts++;
-        b->errs[i] = (struct err){0};
-        b->errs[i].code = b->ops->classify(b->arg, i, &b->x[i], &b->errs[i]);
-        if (b->errs[i].code == -ERR_TIMEOUT && last_error.code < 0 &&
-            deadline_left_ms(b->items[i].deadline) == 0) {
-            /*
-             * The deadline has cut this attempt short. The attempt before it shows the real cause.
-             */
-            b->errs[i] = last_error;
-        }
-        if (b->errs[i].code == 0) {
-            b->items[i].ended = true;
-        } else {
-            handle_failure(b, i);
-        }
-    }
-    return 0;
-}
-
-/* Find the time of the next attempt. Returns false when all items have ended. */
+/* Apply the rules at the head of this file. Returns false when the job gets no further attempt. */
 static bool
-next_due(const struct batch *b, uint64_t *ret_ms)
+plan_retry(const struct http_retry_ops *ops, struct http_job *job)
 {
-    bool found = false;
+    enum err_class class = err_class(job->error.code);
+    uint64_t left_ms = deadline_left_ms(job->deadline);
+    uint64_t pause_ms = 0;
 
-    for (size_t i = 0; i < b->n; i++) {
-        if (!b->items[i].ended && (!found || b->items[i].due_ms < *ret_ms)) {
-            *ret_ms = b->items[i].due_ms;
-            found = true;
-        }
+    if (class == ERR_CLASS_AUTH && ops->refresh != NULL && !job->refreshed && left_ms > 0) {
+        log_debug("attempt %u failed: %s; renewing the credentials", job->attempts,
+                  job->error.text);
+        job->refreshed = true;
+        return ops->refresh(ops->arg, job) == 0;
     }
-    return found;
+    if (class != ERR_CLASS_THROTTLED && class != ERR_CLASS_TRANSIENT) {
+        return false;
+    }
+    pause_ms = random_pause_ms(
+        class == ERR_CLASS_THROTTLED ? PAUSE_THROTTLED_MS : PAUSE_TRANSIENT_MS, job->attempts);
+    if (pause_ms >= left_ms) {
+        return false;
+    }
+    log_debug("attempt %u failed: %s; retrying in %llu ms", job->attempts, job->error.text,
+              (unsigned long long)pause_ms);
+    job->due_ms = deadline_now_ms(job->deadline) + pause_ms;
+    return true;
 }
 
-static int
-retry_until_ended(struct batch *b)
+/* Build the request of the next attempt. Returns false when there cannot be one. */
+static bool
+begin_attempt(const struct http_retry_ops *ops, struct http_job *job)
 {
-    uint64_t due_ms = 0;
+    uint64_t left_ms = deadline_left_ms(job->deadline);
 
-    while (next_due(b, &due_ms)) {
-        uint64_t now_ms = deadline_now_ms(b->deadline);
-        size_t m = 0;
-        int rc = due_ms > now_ms ? deadline_sleep(b->deadline, due_ms - now_ms) : 0;
+    if (left_ms == 0 && job->error.code == 0) {
+        (void)err_set(&job->error, ERR_TIMEOUT, "timed out before the first attempt");
+    }
+    if (left_ms == 0 || (ops->prepare != NULL && ops->prepare(ops->arg, job) < 0)) {
+        return false;
+    }
+    if (job->x.request.attempt_ms > left_ms) {
+        job->x.request.attempt_ms = left_ms;
+    }
+    return true;
+}
 
-        if (rc < 0) {
-            return rc;
+static void
+end_attempt(const struct http_retry_ops *ops, struct http_job *job)
+{
+    struct err before = job->error;
+
+    job->attempts++;
+    job->error = job->x.error;
+    if (ops->classify(ops->arg, job) == -ERR_TIMEOUT && before.code < 0 &&
+        deadline_left_ms(job->deadline) == 0) {
+        job->error = before; /* the deadline has cut this attempt short */
+    }
+    job->ended = !plan_retry(ops, job);
+}
+
+static bool
+is_due(const struct http_job *job, uint64_t now_ms)
+{
+    return !job->ended && job->due_ms <= now_ms;
+}
+
+/* Wait until `due_ms`, and make one attempt for all jobs that are due then, at the same time. */
+static int
+make_round(const struct http_transport *transport, const struct http_retry_ops *ops,
+           struct http_job *jobs, size_t n, uint64_t due_ms, struct deadline d)
+{
+    OCF_FREE struct http_exchange **due = NEW(struct http_exchange *, n);
+    uint64_t now_ms = deadline_now_ms(d);
+    size_t n_due = 0;
+
+    if (due_ms > now_ms) {
+        TRY(deadline_sleep(d, due_ms - now_ms));
+        now_ms = deadline_now_ms(d);
+    }
+    if (deadline_left_ms(d) == 0) {
+        return -ERR_DEADLINE;
+    }
+    for (size_t i = 0; i < n; i++) {
+        if (is_due(&jobs[i], now_ms) && begin_attempt(ops, &jobs[i])) {
+            due[n_due++] = &jobs[i].x;
+        } else if (is_due(&jobs[i], now_ms)) {
+            jobs[i].ended = true;
         }
-        if (deadline_left_ms(b->deadline) == 0) {
-            return -ERR_DEADLINE;
-        }
-        m = prepare_round(b);
-        rc = m > 0 ? make_attempts(b, m) : 0;
-        if (rc < 0) {
-            return rc;
+    }
+    TRY(n_due == 0 ? 0 : transport->send(transport->arg, due, n_due, d));
+    for (size_t i = 0; i < n; i++) {
+        if (is_due(&jobs[i], now_ms)) {
+            end_attempt(ops, &jobs[i]);
         }
     }
     return 0;
 }
 
-/*
- * Set the error of each item that retry_until_ended() did not finish. If an attempt of the item has
- * failed, the error of this attempt is kept. After a signal the error's code is always
- * -ERR_CANCELLED, so that callers do not treat the call as failed. Returns the error for the caller
- * of http_retry_all().
- */
-static int
-set_unfinished_errors(struct batch *b, int rc)
+/* Find the time of the next attempt. Returns false when all jobs have ended. */
+static bool
+find_next_due(const struct http_job *jobs, size_t n, uint64_t *ret_ms)
 {
-    int first = 0;
-
-    for (size_t i = 0; i < b->n; i++) {
-        bool unfinished = rc < 0 && !b->items[i].ended;
-
-        if (unfinished && b->errs[i].code == 0) {
-            (void)err_set(&b->errs[i], (enum err_code) - rc, "%s", err_text(rc));
-        } else if (unfinished && rc == -ERR_CANCELLED) {
-            b->errs[i].code = rc;
-        }
-        if (first == 0) {
-            first = b->errs[i].code;
+    *ret_ms = UINT64_MAX;
+    for (size_t i = 0; i < n; i++) {
+        if (is_due(&jobs[i], *ret_ms)) {
+            *ret_ms = jobs[i].due_ms;
         }
     }
-    return rc == -ERR_CANCELLED ? rc : first;
+    return *ret_ms < UINT64_MAX;
 }
 
 int
-http_retry_all(const struct http_transport *transport, const struct http_retry_ops *ops, void *arg,
-               struct http_exchange *x, struct err *errs, size_t n, struct deadline d)
+http_retry_all(const struct http_transport *transport, const struct http_retry_ops *ops,
+               struct http_job *jobs, size_t n, struct deadline d)
 {
-    OCF_FREE struct item *items = calloc(n, sizeof(*items));
-    OCF_FREE struct http_exchange **due = calloc(n, sizeof(struct http_exchange *));
-    OCF_FREE size_t *due_items = calloc(n, sizeof(*due_items));
-    struct batch b = {.transport = transport,
-                      .ops = ops,
-                      .arg = arg,
-                      .x = x,
-                      .errs = errs,
-                      .items = items,
-                      .n = n,
-                      .due = due,
-                      .due_items = due_items,
-                      .deadline = d};
-    bool ready = n == 0 || (items != NULL && due != NULL && due_items != NULL);
+    uint64_t due_ms = 0;
+    int first = 0;
+    int rc = 0;
 
-    for (size_t i = 0; i < n; i++) {
-        errs[i] = (struct err){0};
-        if (!ready) {
-            (void)err_set(&errs[i], ERR_NOMEM, "out of memory");
-        } else {
-            items[i].deadline = ops->deadline == NULL ? d : ops->deadline(arg, i);
+    for (struct http_job *job = jobs; job < jobs + n; job++) {
+        job->deadline = job->timeout_ms == 0 ? d : deadline_cap(d, job->timeout_ms);
+        job->ended = job->error.code < 0;
+    }
+    while (rc == 0 && find_next_due(jobs, n, &due_ms)) {
+        rc = make_round(transport, ops, jobs, n, due_ms, d);
+    }
+    for (struct http_job *job = jobs; job < jobs + n; job++) {
+        if (!job->ended && job->error.code == 0) {
+            (void)err_of(&job->error, rc);
+        } else if (!job->ended && rc == -ERR_CANCELLED) {
+            job->error.code = rc; /* callers must not treat the job as failed */
         }
+        first = first < 0 ? first : job->error.code;
     }
-    if (!ready) {
-        return -ERR_NOMEM;
-    }
-    return set_unfinished_errors(&b, retry_until_ended(&b));
+    return rc == -ERR_CANCELLED ? rc : first;
 }

@@ -4,79 +4,54 @@
 
 #include "aws/http.h"
 
-/*
- * Makes one or several HTTP exchanges at the same time. Each exchange is retried until it succeeds,
- * has an error that a retry cannot solve, or runs out of time. All requests to AWS services and to
- * IMDS are made in this way. The caller builds the requests and classifies the answers with the
- * functions in this struct.
+/* A request with all its attempts. The caller sets `item` and `timeout_ms`; the rest begins as 0.
  */
+struct http_job {
+    void *item;          /* what the caller wants from this job, for its callbacks */
+    uint64_t timeout_ms; /* limit for all attempts and pauses together; 0: only the deadline */
+    /* Error of the last attempt; code 0: success. A job that begins with an error is not sent. */
+    struct err error;
+    struct http_exchange x;             /* the last attempt */
+    char url[HTTP_URL_MAX];             /* memory for x.request.url */
+    struct buf lines[HTTP_HEADERS_MAX]; /* memory for x.request.headers */
+    struct deadline deadline;           /* of this job; set by http_retry_all() */
+
+    /* Only http_retry.c uses the following members. */
+    uint64_t due_ms; /* when the next attempt may begin */
+    unsigned attempts;
+    bool refreshed;
+    bool ended;
+};
+
+/* The caller's part of each attempt. Each function returns 0, or -ERR_x with job->error filled. */
 struct http_retry_ops {
-    /*!
-     * Fill in `x->request` for exchange \p i. Called before each attempt, because each attempt
-     * needs a new signature. Memory to which the request points must stay valid until this function
-     * is called again for the same exchange.
+    /*! Fill in job->x.request, which may need a new signature. NULL: the request is always ready.
      */
-    int (*prepare)(void *arg, size_t i, struct http_exchange *x, struct err *e);
-    /*! Classify the result of an attempt. Returns 0 for a success, else -ERR_x with \p e filled. */
-    int (*classify)(void *arg, size_t i, struct http_exchange *x, struct err *e);
-    /*!
-     * Renew the credentials, or correct the clock skew, after exchange \p i has failed with \p code
-     * of class AUTH. The exchange is repeated when this function returns 0. NULL: such an exchange
-     * is not repeated.
-     */
-    int (*refresh)(void *arg, size_t i, int code, struct deadline d, struct err *e);
-    /*!
-     * Get the deadline for all attempts and pauses of exchange \p i. This deadline must not be
-     * later than the deadline passed to http_retry_all(). After this deadline, the exchange keeps
-     * the error of the last attempt. NULL: every exchange has the deadline passed to
-     * http_retry_all().
-     */
-    struct deadline (*deadline)(void *arg, size_t i);
+    int (*prepare)(void *arg, struct http_job *job);
+    /*! Judge job->x.answer. job->error already has the error of an attempt without an answer. */
+    int (*classify)(void *arg, struct http_job *job);
+    /*! Renew the credentials after an error of class AUTH. NULL: such an error ends the job. */
+    int (*refresh)(void *arg, struct http_job *job);
+    void *arg;
 };
 
 /*!
- * \brief Make \p n exchanges at the same time, with retries
+ * \brief Send the requests of \p n jobs at the same time, with retries
  *
- * \param[out] x     n exchanges; the caller frees each with http_exchange_done()
- * \param[out] errs  n errors; errs[i].code is 0 where exchange i succeeded
+ * The caller frees each job with http_job_done().
  *
- * \return 0 when all exchanges have succeeded, else the code of the first error. After a signal,
- *         the result is -ERR_CANCELLED, and each unfinished exchange has the same code in errs[i]
+ * \return 0 when all jobs have succeeded, else the code of the first error. After a signal, the
+ *         result is -ERR_CANCELLED, and each unfinished job has the same code
  */
 int http_retry_all(const struct http_transport *transport, const struct http_retry_ops *ops,
-                   void *arg, struct http_exchange *x, struct err *errs, size_t n,
-                   struct deadline d) OCF_MUST_CHECK;
+                   struct http_job *jobs, size_t n, struct deadline d) OCF_MUST_CHECK;
 
-/* What retry_decide() needs to know about a failed attempt. */
-struct retry_input {
-    enum err_class class;
-    unsigned attempt;   /* number of attempts so far, the failed one included */
-    unsigned refreshed; /* how often credentials or clock skew were renewed for this exchange */
-    uint64_t left_ms;   /* time until the deadline */
-    uint32_t random;    /* 32 random bits, from which the length of the sleep is computed */
-};
+/*! \brief Add the line "name: value" to job->x.request. The value may be a secret. */
+void http_job_add_header(struct http_job *job, const char *name, const char *value);
 
-enum retry_decision {
-    RETRY_STOP,    /* return the error to the caller */
-    RETRY_SLEEP,   /* sleep, then retry */
-    RETRY_REFRESH, /* renew the credentials or the clock skew, then retry at once */
-};
+/*! \brief Free the answer of a job, and wipe its header lines. */
+void http_job_done(struct http_job *job);
 
-/*!
- * \brief Decide whether and when to retry. Depends only on \p in
- *
- * Errors of the classes THROTTLED and TRANSIENT are retried after a random sleep. The upper bound
- * of this sleep starts at 500 ms (THROTTLED) or 200 ms (TRANSIENT) and doubles with each attempt,
- * up to 5 s. An error of class AUTH is retried once, with new credentials or a corrected clock
- * skew. Errors of other classes are not retried here. For example, after an UNCERTAIN write the
- * caller must first read whether AWS has done the write.
- *
- * \param[out] ret_sleep_ms  length of the sleep, always less than in->left_ms; set only for
- *                           RETRY_SLEEP
- *
- * Source: AWS SDKs and Tools Reference Guide, "Retry behavior"; AWS Architecture Blog,
- * "Exponential Backoff And Jitter".
- */
-enum retry_decision retry_decide(const struct retry_input *in, uint64_t *ret_sleep_ms);
+#define OCF_HTTP_JOB OCF_CLEANUP(http_job_done)
 
 #endif

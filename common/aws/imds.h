@@ -14,6 +14,7 @@
 
 #define IMDS_DEFAULT_URL "http://169.254.169.254"
 #define IMDS_IPV6_URL    "http://[fd00:ec2::254]"
+#define IMDS_URL_MAX     512
 
 /*
  * A client of the metadata service. All pointers point to memory of the caller. This memory must
@@ -23,8 +24,10 @@ struct imds {
     const struct http_transport *transport;
     const struct cache *cache;
     const char *base_url;
-    int base_len;     /* length of base_url without the slashes at its end */
-    struct buf token; /* session token; empty until the first request */
+    int base_len;                 /* length of base_url without the slashes at its end */
+    struct buf token;             /* session token; empty until the first request */
+    char token_key[IMDS_URL_MAX]; /* key of the token in the cache */
+    bool renewed;                 /* no request was built yet with the current token */
 };
 
 /* A value to fetch. */
@@ -41,7 +44,7 @@ struct imds_item {
  * AWS_EC2_METADATA_SERVICE_ENDPOINT sets the URL. If this variable is not set, the standard URL for
  * IPv4 is used, or the standard URL for IPv6 when AWS_EC2_METADATA_SERVICE_ENDPOINT_MODE is "IPv6".
  */
-const char *imds_url_of(const char *(*getenv_fn)(const char *));
+const char *imds_default_url(void);
 
 /*! \brief Set up a client without making a request. Free it with imds_done(). */
 void imds_init(struct imds *m, const struct http_transport *transport, const struct cache *cache,

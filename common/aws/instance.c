@@ -5,13 +5,12 @@
  */
 #include "aws/instance.h"
 
-#include "base/log.h"
 #include "base/text.h"
 
 #include <fcntl.h>
 #include <stdio.h>
-#include <string.h>
 
+#define NIC_PATH     "meta-data/network/interfaces/macs/%.40s/%s"
 #define PATH_LEN_MAX 128
 #define KEY_MAX      1024
 #define VALUE_MAX    512
@@ -48,15 +47,10 @@ cached_value(struct ec2_instance *n, const char *path, struct deadline d, struct
     }
     rc = imds_get_one(&n->imds, path, d, ret, e);
     if (rc == -ERR_NOT_FOUND) {
-        /*
-         * Do not return -ERR_NOT_FOUND: for callers this code means that an AWS resource is
-         * missing.
-         */
+        /* For callers, -ERR_NOT_FOUND would mean that an AWS resource is missing. */
         return err_set(e, ERR_MALFORMED, "metadata service has no %s", path);
     }
-    if (rc < 0) {
-        return rc;
-    }
+    TRY(rc);
     if (ret->len == 0 || strlen(buf_str(ret)) != ret->len || !text_is_word(buf_str(ret)) ||
         strpbrk(buf_str(ret), "\"'<>") != NULL) {
         buf_clear(ret); /* the caller may try again with the same buffer */
@@ -83,49 +77,61 @@ instance_account(struct ec2_instance *n, struct deadline d, struct buf *ret, str
 {
     OCF_BUF struct buf mac = BUF_INIT(VALUE_MAX);
     char path[PATH_LEN_MAX];
-    int rc = cached_value(n, "meta-data/mac", d, &mac, e);
 
-    if (rc < 0) {
-        return rc;
-    }
-    (void)snprintf(path, sizeof(path), "meta-data/network/interfaces/macs/%.40s/owner-id",
-                   buf_str(&mac));
+    TRY(cached_value(n, "meta-data/mac", d, &mac, e));
+    (void)snprintf(path, sizeof(path), NIC_PATH, buf_str(&mac), "owner-id");
     return cached_value(n, path, d, ret, e);
 }
 
-static int
-primary_link(struct ec2_instance *n, struct deadline d, struct netif_link *ret, struct err *e)
-{
-    OCF_BUF struct buf mac = BUF_INIT(VALUE_MAX);
-    int rc = cached_value(n, "meta-data/mac", d, &mac, e);
+/* --- network interfaces ---------------------------------------------------------------------- */
 
-    return rc < 0 ? rc : netif_by_mac(buf_str(&mac), ret, e);
+/* Metadata values of one interface. */
+struct nic_values {
+    char paths[INSTANCE_LEAVES_MAX][PATH_LEN_MAX];
+    struct imds_item items[INSTANCE_LEAVES_MAX];
+};
+
+static void
+nic_values_done(struct nic_values *v)
+{
+    imds_items_done(v->items, INSTANCE_LEAVES_MAX);
 }
 
+/* Fetch values of the interface with this MAC address, in one round trip. Errors as imds_get(). */
 static int
-fetch_ids(struct ec2_instance *n, const char *mac, struct deadline d, struct buf *ret,
+fetch_nic_values(struct ec2_instance *n, const char *mac, const char *const *leaves,
+                 size_t n_leaves, struct deadline d, struct nic_values *ret)
+{
+    for (size_t i = 0; i < n_leaves; i++) {
+        (void)snprintf(ret->paths[i], PATH_LEN_MAX, NIC_PATH, mac, leaves[i]);
+        ret->items[i].path = ret->paths[i];
+    }
+    return imds_get(&n->imds, ret->items, n_leaves, d);
+}
+
+/* Append the ids of an ENI, of its VPC and of its subnet, with blanks between them. */
+static int
+fetch_ids(struct ec2_instance *n, const struct netif_link *link, struct deadline d, struct buf *ret,
           struct err *e)
 {
     static const char *const leaves[] = {"interface-id", "vpc-id", "subnet-id"};
-    char paths[ARRAY_LEN(leaves)][PATH_LEN_MAX];
-    struct imds_item items[ARRAY_LEN(leaves)] = {0};
-    int rc = 0;
+    OCF_CLEANUP(nic_values_done) struct nic_values v = {0};
+    int rc = fetch_nic_values(n, link->mac, leaves, ARRAY_LEN(leaves), d, &v);
 
-    for (size_t i = 0; i < ARRAY_LEN(leaves); i++) {
-        (void)snprintf(paths[i], PATH_LEN_MAX, "meta-data/network/interfaces/macs/%s/%s", mac,
-                       leaves[i]);
-        items[i].path = paths[i];
+    if (rc == -ERR_NOT_FOUND) {
+        return err_set(
+            e, ERR_PARAM_LOCAL,
+            "interface \"%s\" (%s) is not a network interface (ENI) of this EC2 instance",
+            link->name, link->mac);
     }
-    rc = imds_get(&n->imds, items, ARRAY_LEN(items), d);
-    for (size_t i = 0; i < ARRAY_LEN(items); i++) {
-        if (rc < 0 && items[i].error.code == rc) {
-            *e = items[i].error;
+    for (size_t i = 0; i < ARRAY_LEN(leaves); i++) {
+        if (rc < 0 && v.items[i].error.code == rc) {
+            *e = v.items[i].error;
         } else if (rc == 0 &&
-                   buf_addf(ret, "%s%s", i == 0 ? "" : " ", buf_str(&items[i].value)) < 0) {
-            rc = err_set(e, ERR_MALFORMED, "metadata service: %s is too long", paths[i]);
+                   buf_addf(ret, "%s%s", i == 0 ? "" : " ", buf_str(&v.items[i].value)) < 0) {
+            return err_set(e, ERR_MALFORMED, "metadata service: %s is too long", v.paths[i]);
         }
     }
-    imds_items_done(items, ARRAY_LEN(items));
     return rc;
 }
 
@@ -141,13 +147,12 @@ parse_ids(const char *text, struct instance_nic *nic)
 static int
 named_link(const char *interface, struct netif_link *ret, struct err *e)
 {
-    struct err why = {0};
-    int rc = netif_by_name(interface, ret, &why);
+    int rc = netif_by_name(interface, ret, e);
 
     if (rc == -ERR_NO_LINK) {
-        return err_set(e, ERR_PARAM_LOCAL, "interface=\"%s\": %.400s", interface, why.text);
+        return err_set(e, ERR_PARAM_LOCAL, "interface=\"%s\": %.400s", interface, e->text);
     }
-    return rc < 0 ? err_set(e, (enum err_code) - rc, "%s", why.text) : 0;
+    return rc;
 }
 
 int
@@ -162,36 +167,27 @@ int
 instance_nic(struct ec2_instance *n, const char *interface, struct deadline d,
              struct instance_nic *ret, struct err *e)
 {
+    OCF_BUF struct buf mac = BUF_INIT(VALUE_MAX);
     OCF_BUF struct buf ids = BUF_INIT(VALUE_MAX);
     struct instance_nic nic = {0};
     char key[KEY_MAX];
-    int rc =
-        interface == NULL ? primary_link(n, d, &nic.link, e) : named_link(interface, &nic.link, e);
 
-    if (rc < 0) {
-        return rc;
+    if (interface != NULL) {
+        TRY(named_link(interface, &nic.link, e));
+    } else {
+        TRY(cached_value(n, "meta-data/mac", d, &mac, e));
+        TRY(netif_by_mac(buf_str(&mac), &nic.link, e));
     }
     boot_key(n, "nic", nic.link.mac, key);
-    if (cache_get(n->cache, key, &ids) && parse_ids(buf_str(&ids), &nic)) {
-        *ret = nic;
-        return 0;
+    if (!cache_get(n->cache, key, &ids) || !parse_ids(buf_str(&ids), &nic)) {
+        buf_clear(&ids);
+        TRY(fetch_ids(n, &nic.link, d, &ids, e));
+        if (!parse_ids(buf_str(&ids), &nic)) {
+            return err_set(e, ERR_MALFORMED, "metadata service sent invalid ids of interface %s",
+                           nic.link.mac);
+        }
+        cache_put(n->cache, key, ids.data, ids.len);
     }
-    buf_clear(&ids);
-    rc = fetch_ids(n, nic.link.mac, d, &ids, e);
-    if (rc == -ERR_NOT_FOUND) {
-        return err_set(
-            e, ERR_PARAM_LOCAL,
-            "interface \"%s\" (%s) is not a network interface (ENI) of this EC2 instance",
-            nic.link.name, nic.link.mac);
-    }
-    if (rc < 0) {
-        return rc;
-    }
-    if (!parse_ids(buf_str(&ids), &nic)) {
-        return err_set(e, ERR_MALFORMED, "metadata service sent invalid ids of interface %s",
-                       nic.link.mac);
-    }
-    cache_put(n->cache, key, ids.data, ids.len);
     *ret = nic;
     return 0;
 }
@@ -219,37 +215,25 @@ instance_nic_addresses(struct ec2_instance *n, const struct instance_nic *nic,
                        const char *const *leaves, size_t n_leaves, struct deadline d,
                        struct addr_list *ret, struct err *e)
 {
-    char paths[INSTANCE_LEAVES_MAX][PATH_LEN_MAX];
-    struct imds_item items[INSTANCE_LEAVES_MAX] = {0};
+    OCF_CLEANUP(nic_values_done) struct nic_values v = {0};
     struct addr_list found = {.n = 0};
-    int rc = 0;
 
     if (n_leaves > INSTANCE_LEAVES_MAX) {
         return err_set(e, ERR_BUG, "more than %d lists of addresses", INSTANCE_LEAVES_MAX);
     }
-    for (size_t i = 0; i < n_leaves; i++) {
-        (void)snprintf(paths[i], PATH_LEN_MAX, "meta-data/network/interfaces/macs/%s/%s",
-                       nic->link.mac, leaves[i]);
-        items[i].path = paths[i];
-    }
-    (void)!imds_get(&n->imds, items, n_leaves, d); /* each item has its own error */
-    for (size_t i = 0; rc == 0 && i < n_leaves; i++) {
-        if (items[i].error.code == -ERR_NOT_FOUND) {
-            continue;
+    (void)fetch_nic_values(n, nic->link.mac, leaves, n_leaves, d, &v); /* see each item's error */
+    for (const struct imds_item *item = v.items; item < v.items + n_leaves; item++) {
+        if (item->error.code < 0 && item->error.code != -ERR_NOT_FOUND) {
+            *e = item->error;
+            return e->code;
         }
-        rc = items[i].error.code;
-        if (rc < 0) {
-            *e = items[i].error;
-        } else if (append_addresses(buf_str(&items[i].value), &found) < 0) {
-            rc = err_set(e, ERR_MALFORMED, "metadata service: %s contains an invalid address",
-                         paths[i]);
+        if (append_addresses(buf_str(&item->value), &found) < 0) {
+            return err_set(e, ERR_MALFORMED, "metadata service: %s contains an invalid address",
+                           item->path);
         }
     }
-    imds_items_done(items, n_leaves);
-    if (rc == 0) {
-        *ret = found;
-    }
-    return rc;
+    *ret = found;
+    return 0;
 }
 
 int
@@ -257,24 +241,19 @@ instance_primary_ip(struct ec2_instance *n, const struct instance_nic *nic, stru
                     struct addr *ret, struct err *e)
 {
     static const char *const leaves[] = {"local-ipv4s"};
-    OCF_BUF struct buf cached = BUF_INIT(ADDR_TEXT_MAX);
+    OCF_BUF struct buf text = BUF_INIT(ADDR_TEXT_MAX);
     struct addr_list found = {.n = 0};
     char key[KEY_MAX];
-    char text[ADDR_TEXT_MAX];
-    int rc = 0;
 
     boot_key(n, "primary", nic->link.mac, key);
-    if (cache_get(n->cache, key, &cached) && addr_parse(buf_str(&cached), ret)) {
+    if (cache_get(n->cache, key, &text) && addr_parse(buf_str(&text), ret)) {
         return 0;
     }
-    rc = instance_nic_addresses(n, nic, leaves, ARRAY_LEN(leaves), d, &found, e);
-    if (rc == 0 && found.n == 0) {
-        rc = err_set(e, ERR_NOT_FOUND, "%s has no IPv4 address", nic->eni_id);
+    TRY(instance_nic_addresses(n, nic, leaves, ARRAY_LEN(leaves), d, &found, e));
+    if (found.n == 0) {
+        return err_set(e, ERR_NOT_FOUND, "%s has no IPv4 address", nic->eni_id);
     }
-    if (rc == 0) {
-        *ret = found.items[0];
-        (void)addr_text(ret, text);
-        cache_put(n->cache, key, text, strlen(text));
-    }
-    return rc;
+    *ret = found.items[0];
+    cache_put(n->cache, key, ADDR_TEXT(ret), strlen(ADDR_TEXT(ret)));
+    return 0;
 }

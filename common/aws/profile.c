@@ -1,28 +1,189 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Read settings from the shared credentials and config files of AWS, in the same way as the AWS
- * CLI. credential_providers.c uses them.
+ * Read settings from the environment and from the shared credentials and config files of AWS, in
+ * the same way as the AWS CLI. Each file is parsed once, into a list of settings.
  */
 #include "aws/profile.h"
 
+#include "base/array.h"
 #include "base/log.h"
 #include "base/text.h"
 
 #include <errno.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <pwd.h>
 #include <stdio.h>
-#include <string.h>
-#include <strings.h>
 #include <sys/stat.h>
 
-/* Read a text file. Sets *ret_exposed when other users can read the file. */
+#define BLANK_LEN_MAX 3 /* bytes of the longest blank in UTF-8 */
+
+/* A line of a file. The head of a section counts as a setting whose key is "". */
+struct profile_setting {
+    const char *kind;    /* of a section [KIND NAME]: "profile" or "services"; "" for [NAME] */
+    const char *section; /* NAME; NULL: the line is in no section */
+    const char *key;
+    const char *subkey; /* key of an indented line below the line with `key`; else NULL */
+    const char *value;
+};
+
+const char *
+aws_getenv(const char *name)
+{
+    const char *value = getenv(name);
+
+    return value == NULL || *value == '\0' ? NULL : value;
+}
+
+/* --- syntax ---------------------------------------------------------------------------------- */
+
+/* The state of parsing a file. */
+struct parser {
+    struct profile_setting last; /* the current section, and its last line that is not nested */
+    size_t indent;               /* number of blanks before this line; SIZE_MAX: there is none */
+};
+
+/* Remove the blanks at both ends, as the AWS CLI does, also those beyond ASCII. */
+static char *
+trim(char *text)
+{
+    char *end = NULL;
+
+    for (size_t len = text_blank_len(text); len > 0; len = text_blank_len(text)) {
+        text += len;
+    }
+    end = text + strlen(text);
+    for (char *p = end; p > text && end - p < BLANK_LEN_MAX;) {
+        p--;
+        end = text_blank_len(p) == (size_t)(end - p) ? p : end;
+    }
+    *end = '\0';
+    return text;
+}
+
+/* A '#' or ';' begins a comment only after a blank; otherwise it belongs to the value. */
+static char *
+without_comment(char *value)
+{
+    for (char *p = value; *p != '\0'; p++) {
+        if ((p[0] == ' ' || p[0] == '\t') && (p[1] == '#' || p[1] == ';')) {
+            *p = '\0';
+            break;
+        }
+    }
+    return trim(value);
+}
+
+/* Parse the text between the brackets of a section's head. */
+static struct profile_setting
+parse_head(char *text)
+{
+    struct profile_setting head = {.kind = "", .section = text, .key = "", .value = ""};
+    char *name = strpbrk(text, " \t");
+    size_t len = name == NULL ? 0 : (size_t)(name - text);
+
+    if ((len != strlen("profile") || strncmp(text, "profile", len) != 0) &&
+        (len != strlen("services") || strncmp(text, "services", len) != 0)) {
+        return head;
+    }
+    text[len] = '\0';
+    name = trim(text + len + 1);
+    len = strlen(name);
+    if (len > 2 && (name[0] == '"' || name[0] == '\'') && name[len - 1] == name[0]) {
+        name[len - 1] = '\0';
+        name++;
+    }
+    head.kind = text;
+    head.section = name;
+    return head;
+}
+
+/* Describe a syntax error. A full-width sign, such as U+FF1D, which looks like "=", goes first. */
+static const char *
+describe_error(const char *text, const char *error)
+{
+    bool full_width = strstr(text, "\xef\xbc") != NULL || strstr(text, "\xef\xbd") != NULL;
+
+    return full_width ? "full-width characters: type them in ASCII" : error;
+}
+
+/*
+ * Parse a line without its line end. `ret` stays untouched if the line has no setting. Returns a
+ * description of the line's syntax error; NULL when there is none.
+ */
+static const char *
+parse_line(struct parser *p, char *line, struct profile_setting *ret)
+{
+    char *text = trim(line);
+    size_t indent = (size_t)(text - line);
+    char *sign = strpbrk(text, text[0] == '[' ? "]" : "=:");
+
+    if (text[0] == '\0' || text[0] == '#' || text[0] == ';') {
+        return NULL;
+    }
+    if (sign != NULL) {
+        *sign = '\0';
+    }
+    if (text[0] == '[') {
+        *p = (struct parser){.indent = SIZE_MAX};
+        if (sign == NULL) {
+            return describe_error(text, "section without \"]\"");
+        }
+        *ret = p->last = parse_head(trim(text + 1));
+        return NULL;
+    }
+    /* An indented line continues the value above, or is nested below a key without a value. */
+    if (indent > p->indent && sign == NULL) {
+        return NULL;
+    }
+    if (indent > p->indent && p->last.value[0] == '\0') {
+        *ret = p->last;
+        ret->subkey = trim(text);
+        ret->value = without_comment(sign + 1);
+        return NULL;
+    }
+    p->indent = indent;
+    p->last.key = trim(text);
+    p->last.value = sign == NULL ? "" : without_comment(sign + 1);
+    if (sign == NULL) {
+        return describe_error(text, "line without \"=\"");
+    }
+    *ret = p->last;
+    return describe_error(text, ret->section == NULL ? "setting before the first [section]" : NULL);
+}
+
+/* Cut the text of a file into settings. Lines end as on Linux, Windows or old Macs. */
 static int
-read_file(const char *path, struct buf *ret, bool *ret_exposed, struct err *e)
+parse_file(const char *path, struct profile_file *f, struct err *damage, struct err *e)
+{
+    struct parser parser = {.indent = SIZE_MAX};
+    char *rest = f->text.data;
+
+    for (unsigned number = 1; rest != NULL; number++) {
+        bool crlf = strncmp(rest + strcspn(rest, "\r\n"), "\r\n", 2) == 0;
+        struct profile_setting setting = {0};
+        const char *error = parse_line(&parser, strsep(&rest, "\r\n"), &setting);
+
+        rest = crlf ? rest + 1 : rest;
+        if (error != NULL && damage->code == 0) {
+            (void)err_set(damage, ERR_PROFILE, "%s:%u: %s", path, number, error);
+        }
+        if (setting.section != NULL &&
+            ARRAY_ADD(&f->settings, &f->n_settings, PROFILE_SETTINGS_MAX, &setting) < 0) {
+            return err_set(e, ERR_PROFILE, "%s: file is too large", path);
+        }
+    }
+    return 0;
+}
+
+/* --- files ----------------------------------------------------------------------------------- */
+
+/* Read a text file. Other users may read it, unless it contains `sign_of_secret`. */
+static int
+read_text(const char *path, const char *sign_of_secret, struct buf *ret, struct err *e)
 {
     OCF_CLOSE int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
     struct stat st;
-    int rc = 0;
 
     if (fd < 0) {
         return err_set(e, ERR_PROFILE, "%s: %s", path, strerror(errno));
@@ -33,11 +194,9 @@ read_file(const char *path, struct buf *ret, bool *ret_exposed, struct err *e)
     if ((st.st_mode & S_IWOTH) != 0) {
         return err_set(e, ERR_PROFILE, "%s: writable by all users: chmod 600", path);
     }
-    *ret_exposed = (st.st_mode & (S_IRGRP | S_IROTH)) != 0;
-    rc = buf_read(ret, fd);
-    if (rc < 0) {
+    if (buf_read(ret, fd) < 0) {
         return err_set(e, ERR_PROFILE, "%s: %s", path,
-                       rc == -ERR_TOO_BIG ? "file is too large" : strerror(errno));
+                       ret->overflowed ? "file is too large" : strerror(errno));
     }
     if (strncmp(buf_str(ret), "\xff\xfe", 2) == 0 || strncmp(buf_str(ret), "\xfe\xff", 2) == 0) {
         return err_set(e, ERR_PROFILE, "%s: text in UTF-16: save it as UTF-8", path);
@@ -45,488 +204,139 @@ read_file(const char *path, struct buf *ret, bool *ret_exposed, struct err *e)
     if (strlen(buf_str(ret)) != ret->len) {
         return err_set(e, ERR_PROFILE, "%s: not a text file: it contains a NUL byte", path);
     }
+    if ((st.st_mode & (S_IRGRP | S_IROTH)) != 0 &&
+        strcasestr(buf_str(ret), sign_of_secret) != NULL) {
+        log_warning("%s is readable by other users: chmod 600", path);
+    }
     return 0;
-}
-
-static void
-warn_exposed(const char *path)
-{
-    log_warning("%s is readable by other users: chmod 600", path);
 }
 
 int
 profile_read_file(const char *path, struct buf *ret, struct err *e)
 {
-    bool exposed = false;
-    int rc = read_file(path, ret, &exposed, e);
-
-    if (rc == 0 && exposed) {
-        warn_exposed(path);
-    }
-    return rc;
+    return read_text(path, "", ret, e);
 }
 
 /*
- * Build the path ~/.aws/NAME. If HOME is not set, as in actions that Pacemaker starts, the home
- * directory is read from the user database.
+ * Find ~/.aws/NAME. If HOME is not set, as in actions that Pacemaker starts, the home directory is
+ * read from the user database. Returns `out`; NULL when there is no such file.
  */
-static int
-home_path(const char *name, const char *(*getenv_fn)(const char *), char *out, size_t size)
+static const char *
+find_in_home(const char *name, char out[PATH_MAX])
 {
-    const char *home = getenv_fn("HOME");
+    const char *home = aws_getenv("HOME");
     struct passwd pw;
     struct passwd *found = NULL;
     char block[4096];
-    int n = 0;
 
-    if (home == NULL || *home == '\0') {
-        if (getpwuid_r(geteuid(), &pw, block, sizeof(block), &found) != 0 || found == NULL) {
-            return -ERR_SYSTEM;
-        }
+    if (home == NULL && getpwuid_r(geteuid(), &pw, block, sizeof(block), &found) == 0 &&
+        found != NULL) {
         home = found->pw_dir;
     }
-    n = snprintf(out, size, "%s/.aws/%s", home, name);
-    return n < 0 || (size_t)n >= size ? -ERR_SYSTEM : 0;
-}
-
-/* A part of a file's text. This part is not NUL-terminated. */
-struct span {
-    const char *start;
-    size_t len;
-};
-
-enum line_kind {
-    LINE_SECTION,  /* [NAME] */
-    LINE_SETTING,  /* KEY = VALUE */
-    LINE_NESTED,   /* an indented line that belongs to the setting above it */
-    LINE_UNCLOSED, /* a line that begins with "[", but has no "]" */
-    LINE_OTHER,    /* any other line: a syntax error */
-};
-
-struct line {
-    enum line_kind kind;
-    unsigned number; /* line number; the first line is 1 */
-    struct span
-        name; /* name of the section, or key of the setting; after a syntax error the line */
-    struct span value; /* value of the setting */
-};
-
-/* The state of reading a file line by line. */
-struct reader {
-    struct span rest; /* text that has not been read yet */
-    unsigned number;  /* number of the last line that was read */
-    bool has_setting; /* a setting has been read in the current section */
-    bool is_parent;   /* the last setting has no value, so indented lines below belong to it */
-    size_t indent;    /* number of blanks before the last setting */
-};
-
-static bool
-is_blank(char c)
-{
-    return c == ' ' || c == '\t' || c == '\r';
-}
-
-/* The length in bytes of the blank at the end of a text; 0: there is none. */
-static size_t
-last_blank_len(struct span s)
-{
-    size_t len = 1;
-
-    while (len < s.len && ((unsigned char)s.start[s.len - len] & 0xc0U) == 0x80) {
-        len++; /* a byte within a character in UTF-8 */
-    }
-    return s.len > 0 && text_blank_len(s.start + s.len - len) == len ? len : 0;
-}
-
-/* Remove the blanks at both ends, as the AWS CLI does, also those beyond ASCII. */
-static struct span
-trim(struct span s)
-{
-    size_t len = 0;
-
-    while (s.len > 0 && (len = text_blank_len(s.start)) > 0) {
-        s.start += len;
-        s.len -= len;
-    }
-    while ((len = last_blank_len(s)) > 0) {
-        s.len -= len;
-    }
-    return s;
-}
-
-/* Whether a text has a full-width letter, digit or sign, such as U+FF1D, which looks like "=". */
-static bool
-has_full_width(struct span s)
-{
-    for (size_t i = 0; i + 2 < s.len; i++) {
-        if (memcmp(s.start + i, "\xef\xbc", 2) == 0 || memcmp(s.start + i, "\xef\xbd", 2) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static bool
-span_is(struct span s, const char *text)
-{
-    return s.start != NULL && s.len == strlen(text) && memcmp(s.start, text, s.len) == 0;
-}
-
-/* Begin to read a file. Skips the byte-order mark that some editors put before the first line. */
-static struct reader
-reader_of(const struct buf *file)
-{
-    static const char mark[] = "\xef\xbb\xbf";
-    struct span all = {buf_str(file), file->len};
-
-    if (all.len >= strlen(mark) && memcmp(all.start, mark, strlen(mark)) == 0) {
-        all.start += strlen(mark);
-        all.len -= strlen(mark);
-    }
-    return (struct reader){.rest = all};
-}
-
-/*
- * Remove the next line from `rest`, which ends with a NUL byte, and store it in `ret`. Lines end as
- * on Linux, Windows or old Macs. Returns false at the end of the text.
- */
-static bool
-cut_line(struct span *rest, struct span *ret)
-{
-    size_t len = strcspn(rest->start, "\r\n");
-
-    if (rest->len == 0) {
-        return false;
-    }
-    *ret = (struct span){rest->start, len};
-    if (len < rest->len) {
-        len += strncmp(rest->start + len, "\r\n", 2) == 0 ? 2 : 1;
-    }
-    rest->start += len;
-    rest->len -= len;
-    return true;
-}
-
-/*
- * Remove the comment from a value. A '#' or ';' begins a comment only after a blank; otherwise it
- * belongs to the value.
- */
-static struct span
-without_comment(struct span value)
-{
-    for (size_t i = 1; i < value.len; i++) {
-        if ((value.start[i] == '#' || value.start[i] == ';') && is_blank(value.start[i - 1])) {
-            value.len = i;
-        }
-    }
-    return trim(value);
-}
-
-static void
-parse_section(struct span text, struct line *ret)
-{
-    const char *end = memchr(text.start, ']', text.len);
-
-    ret->kind = end == NULL ? LINE_UNCLOSED : LINE_SECTION;
-    ret->name = text;
-    if (end != NULL) {
-        ret->name = trim((struct span){text.start + 1, (size_t)(end - text.start) - 1});
-    }
-}
-
-static void
-parse_setting(struct span text, struct line *ret)
-{
-    size_t len = 0;
-
-    while (len < text.len && text.start[len] != '=' && text.start[len] != ':') {
-        len++;
-    }
-    if (len == text.len) {
-        ret->kind = LINE_OTHER;
-        ret->name = text;
-        return;
-    }
-    ret->kind = LINE_SETTING;
-    ret->name = trim((struct span){text.start, len});
-    ret->value = without_comment((struct span){text.start + len + 1, text.len - len - 1});
-}
-
-/* Read the next line that is not empty and not a comment. Returns false at the end of the file. */
-static bool
-next_line(struct reader *r, struct line *ret)
-{
-    struct span whole;
-    struct span text;
-    size_t indent = 0;
-
-    do {
-        if (!cut_line(&r->rest, &whole)) {
-            return false;
-        }
-        r->number++;
-        text = trim(whole);
-    } while (text.len == 0 || text.start[0] == '#' || text.start[0] == ';');
-    indent = (size_t)(text.start - whole.start);
-    *ret = (struct line){.number = r->number};
-    if (text.start[0] == '[') {
-        parse_section(text, ret);
-        r->has_setting = false;
-        return true;
-    }
-    parse_setting(text, ret);
-    if (r->has_setting && indent > r->indent && (r->is_parent || ret->kind == LINE_OTHER)) {
-        ret->kind = LINE_NESTED;
-        return true;
-    }
-    r->has_setting = true;
-    r->is_parent = ret->value.len == 0;
-    r->indent = indent;
-    return true;
-}
-
-/* The NAME, without quotes, of a section [KIND NAME]; an empty text for any other section. */
-static struct span
-section_name(const char *kind, struct span section)
-{
-    struct span name = {section.start, 0};
-    size_t len = strlen(kind);
-
-    if (section.len > len + 1 && memcmp(section.start, kind, len) == 0 &&
-        is_blank(section.start[len])) {
-        name = trim((struct span){section.start + len, section.len - len});
-        if (name.len > 2 && (name.start[0] == '"' || name.start[0] == '\'') &&
-            name.start[name.len - 1] == name.start[0]) {
-            name = (struct span){name.start + 1, name.len - 2};
-        }
-    }
-    return name;
-}
-
-/*
- * Returns 2 for the section [profile NAME] of a profile, 1 for its section [NAME], and 0 for any
- * other section. Settings in the section with the higher number are preferred.
- */
-static unsigned
-preference_of(struct span section, const char *profile)
-{
-    struct span name = section_name("profile", section);
-
-    if (name.len > 0 && span_is(name, profile)) {
-        return 2;
-    }
-    return span_is(section, profile) ? 1 : 0;
-}
-
-static bool
-is_key(struct span name, const char *key)
-{
-    return name.len == strlen(key) && strncasecmp(name.start, key, name.len) == 0;
-}
-
-/*
- * Find the value of a key in a profile. If the key occurs more than once, the last value counts,
- * but a value in [profile NAME] is preferred to a value in [NAME]. Returns false when there is no
- * value or it is empty.
- */
-static bool
-look_up(const struct buf *file, const char *profile, const char *key, struct span *ret)
-{
-    struct reader r = reader_of(file);
-    struct line line;
-    struct span found = {0};
-    unsigned found_fit = 0;
-    unsigned fit = 0;
-
-    while (next_line(&r, &line)) {
-        if (line.kind == LINE_SECTION || line.kind == LINE_UNCLOSED) {
-            fit = line.kind == LINE_SECTION ? preference_of(line.name, profile) : 0;
-        } else if (line.kind == LINE_SETTING && fit > 0 && fit >= found_fit &&
-                   is_key(line.name, key)) {
-            found = line.value;
-            found_fit = fit;
-        }
-    }
-    *ret = found;
-    return found.len > 0;
-}
-
-/*
- * Find the endpoint_url of a service in the section [services NAME]. The setting endpoint_url is in
- * an indented line below the name of the service.
- */
-static bool
-look_up_service(const struct buf *file, const char *name, const char *service, struct span *ret)
-{
-    struct reader r = reader_of(file);
-    struct line line;
-    struct span found = {0};
-    bool in_section = false;
-    bool in_service = false;
-
-    while (next_line(&r, &line)) {
-        if (line.kind == LINE_SECTION || line.kind == LINE_UNCLOSED) {
-            in_section = span_is(section_name("services", line.name), name);
-            in_service = false;
-        } else if (line.kind == LINE_SETTING) {
-            in_service = in_section && is_key(line.name, service);
-        } else if (in_service && is_key(line.name, "endpoint_url")) {
-            found = line.value;
-        }
-    }
-    *ret = found;
-    return found.len > 0;
-}
-
-static bool
-has_section(const struct buf *file, const char *profile)
-{
-    struct reader r = reader_of(file);
-    struct line line;
-
-    while (next_line(&r, &line)) {
-        if (line.kind == LINE_SECTION && preference_of(line.name, profile) > 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* Returns a description of the syntax error in a line; NULL when there is none. */
-static const char *
-find_syntax_error(const struct line *line, bool in_section)
-{
-    if (line->kind != LINE_SECTION && line->kind != LINE_NESTED && has_full_width(line->name)) {
-        return "full-width characters: type them in ASCII";
-    }
-    switch (line->kind) {
-    case LINE_UNCLOSED:
-        return "section without \"]\"";
-    case LINE_OTHER:
-        return "line without \"=\"";
-    case LINE_SETTING:
-        return in_section ? NULL : "setting before the first [section]";
-    case LINE_SECTION:
-    case LINE_NESTED:
+    if (home == NULL || snprintf(out, PATH_MAX, "%s/.aws/%s", home, name) >= PATH_MAX) {
         return NULL;
     }
-    return NULL;
+    return access(out, F_OK) == 0 ? out : NULL;
 }
 
-static void
-find_damage(const struct buf *file, const char *path, struct err *ret)
-{
-    struct reader r = reader_of(file);
-    struct line line;
-    bool in_section = false;
-
-    while (ret->code == 0 && next_line(&r, &line)) {
-        const char *damage = find_syntax_error(&line, in_section);
-
-        in_section = in_section || line.kind == LINE_SECTION;
-        if (damage != NULL) {
-            (void)err_set(ret, ERR_PROFILE, "%s:%u: %s", path, line.number, damage);
-        }
-    }
-}
-
+/* Read the file at `path`, or else ~/.aws/NAME. Only the file in ~/.aws may be missing. */
 static int
-read_one(const char *path, struct buf *ret, struct err *ret_damage, struct err *e)
+read_settings(const char *path, const char *name, struct profile_file *ret, struct err *damage,
+              struct err *e)
 {
-    bool exposed = false;
-    int rc = read_file(path, ret, &exposed, e);
+    char in_home[PATH_MAX];
 
-    if (rc < 0) {
-        return rc;
-    }
-    if (exposed && strcasestr(buf_str(ret), "aws_secret_access_key") != NULL) {
-        warn_exposed(path); /* without a secret key, other users are allowed to read the file */
-    }
-    find_damage(ret, path, ret_damage);
-    return 0;
-}
-
-/*
- * Read the file that an environment variable names, or else ~/.aws/NAME. Only the file in ~/.aws
- * may be missing.
- */
-static int
-read_standard(const char *variable, const char *name, const char *(*getenv_fn)(const char *),
-              struct buf *ret, struct err *ret_damage, struct err *e)
-{
-    const char *named = getenv_fn(variable);
-    char path[4096];
-
-    if (named != NULL && *named != '\0') {
-        return read_one(named, ret, ret_damage, e);
-    }
-    if (home_path(name, getenv_fn, path, sizeof(path)) < 0 || access(path, F_OK) < 0) {
+    path = path != NULL ? path : find_in_home(name, in_home);
+    if (path == NULL) {
         return 0;
     }
-    return read_one(path, ret, ret_damage, e);
+    ret->text = BUF_INIT_SECRET(PROFILE_FILE_MAX);
+    TRY(read_text(path, "aws_secret_access_key", &ret->text, e));
+    return parse_file(path, ret, damage, e);
 }
 
 int
-profile_files_read(const char *credentials_path, const char *(*getenv_fn)(const char *),
-                   struct profile_files *ret, struct err *e)
+profile_files_read(const char *credentials_path, struct profile_files *ret, struct err *e)
 {
-    struct profile_files f = {.credentials = BUF_INIT_SECRET(PROFILE_FILE_MAX),
-                              .config = BUF_INIT_SECRET(PROFILE_FILE_MAX)};
-    int rc = 0;
-
     if (credentials_path != NULL) {
-        rc = read_one(credentials_path, &f.credentials, &f.damage, e);
-    } else {
-        rc = read_standard("AWS_SHARED_CREDENTIALS_FILE", "credentials", getenv_fn, &f.credentials,
-                           &f.damage, e);
-        rc = rc < 0
-                 ? rc
-                 : read_standard("AWS_CONFIG_FILE", "config", getenv_fn, &f.config, &f.damage, e);
+        return read_settings(credentials_path, "credentials", &ret->credentials, &ret->damage, e);
     }
-    if (rc < 0) {
-        profile_files_done(&f);
-        return rc;
-    }
-    *ret = f;
-    return 0;
+    TRY(read_settings(aws_getenv("AWS_SHARED_CREDENTIALS_FILE"), "credentials", &ret->credentials,
+                      &ret->damage, e));
+    return read_settings(aws_getenv("AWS_CONFIG_FILE"), "config", &ret->config, &ret->damage, e);
 }
 
 void
 profile_files_done(struct profile_files *f)
 {
-    buf_done(&f->credentials);
-    buf_done(&f->config);
+    buf_done(&f->credentials.text);
+    buf_done(&f->config.text);
+    free(f->credentials.settings);
+    free(f->config.settings);
+    *f = (struct profile_files){0};
+}
+
+/* --- values ---------------------------------------------------------------------------------- */
+
+/* Returns the value of the last setting with these names, which may be ""; NULL: there is none. */
+static const char *
+find(const struct profile_file *f, const char *kind, const char *section, const char *key,
+     const char *subkey)
+{
+    for (size_t i = f->n_settings; i-- > 0;) {
+        const struct profile_setting *s = &f->settings[i];
+        bool has_subkey = subkey == NULL ? s->subkey == NULL
+                                         : s->subkey != NULL && strcasecmp(s->subkey, subkey) == 0;
+
+        if (has_subkey && strcmp(s->kind, kind) == 0 && strcmp(s->section, section) == 0 &&
+            strcasecmp(s->key, key) == 0) {
+            return s->value;
+        }
+    }
+    return NULL;
+}
+
+static const char *
+find_in_profile(const struct profile_file *f, const char *profile, const char *key)
+{
+    const char *value = find(f, "profile", profile, key, NULL);
+
+    return value != NULL ? value : find(f, "", profile, key, NULL);
+}
+
+/* Returns the first of two values that is neither NULL nor empty; else NULL. */
+static const char *
+either(const char *first, const char *second)
+{
+    if (first != NULL && *first != '\0') {
+        return first;
+    }
+    return second != NULL && *second != '\0' ? second : NULL;
 }
 
 bool
 profile_exists(const struct profile_files *f, const char *profile)
 {
-    return has_section(&f->credentials, profile) || has_section(&f->config, profile);
+    return find_in_profile(&f->credentials, profile, "") != NULL ||
+           find_in_profile(&f->config, profile, "") != NULL;
 }
 
-bool
-profile_value(const struct profile_files *f, const char *profile, const char *key, struct buf *ret)
+const char *
+profile_value(const struct profile_files *f, const char *profile, const char *key)
 {
-    struct span found = {0};
-
-    if (!look_up(&f->credentials, profile, key, &found) &&
-        !look_up(&f->config, profile, key, &found)) {
-        return false;
-    }
-    return buf_add(ret, found.start, found.len) == 0;
+    return either(find_in_profile(&f->credentials, profile, key),
+                  find_in_profile(&f->config, profile, key));
 }
 
-bool
-profile_endpoint_url(const struct profile_files *f, const char *profile, const char *service,
-                     struct buf *ret)
+const char *
+profile_endpoint_url(const struct profile_files *f, const char *profile, const char *service)
 {
-    OCF_BUF struct buf services = BUF_INIT(PROFILE_FILE_MAX);
-    struct span found = {0};
+    const char *section = profile_value(f, profile, "services");
+    const char *url = NULL;
 
-    if (profile_value(f, profile, "services", &services) &&
-        (look_up_service(&f->credentials, buf_str(&services), service, &found) ||
-         look_up_service(&f->config, buf_str(&services), service, &found))) {
-        return buf_add(ret, found.start, found.len) == 0;
+    if (section != NULL) {
+        url = either(find(&f->credentials, "services", section, service, "endpoint_url"),
+                     find(&f->config, "services", section, service, "endpoint_url"));
     }
-    return profile_value(f, profile, "endpoint_url", ret);
+    return either(url, profile_value(f, profile, "endpoint_url"));
 }

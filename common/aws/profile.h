@@ -17,12 +17,19 @@
  * configloader.py. A test compares this parser with configloader.py.
  */
 
-#define PROFILE_FILE_MAX (1024 * 1024)
+#define PROFILE_FILE_MAX     (1024 * 1024)
+#define PROFILE_SETTINGS_MAX 100000 /* in one file */
 
-/* The contents of the credentials file and the config file; empty for a file that is missing. */
+/* The contents of a file; all 0 for a file that is missing. */
+struct profile_file {
+    struct buf text; /* cut into strings, to which the settings point */
+    struct profile_setting *settings;
+    size_t n_settings;
+};
+
 struct profile_files {
-    struct buf credentials; /* credentials file, with sections [NAME] */
-    struct buf config;      /* config file, with sections [profile NAME] and [default] */
+    struct profile_file credentials; /* credentials file, with sections [NAME] */
+    struct profile_file config;      /* config file, with sections [profile NAME] and [default] */
     /*
      * The first syntax error: file, line number and reason, but not the text of the line, which may
      * be a secret. Code 0: there is no syntax error.
@@ -30,19 +37,21 @@ struct profile_files {
     struct err damage;
 };
 
+/*! \brief Read an environment variable; NULL when it is not set or empty, as the SDKs have it. */
+const char *aws_getenv(const char *name);
+
 /*!
  * \brief Read the credentials file and the config file
  *
  * \param[in]  credentials_path  the only file to read; it may have the sections of both files.
  *                               NULL: read the files that AWS_SHARED_CREDENTIALS_FILE and
  *                               AWS_CONFIG_FILE name, or the files in ~/.aws
- * \param[in]  getenv_fn         function that reads an environment variable
- * \param[out] ret               untouched on failure; free with profile_files_done()
+ * \param[out] ret               must be all 0; free with profile_files_done(), also after a failure
  *
  * \return 0, also when there are no files in ~/.aws; -ERR_PROFILE when a file cannot be read
  */
-int profile_files_read(const char *credentials_path, const char *(*getenv_fn)(const char *),
-                       struct profile_files *ret, struct err *e) OCF_MUST_CHECK;
+int profile_files_read(const char *credentials_path, struct profile_files *ret,
+                       struct err *e) OCF_MUST_CHECK;
 
 void profile_files_done(struct profile_files *f);
 
@@ -50,33 +59,32 @@ void profile_files_done(struct profile_files *f);
 bool profile_exists(const struct profile_files *f, const char *profile);
 
 /*!
- * \brief Append the value of \p key in \p profile to \p ret; the value may be a secret
+ * \brief Find the value of \p key in \p profile; the value may be a secret
  *
  * A value in the credentials file is preferred to a value in the config file. Within a file, a
  * value in [profile NAME] is preferred to a value in [NAME].
  *
- * \return false when the profile does not have the key, or its value is empty
+ * \return memory of \p f; NULL when the profile does not have the key, or its value is empty
  */
-bool profile_value(const struct profile_files *f, const char *profile, const char *key,
-                   struct buf *ret);
+const char *profile_value(const struct profile_files *f, const char *profile, const char *key);
 
 /*!
- * \brief Append the endpoint URL that \p profile sets for a service to \p ret
+ * \brief Find the endpoint URL that \p profile sets for a service
  *
  * The setting `services` of a profile names a section [services NAME]. A URL in this section is
  * preferred to the setting `endpoint_url` of the profile.
  *
  * \param[in] service  name of the service in [services NAME], in upper or lower case: "route_53"
  *
- * \return false when the profile sets no URL for the service
+ * \return memory of \p f; NULL when the profile sets no URL for the service
  *
  * Source: AWS SDKs and Tools Reference Guide, "Service-specific endpoints".
  */
-bool profile_endpoint_url(const struct profile_files *f, const char *profile, const char *service,
-                          struct buf *ret);
+const char *profile_endpoint_url(const struct profile_files *f, const char *profile,
+                                 const char *service);
 
 /*!
- * \brief Append the content of a small text file to \p ret
+ * \brief Append the content of a small text file with a secret to \p ret
  *
  * Logs a warning when other users can read the file.
  *

@@ -4,8 +4,6 @@
 
 #include "base/macros.h"
 
-#include <string.h>
-
 #define AWS_ID_MAX 40 /* size of a resource id such as "tgw-attach-0123456789abcdef0" */
 
 /*! \brief Whether \p id is a resource id: \p prefix, '-', and 8 or 17 hex digits. */

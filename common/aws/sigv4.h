@@ -11,12 +11,33 @@
  * Source: IAM User Guide, "Create a signed AWS API request".
  */
 
-/* The credentials to sign with. The strings point to memory of the caller. */
-struct sigv4_credentials {
-    const char *access_key_id;
-    const char *secret_access_key;
-    const char *session_token; /* NULL or "" for long-term keys */
+#define AWS_SECRET_MAX 16384
+
+/* AWS credentials; all 0: none. The buffers hold secrets and are wiped when they are freed. */
+struct aws_credentials {
+    struct buf access_key_id;
+    struct buf secret_access_key;
+    struct buf session_token; /* empty for long-term keys */
+    int64_t expires_s;        /* expiry time, seconds since 1970; 0: they never expire */
+    char source[96];          /* origin, for log messages: "instance role ocf-aws-node" */
 };
+
+/*!
+ * \brief Check the strings that a credentials provider has sent, and replace the keys of \p c
+ *
+ * The strings must be printable ASCII without blanks, because they are sent in HTTP header lines.
+ *
+ * \param[in]  token  session token; NULL or "" for long-term keys
+ * \param[out] c      untouched on failure
+ *
+ * \return 0; -ERR_MALFORMED when the key id or the secret is NULL or empty, or a string has other
+ *         characters; -ERR_TOO_BIG when a string is longer than AWS_SECRET_MAX
+ */
+int aws_credentials_set(struct aws_credentials *c, const char *key_id, const char *secret,
+                        const char *token) OCF_MUST_CHECK;
+
+/*! \brief Wipe and free the buffers of \p c. */
+void aws_credentials_done(struct aws_credentials *c);
 
 /* The request to sign. All pointers point to memory of the caller. */
 struct sigv4_request {
@@ -32,28 +53,21 @@ struct sigv4_request {
     int64_t time_s;      /* time of the request, seconds since 1970 */
 };
 
-/*
- * Values of the headers to add to the request. `authorization` and `token` are secrets. `token`
- * points to memory of struct sigv4_credentials.
- */
-struct sigv4_result {
-    char date[sizeof("20261231T235959Z")]; /* value of X-Amz-Date */
-    struct buf authorization;              /* value of Authorization */
-    const char *token; /* value of X-Amz-Security-Token; NULL: do not send this header */
-};
+#define SIGV4_DATE_SIZE sizeof("20261231T235959Z")
+/* Maximum size of a canonical request. The longest part is the session token, with a few KiB. */
+#define SIGV4_TEXT_MAX 65536
 
 /*!
- * \brief Sign a request
+ * \brief Sign a request. A session token is signed as the header X-Amz-Security-Token
  *
- * \param[out] ret  untouched on failure; free with sigv4_result_done()
+ * \param[out] ret_date           value of the header X-Amz-Date
+ * \param[out] ret_authorization  the value of the header Authorization is appended; a secret
  *
- * \return 0; -ERR_NOMEM; -ERR_TOO_BIG; -ERR_SYSTEM when libcrypto fails; -ERR_CREDENTIALS when
- *         the credentials have control characters; -ERR_BUG when the request has control
- *         characters, a path without a leading '/' or a time after the year 9999
+ * \return 0; -ERR_TOO_BIG; -ERR_SYSTEM when libcrypto fails; -ERR_CREDENTIALS when the credentials
+ *         have control characters; -ERR_BUG when the request has control characters, a path without
+ *         a leading '/' or a time after the year 9999
  */
-int sigv4_sign(const struct sigv4_request *r, const struct sigv4_credentials *c,
-               struct sigv4_result *ret) OCF_MUST_CHECK;
-
-void sigv4_result_done(struct sigv4_result *r);
+int sigv4_sign(const struct sigv4_request *r, const struct aws_credentials *c,
+               char ret_date[SIGV4_DATE_SIZE], struct buf *ret_authorization) OCF_MUST_CHECK;
 
 #endif

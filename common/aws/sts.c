@@ -2,9 +2,11 @@
 /* Assume an IAM role, and read the credentials that STS returns. credentials.c caches them. */
 #include "aws/sts.h"
 
+#include <ctype.h>
 #include <stdio.h>
-#include <string.h>
 #include <time.h>
+
+#define SESSION_NAME_MAX 64
 
 static const struct aws_service service = {
     .prefix = "sts", .env_name = "STS", .version = "2011-06-15"};
@@ -34,39 +36,64 @@ sts_parse_time(const char *text)
     return strcmp(end, "Z") == 0 || strcmp(end, "+00:00") == 0 ? (int64_t)timegm(&tm) : 0;
 }
 
+/*
+ * Make a session name from the host name, so that CloudTrail shows which host has made a call.
+ * Characters that are not allowed in a session name become '-'.
+ */
+static const char *
+default_session_name(char out[SESSION_NAME_MAX])
+{
+    const char *name = aws_getenv("AWS_ROLE_SESSION_NAME");
+    char host[65] = "";
+
+    if (name != NULL) {
+        return name;
+    }
+    (void)gethostname(host, sizeof(host) - 1);
+    for (char *p = host; *p != '\0'; p++) {
+        if (!isalnum((unsigned char)*p) && strchr("-_.", *p) == NULL) {
+            *p = '-';
+        }
+    }
+    (void)snprintf(out, SESSION_NAME_MAX, "ocf-aws-%.50s", host);
+    return out;
+}
+
 static int
 read_credentials(const struct xml_node *n, struct aws_credentials *ret)
 {
-    const char *key = xml_text(n, "AccessKeyId");
-    const char *secret = xml_text(n, "SecretAccessKey");
     const char *token = xml_text(n, "SessionToken");
     const char *expiration = xml_text(n, "Expiration");
+    int64_t expires_s = expiration == NULL ? 0 : sts_parse_time(expiration);
 
-    if (key == NULL || secret == NULL || token == NULL || expiration == NULL) {
+    if (token == NULL || expires_s == 0) {
         return -ERR_MALFORMED;
     }
-    ret->expires_s = sts_parse_time(expiration);
-    if (ret->expires_s == 0) {
-        return -ERR_MALFORMED;
-    }
-    return aws_credentials_set(ret, key, secret, token);
+    TRY(aws_credentials_set(ret, xml_text(n, "AccessKeyId"), xml_text(n, "SecretAccessKey"),
+                            token));
+    ret->expires_s = expires_s;
+    return 0;
 }
 
 int
-sts_assume_role(struct aws_session *s, const struct sts_role *role, struct aws_credentials *ret,
-                struct deadline d, struct err *e)
+sts_assume_role(const struct aws_session *s, const struct aws_credentials *base,
+                const struct sts_role *role, struct aws_credentials *ret, struct deadline d,
+                struct err *e)
 {
     bool web = role->web_identity_token != NULL;
+    struct aws_credentials_source fixed = {.current = base};
+    struct aws_session session = *s;
     OCF_AWS_CALL struct aws_call c;
-    struct aws_credentials found = AWS_CREDENTIALS_INIT;
+    char name[SESSION_NAME_MAX];
     int rc = 0;
 
+    session.credentials = web ? NULL : &fixed;
     aws_call_init(&c, &service, web ? "AssumeRoleWithWebIdentity" : "AssumeRole");
     c.secret = true;
     c.body.secret = true;
-    c.anonymous = web;
     aws_call_param(&c, role->role_arn, "RoleArn");
-    aws_call_param(&c, role->session_name, "RoleSessionName");
+    aws_call_param(&c, role->session_name != NULL ? role->session_name : default_session_name(name),
+                   "RoleSessionName");
     if (role->external_id != NULL) {
         aws_call_param(&c, role->external_id, "ExternalId");
     }
@@ -76,18 +103,16 @@ sts_assume_role(struct aws_session *s, const struct sts_role *role, struct aws_c
     if (web) {
         aws_call_param(&c, role->web_identity_token, "WebIdentityToken");
     }
-    if (aws_call_one(s, &c, d, e) < 0) {
+    if (aws_call_one(&session, &c, d, e) < 0) {
         return err_prefix(e, "%s", role->role_arn);
     }
     rc = read_credentials(
         xml_find(xml_root(c.answer, NULL), web ? "AssumeRoleWithWebIdentityResult/Credentials"
                                                : "AssumeRoleResult/Credentials"),
-        &found);
+        ret);
     if (rc < 0) {
-        aws_credentials_done(&found);
         return err_set(e, (enum err_code) - rc, "%s: answer has no usable credentials", c.action);
     }
-    (void)snprintf(found.source, sizeof(found.source), "role %.80s", role->role_arn);
-    *ret = found;
+    (void)snprintf(ret->source, sizeof(ret->source), "role %.80s", role->role_arn);
     return 0;
 }

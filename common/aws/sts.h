@@ -12,6 +12,10 @@
 /* A role to assume. All strings point to memory of the caller; optional strings may be NULL. */
 struct sts_role {
     const char *role_arn;
+    /*
+     * Optional. The default is AWS_ROLE_SESSION_NAME, because the role's trust policy may require a
+     * certain name, or else a name that is made from the host name.
+     */
     const char *session_name;
     const char *external_id; /* optional */
     const char *duration_s;  /* lifetime of the credentials in seconds, "3600"; NULL: STS decides */
@@ -22,12 +26,15 @@ struct sts_role {
 /*!
  * \brief Get credentials of a role with AssumeRole or AssumeRoleWithWebIdentity
  *
- * \param[out] ret  untouched on failure; free with aws_credentials_done()
+ * \param[in]  s     region and endpoints; its credentials are not used
+ * \param[in]  base  credentials that sign the call; NULL when \p role has a web identity token
+ * \param[out] ret   is replaced, and may be \p base itself; untouched on failure
  *
  * Source: STS API Reference, AssumeRole and AssumeRoleWithWebIdentity.
  */
-int sts_assume_role(struct aws_session *s, const struct sts_role *role, struct aws_credentials *ret,
-                    struct deadline d, struct err *e) OCF_MUST_CHECK;
+int sts_assume_role(const struct aws_session *s, const struct aws_credentials *base,
+                    const struct sts_role *role, struct aws_credentials *ret, struct deadline d,
+                    struct err *e) OCF_MUST_CHECK;
 
 /*!
  * \brief Parse a time such as "2026-11-21T12:00:00Z"; fractions of a second are ignored

@@ -13,7 +13,6 @@ struct ocf_ctx;
 struct ocf_remote; /* a session for another region or with another role */
 
 struct ocf_client {
-    struct http_options http_options;
     struct http *http;               /* the libcurl client; NULL: not set up yet */
     struct http_transport transport; /* sends the requests; unit tests set another transport */
     struct ec2_instance instance;    /* this node's instance metadata */

@@ -6,17 +6,9 @@
 #include "fake_http.h"
 
 #include <ftw.h>
-#include <strings.h>
 #include <sys/stat.h>
 
-#define MONO_START_MS   1000000
-#define ENVIRONMENT_MAX 32
-
-static struct {
-    const char *name;
-    const char *value;
-} environment[ENVIRONMENT_MAX];
-static size_t n_environment;
+#define MONO_START_MS 1000000
 
 /* --- clock --------------------------------------------------------------------------------- */
 
@@ -62,15 +54,6 @@ fake_deadline(struct fake *f, uint64_t ms)
 
 /* --- transport ----------------------------------------------------------------------------- */
 
-static char *
-copy(const char *text)
-{
-    char *s = strdup(text);
-
-    assert_non_null(s);
-    return s;
-}
-
 static void
 record(struct fake *f, const struct http_request *q)
 {
@@ -80,8 +63,8 @@ record(struct fake *f, const struct http_request *q)
         fail_msg("more than %d requests", FAKE_REQUESTS_MAX);
     }
     assert_true(q->n_headers <= HTTP_HEADERS_MAX);
-    *r = (struct fake_request){.method = copy(q->method),
-                               .url = copy(q->url),
+    *r = (struct fake_request){.method = must_have(strdup(q->method)),
+                               .url = must_have(strdup(q->url)),
                                .body = strndup(q->body == NULL ? "" : q->body, q->body_len),
                                .n_headers = q->n_headers,
                                .batch = f->n_waves,
@@ -92,7 +75,7 @@ record(struct fake *f, const struct http_request *q)
                                .fresh = q->fresh,
                                .secret = q->secret};
     for (size_t i = 0; i < q->n_headers; i++) {
-        r->headers[i] = copy(q->headers[i]);
+        r->headers[i] = must_have(strdup(q->headers[i]));
     }
     f->n_requests++;
 }
@@ -223,26 +206,25 @@ fake_count(const struct fake *f, const char *part)
 const char *
 fake_getenv(const char *name)
 {
-    for (size_t i = 0; i < n_environment; i++) {
-        if (strcmp(environment[i].name, name) == 0) {
-            return environment[i].value;
-        }
-    }
-    return NULL;
+    return getenv(name);
 }
 
 void
 fake_env(const char *name, const char *value)
 {
-    for (size_t i = 0; i < n_environment; i++) {
-        if (strcmp(environment[i].name, name) == 0) {
-            environment[i].value = value;
-            return;
-        }
+    assert_int_equal(value == NULL ? unsetenv(name) : setenv(name, value, 1), 0);
+}
+
+/* Remove the settings of the user who runs the tests, and those of the test before. */
+static void
+clean_environment(void)
+{
+    for (size_t i = 0; environ[i] != NULL;) {
+        OCF_FREE char *name = must_have(strndup(environ[i], strcspn(environ[i], "=")));
+        bool is_setting = strncmp(name, "AWS_", 4) == 0 || strncmp(name, "OCF_RESKEY_", 11) == 0;
+
+        i = is_setting && unsetenv(name) == 0 ? 0 : i + 1;
     }
-    assert_true(n_environment < ENVIRONMENT_MAX);
-    environment[n_environment].name = name;
-    environment[n_environment++].value = value;
 }
 
 const char *
@@ -294,38 +276,28 @@ get_keys(void *arg, bool renew, struct deadline d, const struct aws_credentials 
     return 0;
 }
 
-static void
-set_keys(struct aws_credentials *c, const char *key_id, const char *token)
-{
-    *c = AWS_CREDENTIALS_INIT;
-    assert_int_equal(buf_adds(&c->access_key_id, key_id), 0);
-    assert_int_equal(buf_adds(&c->secret_access_key, FAKE_SECRET), 0);
-    assert_int_equal(buf_adds(&c->session_token, token), 0);
-}
-
 int
 fake_setup(void **state)
 {
-    struct fake *f = calloc(1, sizeof(*f));
+    struct fake *f = NEW(struct fake, 1);
 
-    if (f == NULL) {
-        return -1;
-    }
     *state = f;
-    n_environment = 0;
+    clean_environment();
     f->mono_ms = MONO_START_MS;
     f->transport = (struct http_transport){.send = send_fake, .arg = f};
-    set_keys(&f->keys, FAKE_KEY_ID, "");
-    set_keys(&f->new_keys, FAKE_NEW_KEY_ID, FAKE_NEW_TOKEN);
+    assert_int_equal(aws_credentials_set(&f->keys, FAKE_KEY_ID, FAKE_SECRET, ""), 0);
+    assert_int_equal(
+        aws_credentials_set(&f->new_keys, FAKE_NEW_KEY_ID, FAKE_SECRET, FAKE_NEW_TOKEN), 0);
+    f->source = (struct aws_credentials_source){.get = get_keys, .arg = f};
     f->session = (struct aws_session){.transport = f->transport,
-                                      .credentials = {.get = get_keys, .arg = f},
+                                      .credentials = &f->source,
                                       .region = FAKE_REGION,
-                                      .getenv = fake_getenv,
                                       .attempt_ms = 5000};
     (void)snprintf(f->dir, sizeof(f->dir), "%s", P_tmpdir "/ocf-aws-test-XXXXXX");
     if (mkdtemp(f->dir) == NULL) {
         return -1;
     }
+    fake_env("HOME", f->dir);
     cache_open(&f->cache, f->dir);
     return f->cache.dir_fd < 0 ? -1 : 0;
 }

@@ -80,6 +80,7 @@ struct fake {
     unsigned cancel_sleep; /* number of the sleep, from 1, that a SIGTERM interrupts */
 
     struct aws_session session;
+    struct aws_credentials_source source;
     struct aws_credentials keys;
     struct aws_credentials new_keys;
     unsigned n_gets;
@@ -125,8 +126,13 @@ const char *fake_header(const struct fake_request *q, const char *name);
 /*! \brief The number of requests with \p part in the URL or the body. */
 size_t fake_count(const struct fake *f, const char *part);
 
-/*! \brief Read the environment of the test, which has only the variables set by fake_env(). */
 const char *fake_getenv(const char *name);
+
+/*!
+ * \brief Set an environment variable; NULL: remove it
+ *
+ * Each test begins without AWS_* and OCF_RESKEY_*, and with the temporary directory as HOME.
+ */
 void fake_env(const char *name, const char *value);
 
 /*! \brief Create a file in the temporary directory. The returned path is valid until the teardown.

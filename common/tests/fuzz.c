@@ -235,7 +235,6 @@ fuzz_answers(const char *text, size_t len)
     script.n_requests = 0;
     fake->mono_ms = start_ms;
     fake->session.skew_s = 0;
-    fake->session.generation = 0;
     return &fake->session;
 }
 

@@ -21,17 +21,12 @@ struct variable {
     const char *value;
 };
 
-static const struct variable *variables;
-
-static const char *
-environment(const char *name)
+static void
+set_environment(const struct variable *variables, bool set)
 {
-    const struct variable *v = variables;
-
-    while (v->name != NULL && strcmp(v->name, name) != 0) {
-        v++;
+    for (const struct variable *v = variables; v->name != NULL; v++) {
+        fake_env(v->name, set ? v->value : NULL);
     }
-    return v->value;
 }
 
 /* What can be signed with goes into header lines, and into lines of the cache. */
@@ -47,23 +42,19 @@ check(const struct aws_credentials *c)
 }
 
 static void
-get(const struct ocf_ctx *ctx, struct imds *imds, const char *file, const char *text, size_t len,
-    struct buf *trace)
+get(struct imds *imds, const char *file, const char *text, size_t len, struct buf *trace)
 {
-    struct credential_chain cold = {.options = {.credentials_file = file},
-                                    .session = fuzz_answers(text, len),
-                                    .transport = fuzz_transport(),
-                                    .imds = imds,
-                                    .cache = &ctx->cache,
-                                    .getenv = environment};
-    struct credential_chain warm = cold;
+    const struct credentials_options options = {.credentials_file = file};
+    const struct aws_session *session = fuzz_answers(text, len);
+    struct credential_chain cold;
+    struct credential_chain warm;
     const struct aws_credentials *got = NULL;
     const struct aws_credentials *again = NULL;
     struct err e = {0};
     int rc = 0;
 
-    credentials_init(&cold);
-    credentials_init(&warm);
+    credentials_init(&cold, options, session, imds);
+    credentials_init(&warm, options, session, imds);
     rc = credentials_get(&cold, false, fuzz_deadline(), &got, &e);
     if (rc < 0) {
         fuzz_error(trace, rc, &e);
@@ -96,8 +87,8 @@ write_file(const char *path, const char *text, size_t len)
 
 /* The providers that the environment asks for. */
 static void
-get_by_environment(const struct ocf_ctx *ctx, struct imds *imds, const char *file, const char *text,
-                   size_t len, struct buf *trace)
+get_by_environment(struct imds *imds, const char *file, const char *text, size_t len,
+                   struct buf *trace)
 {
     const char *piece = "";
     size_t piece_len = 0;
@@ -116,21 +107,22 @@ get_by_environment(const struct ocf_ctx *ctx, struct imds *imds, const char *fil
         {"AWS_ACCESS_KEY_ID", line}, {"AWS_SECRET_ACCESS_KEY", line}, {0}};
     const struct variable *const all[] = {container, elsewhere, guarded, identity, keys};
 
-    variables = container;
-    get(ctx, imds, NULL, text, len, trace);
+    set_environment(container, true);
+    get(imds, NULL, text, len, trace);
+    set_environment(container, false);
     FUZZ_CHECK(fuzz_next_piece(&text, &len, &piece, &piece_len));
     write_file(file, piece, piece_len);
     (void)snprintf(line, sizeof(line), "%.*s", (int)strcspn(piece, "\n"), piece);
     for (size_t i = 0; i < ARRAY_LEN(all); i++) {
-        variables = all[i];
-        get(ctx, imds, NULL, text == NULL ? "" : text, len, trace);
+        set_environment(all[i], true);
+        get(imds, NULL, text == NULL ? "" : text, len, trace);
+        set_environment(all[i], false);
     }
 }
 
 void
 fuzz_run(const char *text, size_t len, struct buf *trace)
 {
-    static const struct variable nothing[] = {{0}};
     char path[sizeof(((struct cache *)NULL)->dir) + sizeof("/" FILE_NAME)];
     FAKE_INSTANCE ctx;
     struct imds imds;
@@ -138,10 +130,9 @@ fuzz_run(const char *text, size_t len, struct buf *trace)
     fuzz_node(&ctx);
     imds_init(&imds, fuzz_transport(), &ctx.cache, FAKE_IMDS);
     (void)snprintf(path, sizeof(path), "%s/" FILE_NAME, ctx.cache.dir);
-    variables = nothing;
-    get(&ctx, &imds, NULL, text, len, trace);
+    get(&imds, NULL, text, len, trace);
     write_file(path, text, len);
-    get(&ctx, &imds, path, text, len, trace);
-    get_by_environment(&ctx, &imds, path, text, len, trace);
+    get(&imds, path, text, len, trace);
+    get_by_environment(&imds, path, text, len, trace);
     imds_done(&imds);
 }

@@ -10,24 +10,23 @@ parse_url(const char *text, struct buf *trace)
     struct http_url u = {.host = "untouched"};
     struct http_url again;
     struct err e = {0};
+    char base[HTTP_URL_MAX];
     int rc = http_url_parse(text, &u, &e);
 
     if (rc < 0) {
-        FUZZ_CHECK(strcmp(u.host, "untouched") == 0 && u.path == NULL && u.base == NULL);
+        FUZZ_CHECK(strcmp(u.host, "untouched") == 0);
         fuzz_error(trace, rc, &e);
         return;
     }
     FUZZ_CHECK(u.host[0] != '\0' && strnlen(u.host, sizeof(u.host)) < sizeof(u.host));
-    FUZZ_CHECK(strncmp(u.base, "http", 4) == 0 && strstr(u.base, "://") != NULL);
-    FUZZ_CHECK(strcmp(strstr(u.base, "://") + 3, u.host) == 0);
+    FUZZ_CHECK(strcmp(u.scheme, "http") == 0 || strcmp(u.scheme, "https") == 0);
     FUZZ_CHECK(u.path[0] == '\0' || (u.path[0] == '/' && u.path[strlen(u.path) - 1] != '/'));
-    /* It says all that is used: to whom, and how. */
-    FUZZ_CHECK(http_url_parse(u.base, &again, &e) == 0);
-    FUZZ_CHECK(strcmp(u.host, again.host) == 0 && strcmp(u.base, again.base) == 0 &&
+    /* Scheme and host alone lead to the same server. */
+    (void)snprintf(base, sizeof(base), "%s://%s", u.scheme, u.host);
+    FUZZ_CHECK(http_url_parse(base, &again, &e) == 0);
+    FUZZ_CHECK(strcmp(u.host, again.host) == 0 && strcmp(u.scheme, again.scheme) == 0 &&
                again.path[0] == '\0');
-    fuzz_say(trace, "%s %s %s\n", u.base, u.host, u.path);
-    http_url_done(&u);
-    http_url_done(&again);
+    fuzz_say(trace, "%s %s\n", base, u.path);
 }
 
 static void
@@ -36,10 +35,9 @@ resolve(const char *text, struct buf *trace)
     static const char *const services[] = {"ec2", "sts", "route53", "elasticloadbalancing"};
 
     for (unsigned i = 0; i < 4 * ARRAY_LEN(services); i++) {
-        struct endpoint_variant v = {.dualstack = (i & 1) != 0, .fips = (i & 2) != 0};
         struct endpoint found = {.host = "untouched"};
         struct err e = {0};
-        int rc = endpoint_resolve(services[i / 4], text, v, &found, &e);
+        int rc = endpoint_resolve(services[i / 4], text, i % 4, &found, &e);
 
         if (rc < 0) {
             FUZZ_CHECK(strcmp(found.host, "untouched") == 0);

@@ -8,76 +8,67 @@ static const char *const profiles[] = {"default", "ha", "profile", "a b"};
 static const char *const keys[] = {"aws_access_key_id", "aws_secret_access_key", "role_arn",
                                    "source_profile", "region"};
 
+#define PATH_SIZE (sizeof(fuzz_cache()->dir) + 16)
+
 static void
-ask(const struct profile_files *f, struct buf *trace)
+check_value(const char *value, bool exists, struct buf *trace)
 {
-    for (size_t p = 0; p < ARRAY_LEN(profiles); p++) {
-        bool exists = profile_exists(f, profiles[p]);
-
-        fuzz_say(trace, "%s %d\n", profiles[p], exists);
-        for (size_t k = 0; k < ARRAY_LEN(keys); k++) {
-            OCF_BUF struct buf value = BUF_INIT_SECRET(512);
-
-            if (!profile_value(f, profiles[p], keys[k], &value)) {
-                FUZZ_CHECK(value.len == 0);
-                continue;
-            }
-            FUZZ_CHECK(exists && value.len > 0);
-            FUZZ_CHECK(memchr(value.data, '\n', value.len) == NULL);
-            FUZZ_CHECK(strchr(" \t\r", value.data[0]) == NULL);
-            FUZZ_CHECK(strchr(" \t\r", value.data[value.len - 1]) == NULL);
-            fuzz_say(trace, "%s=%s\n", keys[k], buf_str(&value));
-        }
-        {
-            OCF_BUF struct buf url = BUF_INIT_SECRET(512);
-            bool found = profile_endpoint_url(f, profiles[p], "ec2", &url);
-
-            FUZZ_CHECK(found == (url.len > 0) && (exists || !found));
-            fuzz_say(trace, "%s\n", buf_str(&url));
-        }
+    if (value != NULL) {
+        FUZZ_CHECK(exists && value[0] != '\0' && strpbrk(value, "\r\n") == NULL);
+        FUZZ_CHECK(strchr(" \t", value[0]) == NULL &&
+                   strchr(" \t", value[strlen(value) - 1]) == NULL);
     }
+    fuzz_say(trace, "%s\n", value == NULL ? "" : value);
 }
 
-/* A file is read as it is; one with a NUL is no text. */
-static void
-read_file(const char *text, size_t len, struct buf *trace)
+static const char *
+write_file(const char *name, const char *text, size_t len, char path[PATH_SIZE])
 {
-    OCF_BUF struct buf got = BUF_INIT_SECRET(PROFILE_FILE_MAX);
-    char path[sizeof(fuzz_cache()->dir) + sizeof("/profile")];
-    struct err e = {0};
     int fd = -1;
-    int rc = 0;
 
-    (void)snprintf(path, sizeof(path), "%s/profile", fuzz_cache()->dir);
+    (void)snprintf(path, PATH_SIZE, "%s/%s", fuzz_cache()->dir, name);
     fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
     FUZZ_CHECK(fd >= 0 && write(fd, text, len) == (ssize_t)len && close(fd) == 0);
-    rc = profile_read_file(path, &got, &e);
-    FUZZ_CHECK(unlink(path) == 0);
-    if (rc < 0) {
-        FUZZ_CHECK(memchr(text, '\0', len) != NULL);
-        fuzz_error(trace, rc, &e);
-        return;
-    }
-    FUZZ_CHECK(got.len == len && (len == 0 || memcmp(got.data, text, len) == 0));
+    return path;
 }
 
 void
 fuzz_run(const char *text, size_t len, struct buf *trace)
 {
-    struct profile_files f = {.credentials = BUF_INIT_SECRET(PROFILE_FILE_MAX),
-                              .config = BUF_INIT_SECRET(PROFILE_FILE_MAX)};
-    const char *piece = "";
-    size_t piece_len = 0;
+    static const char *const variables[] = {"AWS_SHARED_CREDENTIALS_FILE", "AWS_CONFIG_FILE"};
+    static const char *const names[] = {"credentials", "config"};
+    OCF_CLEANUP(profile_files_done) struct profile_files f = {0};
+    OCF_BUF struct buf got = BUF_INIT_SECRET(PROFILE_FILE_MAX);
+    char path[PATH_SIZE];
+    struct err e = {0};
+    int rc = profile_read_file(write_file("whole", text, len, path), &got, &e);
 
-    read_file(text, len, trace);
-    if (memchr(text, '\0', len) != NULL) {
+    /* A file is read as it is, unless it has a NUL or the byte-order mark of UTF-16. */
+    if (rc < 0) {
+        FUZZ_CHECK(memchr(text, '\0', len) != NULL || (unsigned char)text[0] >= 0xfe);
+        fuzz_error(trace, rc, &e);
         return;
     }
-    FUZZ_CHECK(fuzz_next_piece(&text, &len, &piece, &piece_len));
-    FUZZ_CHECK(buf_add(&f.credentials, piece, piece_len) == 0);
-    if (fuzz_next_piece(&text, &len, &piece, &piece_len)) {
-        FUZZ_CHECK(buf_add(&f.config, piece, piece_len) == 0);
+    FUZZ_CHECK(got.len == len && (len == 0 || memcmp(got.data, text, len) == 0));
+    for (size_t i = 0; i < ARRAY_LEN(names); i++) {
+        const char *piece = "";
+        size_t piece_len = 0;
+
+        (void)fuzz_next_piece(&text, &len, &piece, &piece_len);
+        fake_env(variables[i], write_file(names[i], piece, piece_len, path));
     }
-    ask(&f, trace);
-    profile_files_done(&f);
+    rc = profile_files_read(NULL, &f, &e);
+    if (rc < 0) {
+        fuzz_error(trace, rc, &e);
+        return;
+    }
+    for (size_t p = 0; p < ARRAY_LEN(profiles); p++) {
+        bool exists = profile_exists(&f, profiles[p]);
+
+        fuzz_say(trace, "%s %d\n", profiles[p], exists);
+        for (size_t k = 0; k < ARRAY_LEN(keys); k++) {
+            check_value(profile_value(&f, profiles[p], keys[k]), exists, trace);
+        }
+        check_value(profile_endpoint_url(&f, profiles[p], "ec2"), exists, trace);
+    }
 }

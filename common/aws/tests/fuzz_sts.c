@@ -20,10 +20,13 @@ assume(const char *text, size_t len, const char *web_identity_token, struct buf 
                             .session_name = "ocf-aws-n1",
                             .external_id = "x",
                             .web_identity_token = web_identity_token};
-    struct aws_credentials c = AWS_CREDENTIALS_INIT;
+    OCF_CLEANUP(aws_credentials_done) struct aws_credentials base = {0};
+    struct aws_credentials c = {0};
     struct err e = {0};
-    int rc = sts_assume_role(fuzz_answers(text, len), &role, &c, fuzz_deadline(), &e);
+    int rc = 0;
 
+    FUZZ_CHECK(aws_credentials_set(&base, FAKE_KEY_ID, FAKE_SECRET, NULL) == 0);
+    rc = sts_assume_role(fuzz_answers(text, len), &base, &role, &c, fuzz_deadline(), &e);
     if (rc < 0) {
         FUZZ_CHECK(c.access_key_id.data == NULL && c.expires_s == 0);
         fuzz_error(trace, rc, &e);

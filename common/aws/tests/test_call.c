@@ -2,7 +2,6 @@
 #include "tests/fake_http.h"
 
 #include "aws/clock_skew.h"
-#include "aws/sigv4.h"
 
 #include <dlfcn.h>
 #include <libxml/tree.h>
@@ -120,21 +119,19 @@ aws_call_query_form_is_encoded_and_answer_parsed(void **state)
 static void
 assert_signed(const struct fake_request *q, const struct sigv4_request *like, const char *token)
 {
-    OCF_CLEANUP(sigv4_result_done) struct sigv4_result expected = {.token = NULL};
+    OCF_CLEANUP(aws_credentials_done) struct aws_credentials keys = {0};
+    OCF_BUF struct buf authorization = BUF_INIT(SIGV4_TEXT_MAX);
     struct sigv4_request r = *like;
+    char date[SIGV4_DATE_SIZE];
 
     r.method = q->method;
     r.content_type = fake_header(q, "Content-Type");
     r.body = q->body;
     r.body_len = strlen(q->body);
-    assert_int_equal(sigv4_sign(&r,
-                                &(struct sigv4_credentials){.access_key_id = FAKE_KEY_ID,
-                                                            .secret_access_key = FAKE_SECRET,
-                                                            .session_token = token},
-                                &expected),
-                     0);
-    assert_string_equal(fake_header(q, "X-Amz-Date"), expected.date);
-    assert_string_equal(fake_header(q, "Authorization"), buf_str(&expected.authorization));
+    assert_int_equal(aws_credentials_set(&keys, FAKE_KEY_ID, FAKE_SECRET, token), 0);
+    assert_int_equal(sigv4_sign(&r, &keys, date, &authorization), 0);
+    assert_string_equal(fake_header(q, "X-Amz-Date"), date);
+    assert_string_equal(fake_header(q, "Authorization"), buf_str(&authorization));
     if (token == NULL) {
         assert_null(fake_header(q, "X-Amz-Security-Token"));
     } else {
@@ -219,17 +216,15 @@ aws_call_session_token_is_sent_and_signed(void **state)
 }
 
 static void
-aws_call_anonymous_call_has_no_signature_and_asks_no_keys(void **state)
+aws_call_without_a_source_has_no_signature(void **state)
 {
     struct fake *f = *state;
     OCF_AWS_CALL struct aws_call c;
 
-    f->get_error = -ERR_NO_CREDENTIALS;
+    f->session.credentials = NULL;
     aws_call_init(&c, &ec2, "AssumeRoleWithWebIdentity");
-    c.anonymous = true;
     FAKE_SCRIPT(f, {.status = 403, .answer = QUERY_ERROR("ExpiredTokenException", "m")});
     assert_int_equal(call(f, &c), -ERR_CREDENTIALS);
-    assert_int_equal(f->n_gets, 0);
     assert_null(fake_header(&f->requests[0], "Authorization"));
     assert_null(fake_header(&f->requests[0], "X-Amz-Date"));
     assert_non_null(fake_header(&f->requests[0], "Content-Type"));
@@ -288,7 +283,7 @@ aws_call_endpoints_of_a_profile_behind_the_environment(void **state)
     static const char text[] = "[profile p]\nservices = own\nendpoint_url = https://all.example\n"
                                "[services own]\nec2 =\n  endpoint_url = https://ec2.example\n";
     struct fake *f = *state;
-    OCF_CLEANUP(profile_files_done) struct profile_files config = {.config = {0}};
+    OCF_CLEANUP(profile_files_done) struct profile_files config = {0};
     static const struct {
         const char *variable;
         const char *value;
@@ -299,7 +294,7 @@ aws_call_endpoints_of_a_profile_behind_the_environment(void **state)
         {"AWS_IGNORE_CONFIGURED_ENDPOINT_URLS", "true", "https://" EC2_HOST "/"},
     };
 
-    assert_int_equal(profile_files_read(fake_file(f, "c", text), fake_getenv, &config, NULL), 0);
+    assert_int_equal(profile_files_read(fake_file(f, "c", text), &config, NULL), 0);
     f->session.config = &config;
     f->session.profile = "p";
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
@@ -844,6 +839,7 @@ aws_call_small_difference_of_clocks_is_not_the_reason(void **state)
 
 /* Where another session's credentials come from. */
 struct keys {
+    struct aws_credentials_source source;
     struct aws_credentials now;
     struct aws_credentials renewed;
     int error;         /* as returned; 0: the keys */
@@ -889,11 +885,9 @@ count_denial(void *arg)
 static void
 keys_init(struct keys *k)
 {
-    *k = (struct keys){.now = AWS_CREDENTIALS_INIT, .renewed = AWS_CREDENTIALS_INIT};
-    assert_int_equal(buf_adds(&k->now.access_key_id, "AKIDELSEWHERE"), 0);
-    assert_int_equal(buf_adds(&k->now.secret_access_key, FAKE_SECRET), 0);
-    assert_int_equal(buf_adds(&k->renewed.access_key_id, "AKIDELSEWHERENEW"), 0);
-    assert_int_equal(buf_adds(&k->renewed.secret_access_key, FAKE_SECRET), 0);
+    *k = (struct keys){.source = {.get = get_keys, .denied = count_denial, .arg = k}};
+    assert_int_equal(aws_credentials_set(&k->now, "AKIDELSEWHERE", FAKE_SECRET, NULL), 0);
+    assert_int_equal(aws_credentials_set(&k->renewed, "AKIDELSEWHERENEW", FAKE_SECRET, NULL), 0);
 }
 
 static void
@@ -913,14 +907,12 @@ struct world {
 static struct world *
 new_world(struct fake *f)
 {
-    struct world *w = calloc(1, sizeof(*w));
+    struct world *w = NEW(struct world, 1);
 
-    assert_non_null(w);
     keys_init(&w->keys);
     w->there = f->session;
     w->there.region = "eu-west-1";
-    w->there.credentials =
-        (struct aws_credentials_source){.get = get_keys, .denied = count_denial, .arg = &w->keys};
+    w->there.credentials = &w->keys.source;
     for (size_t i = 0; i < ARRAY_LEN(w->calls); i++) {
         aws_call_init(&w->calls[i], &ec2, i % 2 == 0 ? "HereCall" : "ThereCall");
         w->calls[i].session = i % 2 == 0 ? NULL : &w->there;
@@ -985,9 +977,7 @@ aws_call_session_refused_is_renewed_and_the_other_untouched(void **state)
                 {.header = "AKIDELSEWHERENEW/", .status = 200, .answer = FINE, .times = 2});
     assert_int_equal(call_world(f, w), 0);
     assert_int_equal(w->keys.n_renewals, 1);
-    assert_int_equal(w->there.generation, 1);
     assert_int_equal(f->n_gets, 1);
-    assert_int_equal(f->session.generation, 0);
 }
 
 static void
@@ -1065,7 +1055,7 @@ aws_call_silent_credentials_cost_the_patience_for_one(void **state)
         keys[i].now_ms = &f->mono_ms;
         keys[i].takes_ms = UINT64_MAX;
         there[i] = f->session;
-        there[i].credentials = (struct aws_credentials_source){.get = get_keys, .arg = &keys[i]};
+        there[i].credentials = &keys[i].source;
         aws_call_init(&calls[1 + i], &ec2, "ThereCall");
         calls[1 + i].session = &there[i];
         calls[1 + i].timeout_ms = 5000;
@@ -1270,7 +1260,7 @@ main(void)
         FAKE_TEST(aws_call_query_is_signed_for_its_service_and_region),
         FAKE_TEST(aws_call_rest_path_and_query_are_signed),
         FAKE_TEST(aws_call_session_token_is_sent_and_signed),
-        FAKE_TEST(aws_call_anonymous_call_has_no_signature_and_asks_no_keys),
+        FAKE_TEST(aws_call_without_a_source_has_no_signature),
         FAKE_TEST(aws_call_endpoint_precedence),
         FAKE_TEST(aws_call_endpoints_of_a_profile_behind_the_environment),
         FAKE_TEST(aws_call_configured_endpoints_can_be_ignored),

@@ -56,19 +56,12 @@ struct chain {
 static struct chain *
 new_chain(struct fake *f)
 {
-    struct chain *c = calloc(1, sizeof(*c));
+    struct chain *c = NEW(struct chain, 1);
 
-    assert_non_null(c);
-    f->session.credentials = (struct aws_credentials_source){.get = NULL};
-    imds_init(&c->imds, &f->transport, &f->cache, IMDS);
     c->f = f;
-    c->creds = (struct credential_chain){.session = &f->session,
-                                         .transport = &f->transport,
-                                         .imds = &c->imds,
-                                         .cache = &f->cache,
-                                         .getenv = fake_getenv};
-    credentials_init(&c->creds);
-    fake_env("HOME", f->dir);
+    f->session.credentials = NULL;
+    imds_init(&c->imds, &f->transport, &f->cache, IMDS);
+    credentials_init(&c->creds, (struct credentials_options){0}, &f->session, &c->imds);
     return c;
 }
 
@@ -499,11 +492,9 @@ credentials_profile_with_keys(void **state)
     assert_string_equal(buf_str(&c->creds.current.session_token), "tok");
     assert_string_equal(c->creds.current.source, "profile vip");
     credentials_done(&c->creds);
-    credentials_init(&c->creds);
     c->creds.options.profile = NULL; /* a file without a profile: its default */
     assert_key(c, "AKIADEF");
     credentials_done(&c->creds);
-    credentials_init(&c->creds);
     fake_env("AWS_PROFILE", "vip");
     assert_key(c, "AKIAVIP");
 }

@@ -6,10 +6,8 @@
 
 /* A comparison of every region with an SDK's rules is in cts/tests/unit/test_endpoints.py. */
 
-static const struct endpoint_variant plain;
-static const struct endpoint_variant dualstack = {.dualstack = true};
-static const struct endpoint_variant fips = {.fips = true};
-static const struct endpoint_variant both = {.dualstack = true, .fips = true};
+#define DUALSTACK ENDPOINT_DUALSTACK
+#define FIPS      ENDPOINT_FIPS
 
 static void
 endpoint_resolve_known_regions_give_hosts(void **state)
@@ -17,24 +15,24 @@ endpoint_resolve_known_regions_give_hosts(void **state)
     static const struct {
         const char *service;
         const char *region;
-        const struct endpoint_variant *variant;
+        unsigned variant;
         const char *host;
         const char *signing_region;
     } cases[] = {
-        {"ec2", "ap-northeast-1", &plain, "ec2.ap-northeast-1.amazonaws.com", "ap-northeast-1"},
-        {"ec2", "ap-northeast-1", &dualstack, "ec2.ap-northeast-1.api.aws", "ap-northeast-1"},
-        {"ec2", "us-east-1", &fips, "ec2-fips.us-east-1.amazonaws.com", "us-east-1"},
-        {"ec2", "us-east-1", &both, "ec2-fips.us-east-1.api.aws", "us-east-1"},
-        {"ec2", "us-gov-west-1", &fips, "ec2.us-gov-west-1.amazonaws.com", "us-gov-west-1"},
-        {"sts", "cn-north-1", &plain, "sts.cn-north-1.amazonaws.com.cn", "cn-north-1"},
-        {"sts", "us-isob-east-1", &plain, "sts.us-isob-east-1.sc2s.sgov.gov", "us-isob-east-1"},
-        {"elasticloadbalancing", "eusc-de-east-1", &plain,
+        {"ec2", "ap-northeast-1", 0, "ec2.ap-northeast-1.amazonaws.com", "ap-northeast-1"},
+        {"ec2", "ap-northeast-1", DUALSTACK, "ec2.ap-northeast-1.api.aws", "ap-northeast-1"},
+        {"ec2", "us-east-1", FIPS, "ec2-fips.us-east-1.amazonaws.com", "us-east-1"},
+        {"ec2", "us-east-1", FIPS | DUALSTACK, "ec2-fips.us-east-1.api.aws", "us-east-1"},
+        {"ec2", "us-gov-west-1", FIPS, "ec2.us-gov-west-1.amazonaws.com", "us-gov-west-1"},
+        {"sts", "cn-north-1", 0, "sts.cn-north-1.amazonaws.com.cn", "cn-north-1"},
+        {"sts", "us-isob-east-1", 0, "sts.us-isob-east-1.sc2s.sgov.gov", "us-isob-east-1"},
+        {"elasticloadbalancing", "eusc-de-east-1", 0,
          "elasticloadbalancing.eusc-de-east-1.amazonaws.eu", "eusc-de-east-1"},
-        {"route53", "ap-northeast-1", &plain, "route53.amazonaws.com", "us-east-1"},
-        {"route53", "cn-north-1", &plain, "route53.amazonaws.com.cn", "cn-northwest-1"},
-        {"route53", "us-gov-east-1", &plain, "route53.us-gov.amazonaws.com", "us-gov-west-1"},
-        {"route53", "us-iso-west-1", &plain, "route53.c2s.ic.gov", "us-iso-east-1"},
-        {"ec2", "ap-future-9", &plain, "ec2.ap-future-9.amazonaws.com", "ap-future-9"},
+        {"route53", "ap-northeast-1", 0, "route53.amazonaws.com", "us-east-1"},
+        {"route53", "cn-north-1", 0, "route53.amazonaws.com.cn", "cn-northwest-1"},
+        {"route53", "us-gov-east-1", 0, "route53.us-gov.amazonaws.com", "us-gov-west-1"},
+        {"route53", "us-iso-west-1", 0, "route53.c2s.ic.gov", "us-iso-east-1"},
+        {"ec2", "ap-future-9", 0, "ec2.ap-future-9.amazonaws.com", "ap-future-9"},
     };
 
     (void)state;
@@ -43,7 +41,7 @@ endpoint_resolve_known_regions_give_hosts(void **state)
         struct err e = {0};
 
         assert_int_equal(
-            endpoint_resolve(cases[i].service, cases[i].region, *cases[i].variant, &found, &e), 0);
+            endpoint_resolve(cases[i].service, cases[i].region, cases[i].variant, &found, &e), 0);
         assert_string_equal(found.host, cases[i].host);
         assert_string_equal(found.signing_region, cases[i].signing_region);
     }
@@ -75,7 +73,7 @@ endpoint_resolve_bad_region_refused_untouched(void **state)
         char shown[64];
 
         text_one_line(regions[i], shown, sizeof(shown));
-        assert_int_equal(endpoint_resolve("ec2", regions[i], plain, &found, &e), -ERR_PARAM);
+        assert_int_equal(endpoint_resolve("ec2", regions[i], 0, &found, &e), -ERR_PARAM);
         assert_string_equal(found.host, "before");
         assert_non_null(strstr(e.text, shown));
         assert_non_null(strstr(e.text, "are allowed"));
@@ -86,11 +84,12 @@ static void
 endpoint_resolve_longest_region_fits(void **state)
 {
     struct endpoint found = {.host = ""};
-    char longest[sizeof(found.signing_region)] = "cn-";
+    char longest[ENDPOINT_REGION_MAX] = "cn-";
 
     (void)state;
     memset(longest + 3, 'a', sizeof(longest) - 4);
-    assert_int_equal(endpoint_resolve("elasticloadbalancing", longest, both, &found, NULL), 0);
+    assert_int_equal(
+        endpoint_resolve("elasticloadbalancing", longest, FIPS | DUALSTACK, &found, NULL), 0);
     assert_string_equal(found.signing_region, longest);
     assert_non_null(strstr(found.host, ".api.amazonwebservices.com.cn"));
 }
@@ -104,7 +103,7 @@ endpoint_resolve_oversized_service_is_bug(void **state)
     (void)state;
     memset(service, 's', sizeof(service) - 1);
     service[sizeof(service) - 1] = '\0';
-    assert_int_equal(endpoint_resolve(service, "us-east-1", plain, &found, NULL), -ERR_BUG);
+    assert_int_equal(endpoint_resolve(service, "us-east-1", 0, &found, NULL), -ERR_BUG);
     assert_string_equal(found.host, "before");
 }
 

@@ -6,11 +6,12 @@
 static enum err_code
 classify(const char *aws_code, const char *message, long status)
 {
-    struct aws_error_answer answer;
+    OCF_BUF struct buf body = BUF_INIT(1024);
+    struct err e = {0};
 
-    (void)snprintf(answer.code, sizeof(answer.code), "%s", aws_code);
-    (void)snprintf(answer.message, sizeof(answer.message), "%s", message);
-    return aws_classify(&answer, status);
+    buf_addf(&body, "<E><Error><Code>%s</Code><Message>%s</Message></Error></E>", aws_code,
+             message);
+    return (enum err_code) - aws_classify(status, &body, &e);
 }
 
 static void
@@ -63,7 +64,6 @@ aws_classify_unknown_code_goes_by_status(void **state)
         long status;
         enum err_code code;
     } cases[] = {
-        {"", 200, ERR_NONE},
         {"", 429, ERR_THROTTLED},
         {"X", 429, ERR_THROTTLED},
         {"", 500, ERR_SERVICE},

@@ -1419,16 +1419,16 @@ http_url_parse_good_urls(void **state)
         const char *url;
         const char *host;
         const char *path;
-        const char *base;
+        const char *scheme;
     } cases[] = {
-        {"https://ec2.amazonaws.com", "ec2.amazonaws.com", "", "https://ec2.amazonaws.com"},
-        {"https://h/", "h", "", "https://h"},
-        {"https://h:443/a/b/", "h", "/a/b", "https://h"},
-        {"https://h:8443//", "h:8443", "", "https://h:8443"},
-        {"http://h:80", "h", "", "http://h"},
-        {"http://h:443", "h:443", "", "http://h:443"},
-        {"http://127.0.0.1:5000/x%20y", "127.0.0.1:5000", "/x%20y", "http://127.0.0.1:5000"},
-        {"http://[fd00:ec2::254]:81", "[fd00:ec2::254]:81", "", "http://[fd00:ec2::254]:81"},
+        {"https://ec2.amazonaws.com", "ec2.amazonaws.com", "", "https"},
+        {"https://h/", "h", "", "https"},
+        {"https://h:443/a/b/", "h", "/a/b", "https"},
+        {"https://h:8443//", "h:8443", "", "https"},
+        {"http://h:80", "h", "", "http"},
+        {"http://h:443", "h:443", "", "http"},
+        {"http://127.0.0.1:5000/x%20y", "127.0.0.1:5000", "/x%20y", "http"},
+        {"http://[fd00:ec2::254]:81", "[fd00:ec2::254]:81", "", "http"},
     };
 
     (void)state;
@@ -1440,9 +1440,7 @@ http_url_parse_good_urls(void **state)
         assert_int_equal(http_url_parse(cases[i].url, &u, &e), 0);
         assert_string_equal(u.host, cases[i].host);
         assert_string_equal(u.path, cases[i].path);
-        assert_string_equal(u.base, cases[i].base);
-        http_url_done(&u);
-        assert_null(u.path);
+        assert_string_equal(u.scheme, cases[i].scheme);
     }
 }
 
@@ -1464,6 +1462,7 @@ http_url_parse_bad_urls_refused_untouched(void **state)
         "https://h/a b",
         "https://%ee.example/",
         "https://h#f",
+        "https://h/a?",
         "https://h:port",
         "https://h:99999",
         "https://h h",
@@ -1480,11 +1479,10 @@ http_url_parse_bad_urls_refused_untouched(void **state)
         print_message("  %s\n", urls[i]);
         assert_int_equal(http_url_parse(urls[i], &u, &e), -ERR_PARAM);
         assert_string_equal(u.host, "before");
-        assert_null(u.path);
         assert_non_null(strstr(e.text, "is not a base URL"));
     }
     memset(oversized + 8, 'h', sizeof(oversized) - 9);
-    assert_int_equal(http_url_parse(oversized, &(struct http_url){.path = NULL}, NULL), -ERR_PARAM);
+    assert_int_equal(http_url_parse(oversized, &(struct http_url){0}, NULL), -ERR_PARAM);
 }
 
 static void

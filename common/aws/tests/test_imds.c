@@ -23,9 +23,8 @@ struct client {
 static struct client *
 new_client(struct fake *f)
 {
-    struct client *c = calloc(1, sizeof(*c));
+    struct client *c = NEW(struct client, 1);
 
-    assert_non_null(c);
     c->f = f;
     imds_init(&c->imds, &f->transport, &f->cache, BASE);
     return c;
@@ -392,7 +391,7 @@ imds_url_by_environment(void **state)
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         fake_env("AWS_EC2_METADATA_SERVICE_ENDPOINT", cases[i].endpoint);
         fake_env("AWS_EC2_METADATA_SERVICE_ENDPOINT_MODE", cases[i].mode);
-        assert_string_equal(imds_url_of(fake_getenv), cases[i].url);
+        assert_string_equal(imds_default_url(), cases[i].url);
     }
 }
 

@@ -5,13 +5,15 @@
 
 #include <sys/stat.h>
 
+#define FILES OCF_CLEANUP(profile_files_done) struct profile_files
+
 static struct profile_files
 read_text(struct fake *f, const char *text)
 {
-    struct profile_files files;
+    struct profile_files files = {0};
     struct err e = {0};
 
-    if (profile_files_read(fake_file(f, "credentials", text), fake_getenv, &files, &e) < 0) {
+    if (profile_files_read(fake_file(f, "credentials", text), &files, &e) < 0) {
         fail_msg("%s", e.text);
     }
     return files;
@@ -21,11 +23,10 @@ static void
 assert_value(struct fake *f, const char *text, const char *profile, const char *key,
              const char *value)
 {
-    OCF_CLEANUP(profile_files_done) struct profile_files files = read_text(f, text);
-    OCF_BUF struct buf found = BUF_INIT(1024);
+    FILES files = read_text(f, text);
+    const char *found = profile_value(&files, profile, key);
 
-    assert_int_equal(profile_value(&files, profile, key, &found), value != NULL);
-    assert_string_equal(buf_str(&found), value == NULL ? "" : value);
+    assert_string_equal(found == NULL ? "(none)" : found, value == NULL ? "(none)" : value);
 }
 
 static void
@@ -87,6 +88,8 @@ profile_value_table_of_files(void **state)
         {"name with a blank", "[my cluster]\nk=v\n", "my cluster", "k", "v"},
         {"byte-order mark", "\xef\xbb\xbf[a]\nk=v\n", "a", "k", "v"},
         {"byte-order mark and CRLF", "\xef\xbb\xbf[a]\r\nk=v\r\n", "a", "k", "v"},
+        {"blanks beyond ASCII", "[a]\n\u3000k\u00a0=\u3000v\u00a0\u3000\n", "a", "k", "v"},
+        {"services is no profile", "[services a]\nk=v\n", "a", "k", NULL},
         {"head never closed", "[a\nk=v\n", "a", "k", NULL},
         {"lone bracket", "[\nk=v\n[a]\nk=w\n", "a", "k", "w"},
         {"empty head", "[]\nk=v\n", "", "k", "v"},
@@ -122,7 +125,7 @@ profile_damage_is_told_by_file_and_line(void **state)
     struct fake *f = *state;
 
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        OCF_CLEANUP(profile_files_done) struct profile_files files = read_text(f, cases[i].text);
+        FILES files = read_text(f, cases[i].text);
         char expected[256] = "";
 
         if (cases[i].told != NULL) {
@@ -135,21 +138,9 @@ profile_damage_is_told_by_file_and_line(void **state)
 }
 
 static void
-profile_value_larger_than_buffer_is_false(void **state)
-{
-    OCF_CLEANUP(profile_files_done)
-    struct profile_files files = read_text(*state, "[a]\nk=12345\n");
-    OCF_BUF struct buf small = BUF_INIT(4);
-
-    assert_false(profile_value(&files, "a", "k", &small));
-    assert_int_equal(small.len, 0);
-}
-
-static void
 profile_exists_by_head_alone(void **state)
 {
-    OCF_CLEANUP(profile_files_done)
-    struct profile_files files = read_text(*state, "[a]\n[profile b]\nk=v\n");
+    FILES files = read_text(*state, "[a]\n[profile b]\nk=v\n");
 
     assert_true(profile_exists(&files, "a"));
     assert_true(profile_exists(&files, "b"));
@@ -161,31 +152,28 @@ static void
 profile_value_credentials_file_wins_over_config(void **state)
 {
     struct fake *f = *state;
-    OCF_CLEANUP(profile_files_done) struct profile_files files = {.config = {0}};
-    OCF_BUF struct buf found = BUF_INIT(64);
+    FILES files = {0};
 
     fake_env("AWS_SHARED_CREDENTIALS_FILE", fake_file(f, "c", "[a]\nk=credentials\nempty=\n"));
     fake_env("AWS_CONFIG_FILE", fake_file(f, "d", "[profile a]\nk=config\nl=config\nempty=full\n"));
-    assert_int_equal(profile_files_read(NULL, fake_getenv, &files, NULL), 0);
-    assert_true(profile_value(&files, "a", "k", &found));
-    assert_true(profile_value(&files, "a", "l", &found));
-    assert_true(profile_value(&files, "a", "empty", &found));
-    assert_string_equal(buf_str(&found), "credentialsconfigfull");
-    assert_true(files.credentials.secret);
-    assert_true(files.config.secret);
+    assert_int_equal(profile_files_read(NULL, &files, NULL), 0);
+    assert_string_equal(profile_value(&files, "a", "k"), "credentials");
+    assert_string_equal(profile_value(&files, "a", "l"), "config");
+    assert_string_equal(profile_value(&files, "a", "empty"), "full");
+    assert_true(files.credentials.text.secret);
+    assert_true(files.config.text.secret);
 }
 
 static void
 profile_files_read_standard_places_under_home(void **state)
 {
     struct fake *f = *state;
-    OCF_CLEANUP(profile_files_done) struct profile_files files = {.config = {0}};
+    FILES files = {0};
 
     assert_int_equal(mkdir(fake_path(f, ".aws"), 0700), 0);
     (void)fake_file(f, ".aws/credentials", "[a]\n");
     (void)fake_file(f, ".aws/config", "[profile b]\n");
-    fake_env("HOME", f->dir);
-    assert_int_equal(profile_files_read(NULL, fake_getenv, &files, NULL), 0);
+    assert_int_equal(profile_files_read(NULL, &files, NULL), 0);
     assert_true(profile_exists(&files, "a"));
     assert_true(profile_exists(&files, "b"));
 }
@@ -193,13 +181,12 @@ profile_files_read_standard_places_under_home(void **state)
 static void
 profile_files_read_missing_standard_files_are_empty(void **state)
 {
-    struct fake *f = *state;
-    OCF_CLEANUP(profile_files_done) struct profile_files files = {.config = {0}};
+    FILES files = {0};
 
-    fake_env("HOME", f->dir);
+    (void)state;
     fake_env("AWS_CONFIG_FILE", "");
-    assert_int_equal(profile_files_read(NULL, fake_getenv, &files, NULL), 0);
-    assert_int_equal(files.credentials.len + files.config.len, 0);
+    assert_int_equal(profile_files_read(NULL, &files, NULL), 0);
+    assert_int_equal(files.credentials.text.len + files.config.text.len, 0);
     assert_false(profile_exists(&files, "default"));
 }
 
@@ -207,16 +194,15 @@ static void
 profile_files_read_named_file_missing_refused(void **state)
 {
     struct fake *f = *state;
-    struct profile_files files;
+    FILES files = {0};
     struct err e = {0};
     const char *path = fake_path(f, "nothing");
 
-    fake_env("HOME", f->dir);
-    assert_int_equal(profile_files_read(path, fake_getenv, &files, &e), -ERR_PROFILE);
+    assert_int_equal(profile_files_read(path, &files, &e), -ERR_PROFILE);
     assert_non_null(strstr(e.text, path));
     assert_non_null(strstr(e.text, strerror(ENOENT)));
     fake_env("AWS_CONFIG_FILE", path);
-    assert_int_equal(profile_files_read(NULL, fake_getenv, &files, &e), -ERR_PROFILE);
+    assert_int_equal(profile_files_read(NULL, &files, &e), -ERR_PROFILE);
     assert_non_null(strstr(e.text, path));
 }
 
@@ -286,19 +272,25 @@ profile_read_file_with_a_nul_refused(void **state)
 }
 
 static void
-profile_files_read_oversized_file_refused(void **state)
+profile_files_read_too_many_bytes_or_settings_refused(void **state)
 {
-    struct fake *f = *state;
-    OCF_FREE char *text = malloc(PROFILE_FILE_MAX + 2);
-    struct profile_files files;
-    struct err e = {0};
+    static const struct {
+        const char *piece;
+        size_t times;
+    } cases[] = {{"#", PROFILE_FILE_MAX + 1}, {"[a]\n", PROFILE_SETTINGS_MAX + 1}};
 
-    assert_non_null(text);
-    memset(text, '#', PROFILE_FILE_MAX + 1);
-    text[PROFILE_FILE_MAX + 1] = '\0';
-    assert_int_equal(profile_files_read(fake_file(f, "big", text), fake_getenv, &files, &e),
-                     -ERR_PROFILE);
-    assert_non_null(strstr(e.text, "too large"));
+    for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+        OCF_BUF struct buf text = BUF_INIT(2 * PROFILE_FILE_MAX);
+        FILES files = {0};
+        struct err e = {0};
+
+        for (size_t k = 0; k < cases[i].times; k++) {
+            buf_adds(&text, cases[i].piece);
+        }
+        assert_int_equal(profile_files_read(fake_file(*state, "big", text.data), &files, &e),
+                         -ERR_PROFILE);
+        assert_non_null(strstr(e.text, "too large"));
+    }
 }
 
 int
@@ -307,7 +299,6 @@ main(void)
     static const struct CMUnitTest tests[] = {
         FAKE_TEST(profile_value_table_of_files),
         FAKE_TEST(profile_damage_is_told_by_file_and_line),
-        FAKE_TEST(profile_value_larger_than_buffer_is_false),
         FAKE_TEST(profile_exists_by_head_alone),
         FAKE_TEST(profile_value_credentials_file_wins_over_config),
         FAKE_TEST(profile_files_read_standard_places_under_home),
@@ -317,7 +308,7 @@ main(void)
         FAKE_TEST(profile_read_file_writable_by_anybody_refused),
         FAKE_TEST(profile_read_file_oversized_refused),
         FAKE_TEST(profile_read_file_with_a_nul_refused),
-        FAKE_TEST(profile_files_read_oversized_file_refused),
+        FAKE_TEST(profile_files_read_too_many_bytes_or_settings_refused),
     };
 
     return cmocka_run_group_tests_name("profile", tests, NULL, NULL);

@@ -14,16 +14,7 @@
 #define SCOPE     "20261121/ap-northeast-1/ec2/aws4_request"
 #define SIGNATURE "0d147251c83ea3bbaca7375a9be273efdeb15cc1eff01ec66d61fa2371f8bef4"
 
-static const struct sigv4_credentials temporary = {
-    .access_key_id = "AKIDEXAMPLE",
-    .secret_access_key = "a/secret+for/tests",
-    .session_token = "token/for+tests==",
-};
-
-static const struct sigv4_credentials lasting = {
-    .access_key_id = "AKIDEXAMPLE",
-    .secret_access_key = "a/secret+for/tests",
-};
+#define TOKEN "token/for+tests=="
 
 static const struct sigv4_request ec2_call = {
     .method = "POST",
@@ -38,20 +29,38 @@ static const struct sigv4_request ec2_call = {
     .time_s = 1795224225,
 };
 
+static char date[SIGV4_DATE_SIZE];
+static char authorization[512];
+
+/* Sign with keys that aws_credentials_set() has not checked. */
+static int
+sign(const struct sigv4_request *r, const char *key_id, const char *secret, const char *token)
+{
+    OCF_CLEANUP(aws_credentials_done)
+    struct aws_credentials c = {.access_key_id = BUF_INIT(SIGV4_TEXT_MAX),
+                                .secret_access_key = BUF_INIT(SIGV4_TEXT_MAX),
+                                .session_token = BUF_INIT(SIGV4_TEXT_MAX)};
+    OCF_BUF struct buf result = BUF_INIT(sizeof(authorization) - 1);
+    int rc = 0;
+
+    buf_adds(&c.access_key_id, key_id);
+    buf_adds(&c.secret_access_key, secret);
+    buf_adds(&c.session_token, token);
+    rc = sigv4_sign(r, &c, date, &result);
+    (void)snprintf(authorization, sizeof(authorization), "%s", buf_str(&result));
+    return rc;
+}
+
 static void
 sigv4_sign_ec2_call_gives_headers(void **state)
 {
-    OCF_CLEANUP(sigv4_result_done) struct sigv4_result result = {.token = NULL};
-
     (void)state;
-    assert_int_equal(sigv4_sign(&ec2_call, &temporary, &result), 0);
-    assert_string_equal(result.date, "20261121T012345Z");
-    assert_ptr_equal(result.token, temporary.session_token);
-    assert_string_equal(buf_str(&result.authorization),
+    assert_int_equal(sign(&ec2_call, "AKIDEXAMPLE", "a/secret+for/tests", TOKEN), 0);
+    assert_string_equal(date, "20261121T012345Z");
+    assert_string_equal(authorization,
                         "AWS4-HMAC-SHA256 Credential=AKIDEXAMPLE/" SCOPE
                         ", SignedHeaders=content-type;host;x-amz-date;x-amz-security-token"
                         ", Signature=" SIGNATURE);
-    assert_true(result.authorization.secret);
 }
 
 static void
@@ -70,41 +79,26 @@ sigv4_sign_dates_are_utc(void **state)
 
     (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        OCF_CLEANUP(sigv4_result_done) struct sigv4_result result = {.token = NULL};
         struct sigv4_request r = ec2_call;
 
         r.time_s = cases[i].time_s;
-        assert_int_equal(sigv4_sign(&r, &lasting, &result), 0);
-        assert_string_equal(result.date, cases[i].date);
+        assert_int_equal(sign(&r, "AKID", "s", ""), 0);
+        assert_string_equal(date, cases[i].date);
     }
 }
 
 static void
 sigv4_sign_empty_token_is_no_token(void **state)
 {
-    OCF_CLEANUP(sigv4_result_done) struct sigv4_result with_null = {.token = "x"};
-    OCF_CLEANUP(sigv4_result_done) struct sigv4_result with_empty = {.token = "x"};
-    struct sigv4_credentials empty = lasting;
-
     (void)state;
-    empty.session_token = "";
-    assert_int_equal(sigv4_sign(&ec2_call, &lasting, &with_null), 0);
-    assert_int_equal(sigv4_sign(&ec2_call, &empty, &with_empty), 0);
-    assert_null(with_null.token);
-    assert_null(with_empty.token);
-    assert_string_equal(buf_str(&with_null.authorization), buf_str(&with_empty.authorization));
-    assert_null(strstr(buf_str(&with_null.authorization), "x-amz-security-token"));
+    assert_int_equal(sign(&ec2_call, "AKID", "s", ""), 0);
+    assert_null(strstr(authorization, "x-amz-security-token"));
 }
 
 static void
-sigv4_sign_failure_leaves_result(void **state)
+sigv4_sign_control_characters_and_bad_dates_refused(void **state)
 {
     struct sigv4_request bad[11];
-    static const struct sigv4_credentials bad_keys[] = {
-        {.access_key_id = "AKID\n", .secret_access_key = "s"},
-        {.access_key_id = "AKID", .secret_access_key = "s", .session_token = "a\r\nX-B: c"},
-    };
-    struct sigv4_result result = {.date = "before", .token = "before"};
 
     (void)state;
     for (size_t i = 0; i < ARRAY_LEN(bad); i++) {
@@ -122,31 +116,25 @@ sigv4_sign_failure_leaves_result(void **state)
     bad[9].time_s = 253402300800; /* the year 10000 */
     bad[10].time_s = INT64_MIN;
     for (size_t i = 0; i < ARRAY_LEN(bad); i++) {
-        assert_int_equal(sigv4_sign(&bad[i], &temporary, &result), -ERR_BUG);
+        assert_int_equal(sign(&bad[i], "AKID", "s", TOKEN), -ERR_BUG);
+        assert_string_equal(authorization, "");
     }
-    for (size_t i = 0; i < ARRAY_LEN(bad_keys); i++) {
-        assert_int_equal(sigv4_sign(&ec2_call, &bad_keys[i], &result), -ERR_CREDENTIALS);
-    }
-    assert_string_equal(result.date, "before");
-    assert_string_equal(result.token, "before");
-    assert_null(result.authorization.data);
+    assert_int_equal(sign(&ec2_call, "AKID\n", "s", ""), -ERR_CREDENTIALS);
+    assert_int_equal(sign(&ec2_call, "AKID", "s", "a\r\nX-B: c"), -ERR_CREDENTIALS);
+    assert_string_equal(authorization, "");
 }
 
 static void
 sigv4_sign_oversized_text_is_told(void **state)
 {
-    struct sigv4_result result = {.token = NULL};
     struct sigv4_request r = ec2_call;
-    struct sigv4_credentials c = lasting;
-    char text[100001];
+    char text[SIGV4_TEXT_MAX + 1] = "";
 
     (void)state;
     memset(text, 'q', sizeof(text) - 1);
-    text[sizeof(text) - 1] = '\0';
     r.query = text;
-    assert_int_equal(sigv4_sign(&r, &lasting, &result), -ERR_TOO_BIG);
-    c.secret_access_key = text;
-    assert_int_equal(sigv4_sign(&ec2_call, &c, &result), -ERR_TOO_BIG);
+    assert_int_equal(sign(&r, "AKID", "s", ""), -ERR_TOO_BIG);
+    assert_int_equal(sign(&ec2_call, "AKID", text, ""), -ERR_TOO_BIG);
 }
 
 int
@@ -156,7 +144,7 @@ main(void)
         cmocka_unit_test(sigv4_sign_ec2_call_gives_headers),
         cmocka_unit_test(sigv4_sign_dates_are_utc),
         cmocka_unit_test(sigv4_sign_empty_token_is_no_token),
-        cmocka_unit_test(sigv4_sign_failure_leaves_result),
+        cmocka_unit_test(sigv4_sign_control_characters_and_bad_dates_refused),
         cmocka_unit_test(sigv4_sign_oversized_text_is_told),
     };
 

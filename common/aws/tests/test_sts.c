@@ -17,13 +17,14 @@ sts_assume_role_gives_credentials(void **state)
 {
     struct fake *f = *state;
     const struct sts_role role = {.role_arn = ROLE_ARN, .session_name = "n1", .external_id = "e/1"};
-    struct aws_credentials c = AWS_CREDENTIALS_INIT;
+    struct aws_credentials c = {0};
     struct err e = {0};
 
     FAKE_SCRIPT(
         f, {.status = 200,
             .answer = ASSUMED("AssumeRole", "ASIA1", "se/cret", "to+ken", "2026-11-21T13:00:00Z")});
-    assert_int_equal(sts_assume_role(&f->session, &role, &c, fake_deadline(f, 9000), &e), 0);
+    assert_int_equal(sts_assume_role(&f->session, &f->keys, &role, &c, fake_deadline(f, 9000), &e),
+                     0);
     assert_string_equal(buf_str(&c.access_key_id), "ASIA1");
     assert_string_equal(buf_str(&c.secret_access_key), "se/cret");
     assert_string_equal(buf_str(&c.session_token), "to+ken");
@@ -45,14 +46,14 @@ sts_assume_role_with_web_identity_is_not_signed(void **state)
     struct fake *f = *state;
     const struct sts_role role = {
         .role_arn = ROLE_ARN, .session_name = "n1", .web_identity_token = "eyJ.a.b"};
-    struct aws_credentials c = AWS_CREDENTIALS_INIT;
+    struct aws_credentials c = {0};
     struct err e = {0};
 
-    f->get_error = -ERR_NO_CREDENTIALS;
     FAKE_SCRIPT(f, {.status = 200,
                     .answer = ASSUMED("AssumeRoleWithWebIdentity", "ASIA2", "s", "t",
                                       "2026-11-21T13:00:00.123Z")});
-    assert_int_equal(sts_assume_role(&f->session, &role, &c, fake_deadline(f, 9000), &e), 0);
+    assert_int_equal(sts_assume_role(&f->session, &f->keys, &role, &c, fake_deadline(f, 9000), &e),
+                     0);
     assert_string_equal(buf_str(&c.access_key_id), "ASIA2");
     assert_non_null(strstr(f->requests[0].body, "Action=AssumeRoleWithWebIdentity&"));
     assert_non_null(strstr(f->requests[0].body, "&WebIdentityToken=eyJ.a.b"));
@@ -72,7 +73,7 @@ sts_assume_role_refused_names_the_role(void **state)
                     .request_id = "id-1",
                     .answer = "<ErrorResponse><Error><Code>AccessDenied</Code><Message>User is not "
                               "authorized</Message></Error></ErrorResponse>"});
-    assert_int_equal(sts_assume_role(&f->session, &role, &c, fake_deadline(f, 9000), &e),
+    assert_int_equal(sts_assume_role(&f->session, &f->keys, &role, &c, fake_deadline(f, 9000), &e),
                      -ERR_DENIED);
     assert_int_equal(e.code, -ERR_DENIED);
     assert_non_null(strstr(e.text, ROLE_ARN));
@@ -107,8 +108,9 @@ sts_assume_role_unusable_answers_refused_untouched(void **state)
 
         print_message("  %s\n", cases[i].name);
         FAKE_SCRIPT(f, {.status = 200, .answer = cases[i].answer});
-        assert_int_equal(sts_assume_role(&f->session, &role, &c, fake_deadline(f, 9000), &e),
-                         -ERR_MALFORMED);
+        assert_int_equal(
+            sts_assume_role(&f->session, &f->keys, &role, &c, fake_deadline(f, 9000), &e),
+            -ERR_MALFORMED);
         assert_int_equal(e.code, -ERR_MALFORMED);
         assert_string_equal(e.text, "AssumeRole: answer has no usable credentials");
         assert_int_equal(c.expires_s, 42);
@@ -137,7 +139,7 @@ sts_assume_role_oversized_token_refused(void **state)
                                        "</AssumeRoleResponse>"),
                      0);
     FAKE_SCRIPT(f, {.status = 200, .answer = answer.data});
-    assert_int_equal(sts_assume_role(&f->session, &role, &c, fake_deadline(f, 9000), &e),
+    assert_int_equal(sts_assume_role(&f->session, &f->keys, &role, &c, fake_deadline(f, 9000), &e),
                      -ERR_TOO_BIG);
     assert_int_equal(e.code, -ERR_TOO_BIG);
     assert_int_equal(c.expires_s, 42);

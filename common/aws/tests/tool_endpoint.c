@@ -12,7 +12,7 @@
 #include <stdio.h>
 
 static void
-resolve(const char *service, const char *region, struct endpoint_variant variant)
+resolve(const char *service, const char *region, unsigned variant)
 {
     struct endpoint endpoint;
     struct err e;
@@ -39,9 +39,9 @@ main(void)
             if (scanf(" %1[01]", fips) != 1) {
                 return 1;
             }
-            resolve(
-                service, region,
-                (struct endpoint_variant){.dualstack = third[0] == '1', .fips = fips[0] == '1'});
+            resolve(service, region,
+                    (third[0] == '1' ? ENDPOINT_DUALSTACK : 0) |
+                        (fips[0] == '1' ? ENDPOINT_FIPS : 0));
         } else if (endpoint_expand(third, service, region, &url) == 0) {
             printf("%s\n", buf_str(&url));
         }

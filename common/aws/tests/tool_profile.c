@@ -11,24 +11,17 @@
 
 #include <stdio.h>
 
-static const char *
-no_environment(const char *name)
-{
-    (void)name;
-    return NULL;
-}
-
 int
 main(int argc, char **argv)
 {
-    struct profile_files f;
+    OCF_CLEANUP(profile_files_done) struct profile_files f = {0};
     struct err e;
 
     if (argc < 3) {
         (void)fprintf(stderr, "usage: %s FILE PROFILE [KEY...]\n", argv[0]);
         return 2;
     }
-    if (profile_files_read(argv[1], no_environment, &f, &e) < 0) {
+    if (profile_files_read(argv[1], &f, &e) < 0) {
         (void)fprintf(stderr, "%s\n", e.text);
         return 1;
     }
@@ -39,13 +32,12 @@ main(int argc, char **argv)
         printf("no profile\n");
     }
     for (int i = 3; i < argc; i++) {
-        OCF_BUF struct buf value = BUF_INIT_SECRET(PROFILE_FILE_MAX);
+        const char *value = argv[i][0] == '@' ? profile_endpoint_url(&f, argv[2], argv[i] + 1)
+                                              : profile_value(&f, argv[2], argv[i]);
 
-        if (argv[i][0] == '@' ? profile_endpoint_url(&f, argv[2], argv[i] + 1, &value)
-                              : profile_value(&f, argv[2], argv[i], &value)) {
-            printf("%s=%s\n", argv[i], buf_str(&value));
+        if (value != NULL) {
+            printf("%s=%s\n", argv[i], value);
         }
     }
-    profile_files_done(&f);
     return 0;
 }

@@ -20,30 +20,24 @@ text_of(struct json_object *request, const char *name)
     return json_object_object_get_ex(request, name, &value) ? json_object_get_string(value) : "";
 }
 
-static int
-sign(const struct sigv4_request *r, const struct sigv4_credentials *c, struct json_object *answer)
+/* Unlike aws_credentials_set(), this lets any text reach the signer. */
+static struct buf
+secret_of(struct json_object *request, const char *name)
 {
-    OCF_CLEANUP(sigv4_result_done) struct sigv4_result result = {.token = NULL};
-    int rc = sigv4_sign(r, c, &result);
+    struct buf secret = BUF_INIT_SECRET(AWS_SECRET_MAX);
 
-    if (rc < 0) {
-        return rc;
-    }
-    json_object_object_add(answer, "date", json_object_new_string(result.date));
-    json_object_object_add(answer, "authorization",
-                           json_object_new_string(buf_str(&result.authorization)));
-    json_object_object_add(answer, "token",
-                           result.token == NULL ? NULL : json_object_new_string(result.token));
-    return 0;
+    buf_adds(&secret, text_of(request, name));
+    return secret;
 }
 
 static void
 answer_line(struct json_object *request)
 {
-    struct sigv4_credentials credentials = {
-        .access_key_id = text_of(request, "access_key_id"),
-        .secret_access_key = text_of(request, "secret_access_key"),
-        .session_token = text_of(request, "session_token"),
+    OCF_CLEANUP(aws_credentials_done)
+    struct aws_credentials c = {
+        .access_key_id = secret_of(request, "access_key_id"),
+        .secret_access_key = secret_of(request, "secret_access_key"),
+        .session_token = secret_of(request, "session_token"),
     };
     struct sigv4_request r = {
         .method = text_of(request, "method"),
@@ -60,10 +54,18 @@ answer_line(struct json_object *request)
         .time_s = json_object_get_int64(json_object_object_get(request, "time_s")),
     };
     struct json_object *answer = json_object_new_object();
-    int rc = sign(&r, &credentials, answer);
+    OCF_BUF struct buf authorization = BUF_INIT_SECRET(SIGV4_TEXT_MAX);
+    char date[SIGV4_DATE_SIZE];
+    int rc = sigv4_sign(&r, &c, date, &authorization);
 
     if (rc < 0) {
         json_object_object_add(answer, "error", json_object_new_string(err_text(rc)));
+    } else {
+        json_object_object_add(answer, "date", json_object_new_string(date));
+        json_object_object_add(answer, "authorization", json_object_new_string(authorization.data));
+        json_object_object_add(
+            answer, "token",
+            c.session_token.len == 0 ? NULL : json_object_new_string(c.session_token.data));
     }
     puts(json_object_to_json_string_ext(answer, JSON_C_TO_STRING_PLAIN));
     json_object_put(answer);

@@ -51,7 +51,8 @@ def causes() -> Iterator[tuple[str, str]]:
     """Yield the places and the strings of all causes in messages."""
     advised = advice()
     path = "common/aws/errors.c"
-    for code in re.findall(r'\{"(.+)", ERR_(?:NOT_FOUND|CONFLICT)\}', SOURCES[path]):
+    not_found, conflict = re.findall(r"\{ERR_(?:NOT_FOUND|CONFLICT),\s+\{([^}]+)", SOURCES[path])
+    for code in STRING.findall(not_found + conflict):
         yield path, code
     for path, code in SOURCES.items():
         for call in calls(code, MAKERS):
