@@ -1,250 +1,30 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Read and write the records of the resource in all its hosted zones, and wait until all name
- * servers have them. changes.c decides what must change.
+ * The links of the resource: compare the records of the host name with the wanted addresses, and
+ * name the calls that change them. untouchable.c says which records must not be touched.
+ *
+ * The A and the AAAA record in a hosted zone are one link, because one call changes both or none.
  */
 #include "record.h"
 
 #include "base/log.h"
-#include "resolver.h"
 
 #include <stdio.h>
-#include <string.h>
 
-#define CHECK_MAX_MS  10000 /* maximum pause between two GetChange calls */
-#define CONFLICTS_MAX 5     /* maximum number of conflicts with other writers in one start */
-#define NO_CHANGE     "C00000000000000" /* id of a change that does not exist */
-#define TTL_MAX_MS    (2147483647 * MS_PER_S)
+#define CONFLICTS_MAX 5 /* maximum number of conflicts with other writers in one start */
 
-static const int families[RECORD_FAMILIES] = {AF_INET, AF_INET6};
-
-const struct param record_rows[] = {
-    {.name = "name",
-     .type = PARAM_STRING,
-     .flags = PARAM_REQUIRED | PARAM_ASCII,
-     .unique_group = "record",
-     .max = DNS_NAME_MAX - 1,
-     .offset = offsetof(struct record_params, name),
-     .shortdesc = {"Host name", "ホスト名"},
-     .longdesc = {"Host name of the record. A dot at the end is optional.",
-                  "レコードのホスト名。末尾のドットは省略できます。"}},
-    {.name = "hosted_zone_id",
-     .type = PARAM_STRING,
-     .flags = PARAM_ASCII,
-     .unique_group = "record",
-     .max = 64,
-     .offset = offsetof(struct record_params, hosted_zone_id),
-     .shortdesc = {"Id of the hosted zone", "ホストゾーンの ID"},
-     .longdesc = {"Id of the hosted zone that contains the record. Either this or zone is "
-                  "required.",
-                  "レコードを含むホストゾーンの ID。これか zone のどちらか一方が必須です。"}},
-    {.name = "zone",
-     .type = PARAM_STRING,
-     .flags = PARAM_ASCII,
-     .unique_group = "record",
-     .max = DNS_NAME_MAX - 1,
-     .offset = offsetof(struct record_params, zone),
-     .shortdesc = {"Name of the hosted zone", "ホストゾーンの名前"},
-     .longdesc = {"Name of the hosted zone that contains the record. If several zones have "
-                  "this name, zone_visibility selects one. Either this or hosted_zone_id "
-                  "is required.",
-                  "レコードを含むホストゾーンの名前。同名のゾーンが複数ある場合は "
-                  "zone_visibility で選択します。これか hosted_zone_id のどちらか一方が"
-                  "必須です。"}},
-    {.name = "zone_visibility",
-     .type = PARAM_CHOICE,
-     .unique_group = "record",
-     .default_text = "private",
-     .allowed = "private|public|both",
-     .offset = offsetof(struct record_params, visibility),
-     .shortdesc = {"Visibility of the hosted zone", "ホストゾーンの種別"},
-     .longdesc = {"Selects the zone if zone is set. private: the private zone; if there "
-                  "are several, the one associated with the VPC of the node. public: the "
-                  "public zone. both: both zones, which get the same value. Private "
-                  "addresses belong in a private zone, because the Internet cannot reach "
-                  "them.",
-                  "zone を指定した場合に対象とするゾーン。private: プライベートゾーン "
-                  "(複数ある場合は、ノードの VPC に関連付けられたもの)。public: "
-                  "パブリックゾーン。both: 両方 (同じ値を設定します)。"
-                  "プライベートアドレスはインターネットから到達できないため、"
-                  "プライベートゾーンに登録します。"}},
-    {.name = "value",
-     .type = PARAM_ADDRESSES,
-     .flags = PARAM_RELOADABLE,
-     .default_text = "private",
-     .allowed = "private|public",
-     .offset = offsetof(struct record_params, value),
-     .shortdesc = {"Value of the record", "レコードの値"},
-     .longdesc = {"private or public: the first private or public IPv4 address of the "
-                  "interface, and its first IPv6 address if it has one. Or a list of "
-                  "addresses. IPv4 addresses are written to the A record, IPv6 addresses "
-                  "to the AAAA record. A record type without an address is not changed.",
-                  "private または public: インターフェイスの最初のプライベートまたは"
-                  "パブリック IPv4 アドレスと、あれば最初の IPv6 アドレス。またはアドレスの"
-                  "一覧。IPv4 アドレスは A レコードに、IPv6 アドレスは AAAA レコードに"
-                  "設定します。該当アドレスが無いタイプのレコードは変更しません。"}},
-    {.name = "ttl",
-     .type = PARAM_DURATION,
-     .flags = PARAM_RELOADABLE | PARAM_TUNING,
-     .default_text = "10s",
-     .max = TTL_MAX_MS,
-     .offset = offsetof(struct record_params, ttl_ms),
-     .shortdesc = {"TTL of the record", "レコードの TTL"},
-     .longdesc = {"Time for which resolvers cache the record, in whole seconds. After a "
-                  "failover, clients may use the old address for this long. With "
-                  "set_identifier the TTL of the record is kept.",
-                  "リゾルバーがレコードをキャッシュする時間 (秒単位の整数)。"
-                  "フェイルオーバー後、クライアントは最大でこの時間、古いアドレスを使い"
-                  "続けます。set_identifier を指定した場合は、レコードの TTL を維持します。"}},
-    {.name = "set_identifier",
-     .type = PARAM_STRING,
-     .unique_group = "record",
-     .max = 128,
-     .offset = offsetof(struct record_params, set_identifier),
-     .shortdesc = {"Set identifier of the record", "レコードの SetIdentifier"},
-     .longdesc = {"SetIdentifier of a record with a routing policy, for example weighted "
-                  "or failover. The record must exist. The agent changes only its value.",
-                  "加重やフェイルオーバーなどのルーティングポリシーを持つレコードの "
-                  "SetIdentifier。レコードは事前に作成しておきます。エージェントが"
-                  "変更するのは値だけです。"}},
-    {.name = "wait_insync",
-     .type = PARAM_BOOLEAN,
-     .flags = PARAM_RELOADABLE,
-     .default_text = "true",
-     .offset = offsetof(struct record_params, wait_insync),
-     .shortdesc = {"Wait until all name servers have the change", "全ネームサーバーへの反映を待つ"},
-     .longdesc = {"A start waits until all name servers of Route 53 have the change "
-                  "(INSYNC). If its timeout ends first, it succeeds with a warning.",
-                  "start は、Route 53 の全ネームサーバーに変更が反映される (INSYNC) まで"
-                  "待ちます。タイムアウトまでに反映されなければ、警告を出して成功します。"}},
-    {.name = "insync_interval",
-     .type = PARAM_DURATION,
-     .flags = PARAM_RELOADABLE | PARAM_TUNING,
-     .default_text = "2s",
-     .min = 500,
-     .max = 60000,
-     .offset = offsetof(struct record_params, insync_interval_ms),
-     .shortdesc = {"Time before the first INSYNC check", "反映確認の初回間隔"},
-     .longdesc = {"Time before a start first checks for INSYNC. The interval doubles after "
-                  "each check, up to 10s.",
-                  "反映 (INSYNC) を最初に確認するまでの時間。確認のたびに 2 倍になり、最大 "
-                  "10 秒です。"}},
-    {.name = "resolver",
-     .type = PARAM_ADDRESS,
-     .flags = PARAM_RELOADABLE | PARAM_ANY_ADDRESS,
-     .default_text = "169.254.169.253",
-     .offset = offsetof(struct record_params, resolver),
-     .shortdesc = {"DNS server for OCF_CHECK_LEVEL=20",
-                   "OCF_CHECK_LEVEL=20 で問い合わせる DNS サーバー"},
-     .longdesc = {"DNS server that a monitor with OCF_CHECK_LEVEL=20 queries. The default "
-                  "is the resolver of the VPC, which also has the address fd00:ec2::253. "
-                  "If the record is in a public zone and a private zone has the same name, "
-                  "set a server outside the VPC.",
-                  "OCF_CHECK_LEVEL=20 の監視で問い合わせる DNS サーバー。既定値は VPC の"
-                  "リゾルバーです (IPv6 アドレスは fd00:ec2::253)。レコードが"
-                  "パブリックゾーンにあり、同名のプライベートゾーンもある場合は、VPC の外の"
-                  "サーバーを指定します。"}},
-    {.name = "delete_on_stop",
-     .type = PARAM_BOOLEAN,
-     .flags = PARAM_RELOADABLE,
-     .default_text = "false",
-     .offset = offsetof(struct record_params, delete_on_stop),
-     .shortdesc = {"Delete the record on stop", "停止時にレコードを削除する"},
-     .longdesc = {"true: a stop deletes the record if it has the value of this node. Until the "
-                  "next start, clients learn that the name does not exist, and resolvers may "
-                  "keep this answer for 15 minutes, whatever the ttl is. The stop succeeds even "
-                  "if AWS does not answer. false: the record stays until the next node changes "
-                  "it.",
-                  "true: レコードがこのノードの値を持つ場合、stop で削除します。次の start まで"
-                  "クライアントには「名前が存在しない」と応答が返り、リゾルバーは ttl に関係なく、"
-                  "この応答を最大 15 分キャッシュします。AWS が応答しなくても stop は成功します。"
-                  "false: レコードを残し、次に起動するノードが書き換えます。"}},
-    {0},
-};
-
-/* --- parameters ------------------------------------------------------------------------------ */
-
-/*
- * Convert the host name and the zone name to the spelling that AWS uses. The output `zone` becomes
- * "" if the parameter hosted_zone_id is set.
- */
-static int
-parse_names(const struct record_params *p, char name[DNS_NAME_MAX], char zone[DNS_NAME_MAX],
-            struct err *e)
-{
-    zone[0] = '\0';
-    if (p->name == NULL) {
-        return err_set(e, ERR_PARAM, "name is not set, but required");
-    }
-    if (!dns_name_canonical(p->name, name)) {
-        return err_set(e, ERR_PARAM,
-                       "name=\"%.60s\": allowed is a host name like db.corp.example; write "
-                       "non-ASCII characters in Punycode",
-                       p->name);
-    }
-    if ((p->hosted_zone_id == NULL) == (p->zone == NULL)) {
-        return err_set(e, ERR_PARAM, "set hosted_zone_id or zone, %s",
-                       p->zone == NULL ? "one of them is required" : "not both");
-    }
-    if (p->zone == NULL) {
-        return 0;
-    }
-    if (!dns_name_canonical(p->zone, zone)) {
-        return err_set(e, ERR_PARAM,
-                       "zone=\"%.60s\": allowed is the name of a hosted zone like corp.example",
-                       p->zone);
-    }
-    if (!dns_name_is_within(name, zone)) {
-        return err_set(e, ERR_PARAM, "name=\"%.60s\": allowed is a name in zone=\"%.60s\"", p->name,
-                       p->zone);
-    }
-    return 0;
-}
-
-int
-record_check(const struct record_params *p, struct err *e)
-{
-    char name[DNS_NAME_MAX];
-    char zone[DNS_NAME_MAX];
-    char id[ROUTE53_ID_MAX];
-    int rc = parse_names(p, name, zone, e);
-
-    if (rc < 0) {
-        return rc;
-    }
-    if (p->hosted_zone_id != NULL && !route53_id(p->hosted_zone_id, id)) {
-        return err_set(e, ERR_PARAM,
-                       "hosted_zone_id=\"%.60s\": allowed is an id like Z0123456789ABCDEFGHIJ",
-                       p->hosted_zone_id);
-    }
-    if (p->ttl_ms % MS_PER_S != 0) {
-        return err_set(e, ERR_PARAM, "ttl=\"%llums\": allowed is a number of whole seconds",
-                       (unsigned long long)p->ttl_ms);
-    }
-    if (p->delete_on_stop && p->set_identifier != NULL) {
-        return err_set(e, ERR_PARAM,
-                       "delete_on_stop=\"true\": not allowed with set_identifier: the record would "
-                       "lose its routing policy");
-    }
-    return 0;
-}
+static const char *const types[FAMILIES] = {"A", "AAAA"};
 
 /* --- reading --------------------------------------------------------------------------------- */
 
-void
-record_done(struct record *r)
-{
-    for (size_t i = 0; i < HOSTED_ZONE_MAX; i++) {
-        route53_sets_done(&r->zones[i].sets);
-    }
-}
-
-/* Sort the addresses by family, and keep at most `max` addresses of each family. */
+/* Sort addresses into `wanted` by family, and keep at most `max` of each family. */
 static void
-sort_values(const struct addr *addresses, size_t n, size_t max, struct record_values *ret)
+set_wanted(struct record *r, const struct addr *addresses, size_t n, size_t max)
 {
+    r->wanted[FAMILY_IPV4].n = r->wanted[FAMILY_IPV6].n = 0;
     for (size_t i = 0; i < n; i++) {
-        struct param_addresses *of = &ret->of[addresses[i].family == AF_INET ? 0 : 1];
+        struct addr_list *of =
+            &r->wanted[addresses[i].family == AF_INET ? FAMILY_IPV4 : FAMILY_IPV6];
 
         if (of->n < max) {
             of->items[of->n++] = addresses[i];
@@ -252,641 +32,285 @@ sort_values(const struct addr *addresses, size_t n, size_t max, struct record_va
     }
 }
 
-/*
- * Get the wanted addresses. If the addresses come from the interface, use only the first address of
- * each family: IMDS lists the primary address first.
- */
-static int
-find_values(struct ocf_ctx *ctx, const struct record_params *p, struct record_values *ret,
-            struct err *e)
+int
+record_find_wanted(struct ocf_ctx *ctx, struct err *e)
 {
-    bool public = p->value.word == RECORD_PUBLIC;
-    const char *leaves[] = {public ? "public-ipv4s" : "local-ipv4s", "ipv6s"};
-    struct addr_list addresses = {.n = 0};
-    struct instance_nic nic = {0};
-    struct ec2_instance *node = NULL;
-    int rc = 0;
+    struct record *r = ctx->params;
+    bool is_public = r->value.word == VALUE_PUBLIC;
+    const char *word = is_public ? "public" : "private";
+    const char *leaves[] = {is_public ? "public-ipv4s" : "local-ipv4s", "ipv6s"};
+    struct addr_list found;
+    struct instance_nic nic;
 
-    *ret = (struct record_values){.from_interface = p->value.word != 0};
-    if (!ret->from_interface) {
-        sort_values(p->value.items, p->value.n, PARAM_LIST_MAX, ret);
+    if (r->value.word == VALUE_ADDRESSES) {
+        set_wanted(r, r->value.items, r->value.n, PARAM_LIST_MAX);
         return 0;
     }
-    rc = ocf_ec2_instance(ctx, &node, e);
-    rc = rc < 0 ? rc : instance_nic(node, p->interface, ctx->deadline, &nic, e);
-    rc = rc < 0 ? rc
-                : instance_nic_addresses(node, &nic, leaves, ARRAY_LEN(leaves), ctx->deadline,
-                                         &addresses, e);
-    if (rc < 0) {
-        return rc;
-    }
-    sort_values(addresses.items, addresses.n, 1, ret);
-    if (addresses.n == 0) {
-        const char *word = public ? "public" : "private";
-
+    TRY(ocf_nic(ctx, r->interface, &nic, e));
+    TRY(instance_nic_addresses(&ctx->client.instance, &nic, leaves, ARRAY_LEN(leaves),
+                               ctx->deadline, &found, e));
+    if (found.n == 0) {
         return err_set(e, ERR_PARAM_LOCAL,
                        "value=\"%s\": %s has no %s IPv4 and no IPv6 address: assign one, or set "
                        "another interface or value",
                        word, nic.link.name, word);
     }
+    set_wanted(r, found.items, found.n, 1); /* IMDS lists the primary address first */
+    return 0;
+}
+
+bool
+record_has_exactly(const struct addr_list *list, const struct addr_list *wanted)
+{
+    for (size_t i = 0; i < wanted->n; i++) {
+        if (!addr_list_has(list, &wanted->items[i])) {
+            return false;
+        }
+    }
+    return list->n == wanted->n;
+}
+
+/*
+ * Find the record of a family that the agent may change. A record that must not be touched is an
+ * error only if it is in the way of a wanted address.
+ */
+static int
+find_set(const struct record *r, struct zone *z, enum family f, struct err *e)
+{
+    bool is_wanted = r->wanted[f].n > 0;
+
+    z->of[f] = NULL;
+    for (size_t i = 0; i < z->sets.n; i++) {
+        const struct route53_set *set = &z->sets.items[i];
+
+        if (strcmp(set->type, types[f]) != 0 && strcmp(set->type, "CNAME") != 0) {
+            continue;
+        }
+        if (untouchable_check(r, z, set, is_wanted ? e : NULL) < 0) {
+            return is_wanted ? e->code : 0;
+        }
+        if (r->set_identifier == NULL || strcmp(set->set_identifier, r->set_identifier) == 0) {
+            z->of[f] = set;
+        }
+    }
+    return 0;
+}
+
+/*
+ * Whether the record of a family belongs to the link. The agent cannot create a record with a
+ * SetIdentifier, because it does not know the routing policy, such as the weight.
+ */
+static bool
+is_managed(const struct record *r, const struct zone *z, enum family f)
+{
+    return r->wanted[f].n > 0 && (z->of[f] != NULL || r->set_identifier == NULL);
+}
+
+/* A record with a SetIdentifier keeps its TTL, because all records of the name share one TTL. */
+static uint64_t
+wanted_ttl_s(const struct record *r, const struct route53_set *set)
+{
+    return set != NULL && r->set_identifier != NULL ? set->ttl_s : r->ttl_ms / MS_PER_S;
+}
+
+static enum link_fit
+fit_of(const struct record *r, const struct zone *z, enum family f)
+{
+    if (z->of[f] == NULL) {
+        return LINK_MISSING;
+    }
+    if (!record_has_exactly(&z->of[f]->values, &r->wanted[f])) {
+        return LINK_ELSEWHERE;
+    }
+    return z->of[f]->ttl_s == wanted_ttl_s(r, z->of[f]) ? LINK_RIGHT : LINK_DRIFTED;
+}
+
+/* Say what is wrong with a record that is not right. */
+static void
+describe(const struct record *r, const struct zone *z, enum family f, struct buf *ret)
+{
+    const struct route53_set *set = z->of[f];
+
+    buf_addf(ret, "%s record %.200s in %s ", types[f], r->host, z->id);
+    if (set == NULL) {
+        buf_adds(ret, "does not exist");
+    } else if (fit_of(r, z, f) == LINK_DRIFTED) {
+        buf_addf(ret, "has TTL %llus instead of %llus", (unsigned long long)set->ttl_s,
+                 (unsigned long long)wanted_ttl_s(r, set));
+    } else if (set->values.n == 0 || set->values.items[0].family == 0) {
+        buf_adds(ret, "points to another value");
+    } else {
+        buf_addf(ret, "points to %s", ADDR_TEXT(&set->values.items[0]));
+    }
+}
+
+/* Add the link of a zone. It has drifted if only one of its two records leads to this node. */
+static void
+add_link(struct ocf_ctx *ctx, size_t index)
+{
+    const struct record *r = ctx->params;
+    const struct zone *z = &r->zones[index];
+    struct link l = {.fit = LINK_MISSING, .index = index};
+    OCF_BUF struct buf problem = BUF_INIT(ERR_TEXT_MAX);
+
+    for (enum family f = 0; f < FAMILIES; f++) {
+        if (is_managed(r, z, f)) {
+            enum link_fit fit = fit_of(r, z, f);
+
+            if (fit != LINK_RIGHT && problem.len == 0) {
+                describe(r, z, f, &problem);
+            }
+            l.fit = fit < l.fit ? fit : l.fit; /* enum link_fit begins with the best */
+        }
+    }
+    if (l.fit == LINK_RIGHT && problem.len > 0) {
+        l.fit = LINK_DRIFTED;
+    }
+    (void)snprintf(l.container, sizeof(l.container), "%s", z->id);
+    link_add(ctx, &l, "%s", buf_str(&problem));
+}
+
+static int
+read_zone(struct ocf_ctx *ctx, struct zone *z, struct err *e)
+{
+    const struct record *r = ctx->params;
+
+    route53_sets_done(&z->sets);
+    TRY(route53_list_sets(&ctx->client.session, z->id, r->host, &z->sets, ctx->deadline, e));
+    TRY(find_set(r, z, FAMILY_IPV4, e));
+    TRY(find_set(r, z, FAMILY_IPV6, e));
+    /* Each address that the user has listed needs a record; of the interface's, one is enough. */
+    if (r->value.word != VALUE_ADDRESSES &&
+        (is_managed(r, z, FAMILY_IPV4) || is_managed(r, z, FAMILY_IPV6))) {
+        return 0;
+    }
+    for (enum family f = 0; f < FAMILIES; f++) {
+        if (r->wanted[f].n > 0 && !is_managed(r, z, f)) {
+            return err_set(e, ERR_PARAM,
+                           "set_identifier=\"%.60s\": no %s record %s in %s has it: create one",
+                           r->set_identifier, types[f], r->host, z->id);
+        }
+    }
     return 0;
 }
 
 static int
-find_zones(struct ocf_ctx *ctx, const struct record_params *p, const char *zone, bool refresh,
-           char ids[HOSTED_ZONE_MAX][ROUTE53_ID_MAX], size_t *ret_n, struct err *e)
+read_zones(struct ocf_ctx *ctx, bool refresh, struct err *e)
 {
-    struct hosted_zone_query q = {.id = p->hosted_zone_id,
-                                  .name = zone,
-                                  .visibility = p->visibility,
-                                  .interface = p->interface};
+    struct record *r = ctx->params;
 
-    if (refresh) {
-        hosted_zone_forget(ctx, &q);
+    TRY(hosted_zone_find(ctx, refresh, e));
+    for (size_t i = 0; i < r->n_zones; i++) {
+        TRY(read_zone(ctx, &r->zones[i], e));
     }
-    return hosted_zone_find(ctx, &q, ids, ret_n, e);
+    for (size_t i = 0; i < r->n_zones; i++) {
+        add_link(ctx, i);
+    }
+    return 0;
 }
 
-/* Read the records in one hosted zone, and compare them with the wanted addresses. */
 static int
-read_zone(struct ocf_ctx *ctx, const struct record_params *p, const struct record *r,
-          const char *zone_id, struct route53_sets *ret_sets, struct record_changes *ret_plan,
-          struct err *e)
+read_links(struct ocf_ctx *ctx, struct err *e)
 {
-    struct record_changes_input in = {.name = r->name,
-                                      .zone_id = zone_id,
-                                      .sets = ret_sets,
-                                      .set_identifier = p->set_identifier,
-                                      .values = &r->values,
-                                      .ttl_s = p->ttl_ms / MS_PER_S};
-    int rc = route53_list_sets(&ctx->client.session, zone_id, r->name, ret_sets, ctx->deadline, e);
+    struct record *r = ctx->params;
+    int rc = 0;
 
-    return rc < 0 ? rc : record_changes_make(&in, ret_plan, e);
-}
-
-/* Store the records of a hosted zone. The function takes ownership of the memory in `sets`. */
-static void
-store_zone(struct record_zone *zone, const char *id, const struct route53_sets *sets)
-{
-    if (strcmp(zone->id, id) != 0) {
-        zone->change = (struct route53_change_info){.id = ""};
+    if (r->is_in_place) {
+        return 0; /* no link needs a change */
     }
-    (void)snprintf(zone->id, sizeof(zone->id), "%s", id);
-    route53_sets_done(&zone->sets);
-    zone->sets = *sets;
-}
-
-/*
- * Read the records in all hosted zones into `r`. If `refresh` is true, cached zone ids are not
- * used.
- */
-static int
-read_zones(struct ocf_ctx *ctx, const struct record_params *p, const char *zone, bool refresh,
-           struct record *r, struct err *e)
-{
-    char ids[HOSTED_ZONE_MAX][ROUTE53_ID_MAX];
-    size_t n = 0;
-    int rc = find_zones(ctx, p, zone, refresh, ids, &n, e);
-
-    for (size_t i = 0; rc == 0 && i < n; i++) {
-        struct route53_sets sets = {.n = 0};
-
-        rc = read_zone(ctx, p, r, ids[i], &sets, &r->plans[i], e);
-        if (rc == 0) {
-            store_zone(&r->zones[i], ids[i], &sets);
-        } else {
-            route53_sets_done(&sets);
-        }
+    TRY(record_parse_names(r, e)); /* a stop has not checked the parameters */
+    TRY(record_find_wanted(ctx, e));
+    rc = read_zones(ctx, false, e);
+    if (rc == -ERR_NOT_FOUND && r->zone != NULL) {
+        *e = (struct err){0};
+        return read_zones(ctx, true, e); /* the zone may have been created anew, with another id */
     }
-    r->n_zones = rc < 0 ? r->n_zones : n;
-    return rc;
-}
-
-int
-record_read(struct ocf_ctx *ctx, const struct record_params *p, struct record *r, struct err *e)
-{
-    char zone[DNS_NAME_MAX];
-    int rc = parse_names(p, r->name, zone, e);
-
-    for (size_t i = 0; i < HOSTED_ZONE_MAX; i++) {
-        r->plans[i] =
-            (struct record_changes){.n_changes = 0}; /* a failed read must not leave old changes */
-    }
-    rc = rc < 0 ? rc : find_values(ctx, p, &r->values, e);
-    if (rc < 0) {
-        return rc;
-    }
-    rc = read_zones(ctx, p, zone, false, r, e);
-    if (rc == -ERR_NOT_FOUND && p->hosted_zone_id == NULL) {
-        rc = read_zones(ctx, p, zone, true, r, e);
-    }
-    if (rc == -ERR_NOT_FOUND && p->hosted_zone_id != NULL) {
+    if (rc == -ERR_NOT_FOUND) {
         (void)snprintf(e->text, sizeof(e->text),
                        "hosted_zone_id=\"%.60s\": this account has no such hosted zone",
-                       p->hosted_zone_id);
+                       r->hosted_zone_id);
     }
     return rc;
 }
 
-enum ocf_state
-record_state(const struct record *r, struct err *why)
+/* When all records are right, a start waits for INSYNC, and a monitor makes its deeper checks. */
+static enum ocf_state
+verify(struct ocf_ctx *ctx, enum ocf_state local, struct err *why)
 {
-    enum ocf_state v = record_changes_state(r->plans, r->n_zones);
+    struct record *r = ctx->params;
+    enum ocf_state state = OCF_ACTIVE;
 
-    for (size_t i = r->n_zones; v != OCF_ACTIVE && i-- > 0;) {
-        if (r->plans[i].text[0] != '\0') {
-            (void)err_set(why, ERR_NOT_FOUND, "%s", r->plans[i].text);
-        }
+    if (ctx->operation != OCF_OP_START && ctx->operation != OCF_OP_RELOAD) {
+        return local == OCF_INACTIVE ? OCF_ACTIVE : checks_by_depth(ctx, why);
     }
-    return v;
+    if (r->wait_insync) {
+        state = insync_wait(ctx, why);
+    }
+    r->is_in_place = state != OCF_UNKNOWN;
+    return state;
 }
 
 /* --- writing --------------------------------------------------------------------------------- */
 
-/* Whether Route 53 says that the records of a type have a resource record set protection. */
-static bool
-is_protected(const struct err *e, const char *type)
+/* Replace the records that are not right, or delete those that have the wanted addresses. */
+static void
+call(struct ocf_ctx *ctx, const struct link *l, enum link_change change, bool dry_run,
+     struct aws_call *ret)
 {
-    char phrase[16];
-    size_t len = (size_t)snprintf(phrase, sizeof(phrase), "type %s", type);
-    const char *found = strstr(e->text, phrase);
+    struct record *r = ctx->params;
+    struct zone *z = &r->zones[l->index];
+    struct route53_batch *b = &z->batch;
 
-    while (found != NULL && strchr(" ,", found[len]) == NULL) {
-        found = strstr(found + len, phrase); /* "type A" is also the beginning of "type AAAA" */
-    }
-    return found != NULL;
-}
+    *b = (struct route53_batch){.zone_id = z->id, .name = r->host};
+    for (enum family f = 0; f < FAMILIES; f++) {
+        enum link_fit fit = fit_of(r, z, f);
 
-/*
- * Check whether a write was refused because the record is protected. If so, write the remedy into
- * the error, and return true.
- *
- * Route 53 returns InvalidChangeBatch for a protected record, and also for a record that has
- * changed since the read. Only the message shows the difference. A host name in the message cannot
- * look like the phrase, because it contains no blanks.
- *
- * Source: Route 53 Developer Guide, "Changing records that are protected".
- */
-static bool
-check_protection(const char *zone_id, const char *name, struct err *e)
-{
-    static const char *const types[RECORD_FAMILIES] = {"A", "AAAA"};
-    char protections[2 * DNS_NAME_MAX] = "";
-    size_t len = 0;
-
-    if (e->code != -ERR_CONFLICT || strstr(e->text, " is protected") == NULL) {
-        return false;
-    }
-    log_warning("%s: %s", zone_id, e->text);
-    for (size_t i = 0; i < RECORD_FAMILIES && len < sizeof(protections); i++) {
-        if (is_protected(e, types[i])) {
-            len += (size_t)snprintf(protections + len, sizeof(protections) - len,
-                                    " RecordName=%s,RecordType=%s", name, types[i]);
+        if (!is_managed(r, z, f)) {
+            continue;
+        }
+        if (dry_run) {
+            b->changes[b->n++] = route53_trial(types[f]);
+        } else if (change == LINK_TAKE && fit != LINK_RIGHT) {
+            b->changes[b->n++] = (struct route53_change){.old = z->of[f],
+                                                         .type = types[f],
+                                                         .values = r->wanted[f].items,
+                                                         .n_values = r->wanted[f].n,
+                                                         .ttl_s = wanted_ttl_s(r, z->of[f])};
+        } else if (change == LINK_RELEASE && (fit == LINK_RIGHT || fit == LINK_DRIFTED)) {
+            b->changes[b->n++] = (struct route53_change){.old = z->of[f]};
         }
     }
-    (void)snprintf(e->text, sizeof(e->text),
-                   "%.200s is protected: aws route53 delete-resource-record-set-protections "
-                   "--hosted-zone-id %s --protections%s",
-                   name, zone_id, protections);
-    e->code = -ERR_REJECTED;
-    return true;
+    route53_change_call(b, ret);
 }
 
 /*
- * Convert the error of a write. If the record or the zone has changed since the read, the error
- * becomes -ERR_UNCERTAIN, and the caller reads the records again.
+ * A conflict means that the record is not as the call says. A dry run expects this, a stop leaves
+ * such a record alone, and a start reads it again.
  */
-static int
-classify_write_error(struct record *r, struct err *e)
+static void
+settle(struct ocf_ctx *ctx, const struct link *l, enum link_change change, struct aws_call *c)
 {
-    bool has_changed = e->code == -ERR_CONFLICT && ++r->n_conflicts <= CONFLICTS_MAX;
+    struct record *r = ctx->params;
+    struct zone *z = &r->zones[l->index];
+    struct err *e = &c->error;
 
-    if (has_changed || e->code == -ERR_NOT_FOUND) {
+    route53_change_settle(c, &z->change);
+    untouchable_explain_protection(r, z, e);
+    r->is_denied = r->is_denied || e->code == -ERR_DENIED;
+    if (e->code == -ERR_CONFLICT && (!c->write || change == LINK_RELEASE)) {
+        log_info("%s: %s; record kept", z->id, e->text);
+        *e = (struct err){0};
+    } else if ((e->code == -ERR_CONFLICT && ++r->n_conflicts <= CONFLICTS_MAX) ||
+               (e->code == -ERR_NOT_FOUND && c->write)) {
         e->code = -ERR_UNCERTAIN;
     }
-    return e->code;
 }
 
-int
-record_write(struct ocf_ctx *ctx, struct record *r, struct err *e)
-{
-    int worst = 0;
-
-    for (size_t i = 0; i < r->n_zones; i++) {
-        struct record_zone *zone = &r->zones[i];
-        struct err error = {0};
-        int rc = 0;
-
-        if (r->plans[i].n_changes == 0) {
-            continue;
-        }
-        rc = route53_change_sets(&ctx->client.session, zone->id, r->name, r->plans[i].changes,
-                                 r->plans[i].n_changes, &zone->change, ctx->deadline, &error);
-        if (rc < 0) {
-            rc = check_protection(zone->id, r->name, &error) ? error.code
-                                                             : classify_write_error(r, &error);
-        }
-        log_info("%s: %s: %s", zone->id, r->plans[i].text, rc == 0 ? "written" : error.text);
-        if (rc < 0 && (worst == 0 || worst == -ERR_UNCERTAIN)) {
-            worst = rc;
-            *e = error;
-            (void)err_prefix(e, "%s", zone->id);
-        }
-    }
-    return worst;
-}
-
-int
-record_delete(struct ocf_ctx *ctx, const struct record_params *p, struct record *r, struct err *e)
-{
-    int rc = record_read(ctx, p, r, e);
-
-    for (size_t i = 0; rc == 0 && i < r->n_zones; i++) {
-        struct route53_change changes[RECORD_FAMILIES];
-        struct route53_change_info info;
-        size_t n = 0;
-
-        for (size_t f = 0; f < RECORD_FAMILIES; f++) {
-            if (r->plans[i].ours[f] != NULL) {
-                changes[n++] = (struct route53_change){.old = r->plans[i].ours[f]};
-            }
-        }
-        rc = n == 0 ? 0
-                    : route53_change_sets(&ctx->client.session, r->zones[i].id, r->name, changes, n,
-                                          &info, ctx->deadline, e);
-        if (rc < 0 && check_protection(r->zones[i].id, r->name, e)) {
-            rc = e->code;
-        }
-        if (rc == -ERR_CONFLICT) {
-            log_info("%s: %s; record kept, because it has changed", r->zones[i].id, e->text);
-            rc = 0;
-        }
-    }
-    return rc;
-}
-
-/* --- waiting --------------------------------------------------------------------------------- */
-
-static bool
-is_pending(const struct route53_change_info *change)
-{
-    return change->id[0] != '\0' && !change->in_sync;
-}
-
-static const struct record_zone *
-find_pending(const struct record *r)
-{
-    for (size_t i = 0; i < r->n_zones; i++) {
-        if (is_pending(&r->zones[i].change)) {
-            return &r->zones[i];
-        }
-    }
-    return NULL;
-}
-
-/*
- * Sleep until the next GetChange call. If no time is left for another call, sleep until the
- * deadline.
- */
-static int
-pause_before_check(struct deadline d, uint64_t pause_ms)
-{
-    uint64_t left_ms = deadline_left_ms(d);
-    int rc = 0;
-
-    if (pause_ms < left_ms) {
-        return deadline_sleep(d, pause_ms);
-    }
-    rc = left_ms > 1 ? deadline_sleep(d, left_ms - 1) : 0;
-    return rc < 0 ? rc : -ERR_DEADLINE;
-}
-
-/*
- * Return the next pause between two GetChange calls. The pause doubles up to CHECK_MAX_MS. If the
- * parameter insync_interval is longer than CHECK_MAX_MS, every pause has the length of
- * insync_interval.
- */
-static uint64_t
-next_pause(const struct record_params *p, uint64_t pause_ms)
-{
-    if (pause_ms * 2 <= CHECK_MAX_MS) {
-        return pause_ms * 2;
-    }
-    return p->insync_interval_ms > CHECK_MAX_MS ? p->insync_interval_ms : CHECK_MAX_MS;
-}
-
-/*
- * Get the status of one change. If IAM denies GetChange, treat the change as INSYNC.
- *
- * Returns false if Route 53 does not know the change. After a failover of its control plane, Route
- * 53 may have lost a change that it had accepted.
- */
-static bool
-check_change(struct ocf_ctx *ctx, struct record_zone *zone, struct err *why)
-{
-    struct err e = {0};
-    int rc =
-        route53_get_change(&ctx->client.session, zone->change.id, &zone->change, ctx->deadline, &e);
-
-    if (rc == -ERR_NOT_FOUND) {
-        (void)err_set(why, ERR_UNCERTAIN, "Route 53 has lost change %s in zone %s", zone->change.id,
-                      zone->id);
-        zone->change = (struct route53_change_info){.id = ""};
-        return false;
-    }
-    if (rc < 0 && err_class(rc) == ERR_CLASS_DENIED) {
-        ocf_warn(ctx, "record written; cannot check whether the change is INSYNC", &e);
-        zone->change.in_sync = true;
-    } else if (rc < 0 && rc != -ERR_DEADLINE && deadline_left_ms(ctx->deadline) > 0) {
-        *why = e; /* after the deadline, *why stays "still PENDING" */
-    }
-    return true;
-}
-
-enum ocf_state
-record_wait_until_in_sync(struct ocf_ctx *ctx, const struct record_params *p, struct record *r,
-                          struct err *why)
-{
-    uint64_t pause_ms = p->insync_interval_ms;
-
-    *why = (struct err){0};
-    for (;;) {
-        const struct record_zone *pending = find_pending(r);
-
-        if (pending == NULL) {
-            *why = (struct err){0};
-            return OCF_ACTIVE;
-        }
-        if (why->code == 0) {
-            (void)err_set(why, ERR_NOT_FOUND, "Route 53 change %s in zone %s is still PENDING",
-                          pending->change.id, pending->id);
-        }
-        if (pause_before_check(ctx->deadline, pause_ms) < 0) {
-            return OCF_PROPAGATING;
-        }
-        pause_ms = next_pause(p, pause_ms);
-        *why = (struct err){0};
-        for (size_t i = 0; i < r->n_zones; i++) {
-            if (is_pending(&r->zones[i].change) && !check_change(ctx, &r->zones[i], why)) {
-                return OCF_UNKNOWN;
-            }
-        }
-    }
-}
-
-/* --- checks of OCF_CHECK_LEVEL 10 and 20 ----------------------------------------------------- */
-
-/*
- * Whether the resolver answers with a record of this zone. If a Route 53 Profile makes a private
- * zone visible in the VPC, GetHostedZone does not show it.
- */
-static bool
-is_resolved(const struct ocf_ctx *ctx, const struct record_params *p, const char *name,
-            const struct route53_sets *sets)
-{
-    for (size_t i = 0; i < sets->n; i++) {
-        const struct route53_set *set = &sets->items[i];
-        struct addr_list answer = {.n = 0};
-        struct err ignored = {0};
-
-        if (set->n_values > 0 && set->values[0].family != 0 &&
-            dns_addresses(&p->resolver, name, set->values[0].family, ctx->deadline, &answer,
-                          &ignored) == 0 &&
-            addr_list_has(&answer, &set->values[0])) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static enum ocf_state
-check_zone(struct ocf_ctx *ctx, const struct record_params *p, const struct record *r, size_t i,
-           const struct instance_nic *nic, struct err *why)
-{
-    const char *zone_id = r->zones[i].id;
-    struct route53_zone zone = {.in_vpc = false};
-    int rc =
-        route53_get_zone(&ctx->client.session, zone_id, nic->vpc_id, &zone, ctx->deadline, why);
-
-    if (rc < 0) {
-        return rc == -ERR_NOT_FOUND ? OCF_DEGRADED : OCF_UNKNOWN;
-    }
-    if (!dns_name_is_within(r->name, zone.name)) {
-        (void)err_set(why, ERR_PARAM, "%.200s is not in zone %s (%.200s): set another zone",
-                      r->name, zone_id, zone.name);
-        return OCF_DEGRADED;
-    }
-    if (zone.is_private && !zone.in_vpc && !is_resolved(ctx, p, r->name, &r->zones[i].sets)) {
-        (void)err_set(
-            why, ERR_PARAM_LOCAL,
-            "private zone %s is not associated with %s: aws route53 "
-            "associate-vpc-with-hosted-zone --hosted-zone-id %s --vpc VPCRegion=%s,VPCId=%s",
-            zone_id, nic->vpc_id, zone_id, ctx->client.session.region, nic->vpc_id);
-        return OCF_DEGRADED;
-    }
-    return OCF_ACTIVE;
-}
-
-/*
- * Look for a record of an address family in which this node has no address. Such a record points to
- * another node.
- */
-static enum ocf_state
-check_leftover(const struct record *r, size_t i, struct err *why)
-{
-    const struct route53_set *set = r->plans[i].leftover;
-
-    if (set == NULL || !r->values.from_interface) {
-        return OCF_ACTIVE;
-    }
-    (void)err_set(why, ERR_PARAM_LOCAL,
-                  "%s record %.200s in %s points elsewhere: assign an %s address, or delete it",
-                  set->type, r->name, r->zones[i].id,
-                  strcmp(set->type, "A") == 0 ? "IPv4" : "IPv6");
-    return OCF_DEGRADED;
-}
-
-void
-record_warn_of_leftover(const struct ocf_ctx *ctx, const struct record *r)
-{
-    for (size_t i = 0; i < r->n_zones; i++) {
-        struct err why = {0};
-
-        if (check_leftover(r, i, &why) != OCF_ACTIVE) {
-            ocf_warn(ctx, "started, but some clients may reach another node", &why);
-        }
-    }
-}
-
-enum ocf_state
-record_check_zones(struct ocf_ctx *ctx, const struct record_params *p, const struct record *r,
-                   struct err *why)
-{
-    struct instance_nic nic = {0};
-    struct ec2_instance *node = NULL;
-    enum ocf_state v = OCF_ACTIVE;
-    int rc = ocf_ec2_instance(ctx, &node, why);
-
-    rc = rc < 0 ? rc : instance_nic(node, p->interface, ctx->deadline, &nic, why);
-    if (rc < 0) {
-        return OCF_UNKNOWN;
-    }
-    for (size_t i = 0; v == OCF_ACTIVE && i < r->n_zones; i++) {
-        v = check_zone(ctx, p, r, i, &nic, why);
-        v = v == OCF_ACTIVE ? check_leftover(r, i, why) : v;
-    }
-    return v;
-}
-
-/* Whether the answer contains exactly the addresses in `values`. */
-static bool
-has_exactly(const struct addr_list *answer, const struct param_addresses *values)
-{
-    for (size_t i = 0; i < values->n; i++) {
-        if (!addr_list_has(answer, &values->items[i])) {
-            return false;
-        }
-    }
-    return answer->n == values->n;
-}
-
-enum ocf_state
-record_check_answer(const struct ocf_ctx *ctx, const struct record_params *p,
-                    const struct record *r, struct err *why)
-{
-    for (size_t f = 0; f < RECORD_FAMILIES; f++) {
-        const struct param_addresses *values = &r->values.of[f];
-        struct addr_list answer = {.n = 0};
-        char server[ADDR_TEXT_MAX];
-        char first[ADDR_TEXT_MAX];
-
-        if (r->plans[0].ours[f] == NULL) {
-            continue; /* the record of this family does not point to this node */
-        }
-        if (dns_addresses(&p->resolver, r->name, families[f], ctx->deadline, &answer, why) < 0) {
-            return OCF_DEGRADED;
-        }
-        if (p->set_identifier != NULL ? answer.n > 0 : has_exactly(&answer, values)) {
-            continue;
-        }
-        (void)err_set(why, ERR_NOT_FOUND, "resolver %s returns %s for %.200s%s",
-                      addr_text(&p->resolver, server),
-                      answer.n == 0 ? "no address" : addr_text(&answer.items[0], first), r->name,
-                      answer.n == 0 ? "" : ": it may be cached until its TTL ends");
-        return OCF_DEGRADED;
-    }
-    return OCF_ACTIVE;
-}
-
-/* --- preflight ------------------------------------------------------------------------------- */
-
-static void
-preflight_values(struct ocf_ctx *ctx, const struct record_params *p)
-{
-    struct record_values values = {.from_interface = false};
-    struct err e = {0};
-    int rc = find_values(ctx, p, &values, &e);
-
-    if (rc < 0) {
-        ocf_finding_of(ctx, "value", &e);
-    }
-    for (size_t f = 0; rc == 0 && f < RECORD_FAMILIES; f++) {
-        char text[ADDR_TEXT_MAX];
-
-        if (values.of[f].n > 0) {
-            ocf_finding(ctx, 0, "value %s%s", addr_text(&values.of[f].items[0], text),
-                        values.of[f].n > 1 ? " and others" : "");
-        }
-    }
-}
-
-/* Report the hosted zones that the parameters select. Returns 0 or the error. */
-static int
-preflight_zones(struct ocf_ctx *ctx, const struct record_params *p)
-{
-    char ids[HOSTED_ZONE_MAX][ROUTE53_ID_MAX];
-    char name[DNS_NAME_MAX];
-    char zone[DNS_NAME_MAX];
-    struct err e = {0};
-    size_t n = 0;
-    int rc = parse_names(p, name, zone, &e);
-
-    rc = rc < 0 ? rc : find_zones(ctx, p, zone, true, ids, &n, &e);
-    if (rc < 0) {
-        ocf_finding_of(ctx, "hosted zone", &e);
-    }
-    for (size_t i = 0; rc == 0 && i < n; i++) {
-        ocf_finding(ctx, 0, "hosted zone %s%s", ids[i],
-                    p->hosted_zone_id == NULL ? ", the only one of this name and visibility" : "");
-    }
-    return rc;
-}
-
-/* Check whether GetChange is permitted, by asking for a change that does not exist. */
-static void
-preflight_get_change(struct ocf_ctx *ctx)
-{
-    struct route53_change_info info;
-    struct err e = {0};
-    int rc = route53_get_change(&ctx->client.session, NO_CHANGE, &info, ctx->deadline, &e);
-
-    e.code = rc == -ERR_NOT_FOUND ? 0 : rc;
-    ocf_finding_of(ctx, "route53:GetChange", &e);
-}
-
-/* Check whether the records can be changed: IAM may deny it, and a record may be protected. */
-static void
-preflight_writes(struct ocf_ctx *ctx, const struct record *r)
-{
-    size_t n_refused = 0;
-
-    for (size_t i = 0; i < r->n_zones; i++) {
-        const char *id = r->zones[i].id;
-        struct err e = {0};
-        int rc = route53_try_change(&ctx->client.session, id, r->name, r->values.of[0].n > 0,
-                                    r->values.of[1].n > 0, ctx->deadline, &e);
-
-        if (rc < 0 && (check_protection(id, r->name, &e) || rc != -ERR_CONFLICT)) {
-            ocf_finding_of(ctx, id, &e);
-            n_refused++;
-        }
-    }
-    if (n_refused == 0) {
-        ocf_finding(ctx, 0,
-                    "route53:ChangeResourceRecordSets is not denied: asked to change a record that "
-                    "does not exist, as it has no dry run");
-    }
-}
-
-void
-record_preflight(struct ocf_ctx *ctx, const struct record_params *p, struct record *r)
-{
-    struct err e = {0};
-    int rc = 0;
-
-    preflight_values(ctx, p);
-    if (preflight_zones(ctx, p) < 0) {
-        return;
-    }
-    rc = record_read(ctx, p, r, &e);
-    if (rc == -ERR_PARAM_LOCAL) {
-        return; /* preflight_values() has reported the missing address */
-    }
-    if (rc == -ERR_NOT_FOUND) {
-        e.code = -ERR_PARAM_LOCAL;
-    }
-    ocf_finding_of(ctx, "route53:ListResourceRecordSets", &e);
-    if (rc < 0) {
-        return;
-    }
-    for (size_t i = 0; i < r->n_zones; i++) {
-        ocf_finding(ctx, 0, "%s",
-                    r->plans[i].text[0] != '\0' ? r->plans[i].text : "record points to this node");
-    }
-    (void)record_check_zones(ctx, p, r, &e);
-    ocf_finding_of(ctx, "hosted zone contains the name and is visible in this VPC", &e);
-    if (p->wait_insync) {
-        preflight_get_change(ctx);
-    }
-    preflight_writes(ctx, r);
-}
+const struct link_ops record_links = {
+    .read = read_links,
+    .call = call,
+    .settle = settle,
+    .verify = verify,
+    .plural = "zones",
+    .instead_of_dry_run = "asked to change a record that does not exist",
+};

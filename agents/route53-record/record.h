@@ -2,147 +2,161 @@
 #ifndef OCF_AWS_RECORD_H
 #define OCF_AWS_RECORD_H
 
-#include "changes.h"
-#include "hosted_zone.h"
+#include "aws/route53.h"
+#include "ocf/agent.h"
 
 /*
- * Manages the Route 53 records that point a host name to this node. Finds the hosted zones and the
- * wanted addresses, compares and writes the records, and waits until all name servers have the
- * changes.
+ * The Route 53 records that point a host name to this node. The functions that take a struct
+ * ocf_ctx find the struct record in its member `params`.
  */
 
-/*
- * The words that the parameter `value` accepts instead of addresses, in the order of the member
- * `allowed` in record_rows.
- */
-enum record_word { RECORD_PRIVATE = 1, RECORD_PUBLIC };
+#define ZONES_PER_NAME 2 /* a private and a public zone */
 
-/* The parameters of the resource. */
-struct record_params {
+enum family { FAMILY_IPV4, FAMILY_IPV6, FAMILIES }; /* A records and AAAA records */
+
+/* The words of the parameters zone_visibility and value, in the order of `allowed` in params.c. */
+enum zone_visibility { ZONE_PRIVATE, ZONE_PUBLIC, ZONE_BOTH };
+enum value_word { VALUE_ADDRESSES, VALUE_PRIVATE, VALUE_PUBLIC };
+
+/* A hosted zone that has the records. */
+struct zone {
+    char id[ROUTE53_ID_MAX];
+    struct route53_sets sets;               /* all records of the host name, from the last read */
+    const struct route53_set *of[FAMILIES]; /* those that may be changed; NULL: there is none */
+    struct route53_batch batch;
+    struct route53_change_info change; /* last write of this action; `id` is "" if there was none */
+};
+
+struct record {
+    /* The parameters. */
+    struct aws_params aws;
     const char *name;
     const char *hosted_zone_id;
     const char *zone;
-    int visibility;               /* a value of enum hosted_zone_visibility */
-    struct param_addresses value; /* addresses, or a value of enum record_word */
+    int visibility; /* a value of enum zone_visibility */
+    struct param_addresses value;
     uint64_t ttl_ms;
     const char *set_identifier;
-    const char *interface; /* parameter `interface`, defined in aws_params_interface_rows */
+    const char *interface;
     bool wait_insync;
     uint64_t insync_interval_ms;
     struct addr resolver;
     bool delete_on_stop;
+
+    /* What this action has found out. */
+    char host[DNS_NAME_MAX];           /* `name` in canonical form */
+    char zone_name[DNS_NAME_MAX];      /* `zone` in canonical form */
+    struct addr_list wanted[FAMILIES]; /* the addresses that the records must have */
+    struct zone zones[ZONES_PER_NAME];
+    size_t n_zones;
+    unsigned n_conflicts; /* writes refused because a record had changed since the read */
+    bool is_denied;       /* IAM has denied a write */
+    bool is_in_place;     /* a start or reload has seen all records right, and reads no more */
+    bool was_active;      /* the resource was active on this node before the stop */
 };
 
-/*!
- * \brief The definitions of the parameters in struct record_params
- *
- * To use them in a struct param_table, set `base` to the offset of struct record_params in the
- * agent's struct.
- */
+/* --- params.c --------------------------------------------------------------------------------- */
+
 extern const struct param record_rows[];
 
-/*! \brief Check the parameters without sending a request. Returns 0 or -ERR_PARAM. */
-int record_check(const struct record_params *p, struct err *e) OCF_MUST_CHECK;
+/*!
+ * \brief Set `host`, `n_zones`, and `zone_name` or the id of the only zone
+ *
+ * \return 0 or -ERR_PARAM
+ */
+int record_parse_names(struct record *r, struct err *e) OCF_MUST_CHECK;
 
-/* A hosted zone that contains the records. */
-struct record_zone {
-    char id[ROUTE53_ID_MAX];
-    struct route53_sets sets;          /* records of the host name, from the last read */
-    struct route53_change_info change; /* last write of this action; `id` is "" if there was none */
-};
+/*! \brief The callback check() of struct ocf_agent. */
+int record_check(struct ocf_ctx *ctx, struct err *e) OCF_MUST_CHECK;
 
-/* The result of the last read, and the writes of this action. */
-struct record {
-    char name[DNS_NAME_MAX];
-    struct record_values values;
-    struct record_zone zones[HOSTED_ZONE_MAX];
-    struct record_changes plans[HOSTED_ZONE_MAX];
-    size_t n_zones;
-    unsigned n_conflicts; /* number of writes refused because a record had changed since the read */
-};
+/*! \brief Whether an error says that the parameters do not fit the zones or their records. */
+bool record_is_misconfigured(const struct err *e);
 
-void record_done(struct record *r);
+/* --- hosted_zone.c ---------------------------------------------------------------------------- */
 
 /*!
- * \brief Read the records in all hosted zones, and compare them with the wanted addresses
+ * \brief Set up the session, and set the ids of the zones; the private zone comes first
  *
- * If the caches are filled, this function sends one request to Route 53 for each zone, and at most
- * one request to IMDS.
+ * \param[in] refresh  do not use cached ids
  *
- * \return 0; -ERR_PARAM if the user must change a parameter or a record, see record_changes_make()
- *         and hosted_zone_find(); -ERR_NOT_FOUND if the zone does not exist; -ERR_PARAM_LOCAL if
- *         this node has no address for the record; else as for aws_call_all()
+ * \return 0; -ERR_PARAM_LOCAL if this node's account has no such zone, or several; else as
+ *         aws_call_all() and ocf_nic()
  */
-int record_read(struct ocf_ctx *ctx, const struct record_params *p, struct record *r,
-                struct err *e) OCF_MUST_CHECK;
+int hosted_zone_find(struct ocf_ctx *ctx, bool refresh, struct err *e) OCF_MUST_CHECK;
 
-/*!
- * \brief Return the state that record_read() has found
- *
- * \param[out] why  the reason, unless the state is ACTIVE
+/* --- record.c --------------------------------------------------------------------------------- */
+
+/*
+ * A read sends one request to Route 53 for each zone, if the caches are filled. It fails with
+ * -ERR_PARAM if the user must change a parameter or a record, and with -ERR_NOT_FOUND if the zone
+ * does not exist.
  */
-enum ocf_state record_state(const struct record *r, struct err *why);
+extern const struct link_ops record_links;
 
-/*!
- * \brief Write the changes that record_read() has planned, with one request for each hosted zone
- *
- * If the write in one zone fails, the other zone is still written.
- *
- * \return 0 if Route 53 accepted all changes; -ERR_UNCERTAIN if the records must be read again,
- *         because an answer was lost or a record had changed since the read; -ERR_CONFLICT if a
- *         record keeps changing; else as for aws_call_all()
+/*! \brief Set `wanted`. Returns 0; -ERR_PARAM_LOCAL if this node has no such address; or an error
+ *         of IMDS. */
+int record_find_wanted(struct ocf_ctx *ctx, struct err *e) OCF_MUST_CHECK;
+
+/*! \brief Whether a list has the wanted addresses, in any order, and no others. */
+bool record_has_exactly(const struct addr_list *list, const struct addr_list *wanted);
+
+/* --- untouchable.c ---------------------------------------------------------------------------- */
+
+/*! \brief Check a CNAME record, or one of the type to be written. Returns 0 or -ERR_PARAM. */
+int untouchable_check(const struct record *r, const struct zone *z, const struct route53_set *set,
+                      struct err *e) OCF_MUST_CHECK;
+
+/*! \brief If a write has failed because of a protection, make \p e -ERR_REJECTED with the remedy.
  */
-int record_write(struct ocf_ctx *ctx, struct record *r, struct err *e) OCF_MUST_CHECK;
+void untouchable_explain_protection(const struct record *r, const struct zone *z, struct err *e);
 
-/*! \brief Delete the records that have the wanted addresses. Other records stay. */
-int record_delete(struct ocf_ctx *ctx, const struct record_params *p, struct record *r,
-                  struct err *e) OCF_MUST_CHECK;
+/* --- insync.c --------------------------------------------------------------------------------- */
 
 /*!
  * \brief Wait until all name servers have the changes that this action has written
- *
- * Calls GetChange after the time in the parameter `insync_interval`, and then again with growing
- * pauses, because Route 53 allows only 10 requests per second for the whole account.
  *
  * \param[out] why  the change that is still PENDING, or the error of GetChange
  *
  * \return ACTIVE if all changes are INSYNC; PROPAGATING if the deadline or a signal came first;
  *         UNKNOWN if Route 53 has lost a change, so that the records must be read again
  */
-enum ocf_state record_wait_until_in_sync(struct ocf_ctx *ctx, const struct record_params *p,
-                                         struct record *r, struct err *why);
+enum ocf_state insync_wait(struct ocf_ctx *ctx, struct err *why);
+
+/* --- resolver.c ------------------------------------------------------------------------------- */
 
 /*!
- * \brief Print a warning for each record of an address family in which this node has no address
+ * \brief Ask one DNS server for the addresses of a host name, with the resolver of libc
  *
- * Such a record points to another node.
+ * Only UDP is used, because libc has no timeout for TCP. With EDNS, all addresses of a record fit
+ * into one UDP answer. If the server does not answer, the two attempts take 3 s. So no query is
+ * sent if less than 3.5 s are left until the deadline.
+ *
+ * \param[in]  name    canonical host name (see aws/dns_name.h); no search domain is appended
+ * \param[in]  family  AF_INET or AF_INET6
+ * \param[out] ret     the addresses, also if the name is a CNAME; empty if the name does not exist
+ *                     or has no address of this family
+ *
+ * \return 0; -ERR_TIMEOUT; -ERR_SERVICE for SERVFAIL or REFUSED; -ERR_MALFORMED; -ERR_TOO_BIG for a
+ *         truncated answer; -ERR_DEADLINE; -ERR_SYSTEM
+ *
+ * Source: resolver(3); RFC 1035.
  */
-void record_warn_of_leftover(const struct ocf_ctx *ctx, const struct record *r);
+int dns_addresses(const struct addr *server, const char *name, int family, struct deadline d,
+                  struct addr_list *ret, struct err *e) OCF_MUST_CHECK;
+
+/* --- checks.c --------------------------------------------------------------------------------- */
+
+/*! \brief Make the checks of OCF_CHECK_LEVEL 10 and 20. Returns ACTIVE, DEGRADED or UNKNOWN. */
+enum ocf_state checks_by_depth(struct ocf_ctx *ctx, struct err *why);
 
 /*!
- * \brief Do the check of a monitor with OCF_CHECK_LEVEL=10
+ * \brief Look for a record of an address family in which this node has no address
  *
- * Each hosted zone must contain the host name. A private zone must be associated with this node's
- * VPC, or the resolver must answer with its record. If this node has no IPv4 or no IPv6 address,
- * there must be no record of that family, because such a record would point to another node.
- *
- * \return ACTIVE, DEGRADED or UNKNOWN
+ * \return 0; -ERR_PARAM_LOCAL if there is one: it points to another node
  */
-enum ocf_state record_check_zones(struct ocf_ctx *ctx, const struct record_params *p,
-                                  const struct record *r, struct err *why);
+int checks_leftover(const struct record *r, const struct zone *z, struct err *e) OCF_MUST_CHECK;
 
-/*!
- * \brief Do the check of a monitor with OCF_CHECK_LEVEL=20: ask the resolver for the host name
- *
- * If the record has a routing policy, the resolver may answer with any record of the host name.
- * Then every answer that contains an address is accepted.
- *
- * \return ACTIVE if the resolver answers with the wanted addresses, else DEGRADED
- */
-enum ocf_state record_check_answer(const struct ocf_ctx *ctx, const struct record_params *p,
-                                   const struct record *r, struct err *why);
-
-/*! \brief Check addresses, hosted zones, records and permissions, and print the findings. */
-void record_preflight(struct ocf_ctx *ctx, const struct record_params *p, struct record *r);
+/*! \brief The callback preflight() of struct ocf_agent. */
+void checks_preflight(struct ocf_ctx *ctx);
 
 #endif

@@ -15,7 +15,8 @@
  * is ten calls per second for the whole AWS account.
  */
 
-#define ROUTE53_ID_MAX 33 /* size of the id of a zone or a change, without "/hostedzone/" etc. */
+#define ROUTE53_ID_MAX   33 /* size of the id of a zone or a change, without "/hostedzone/" etc. */
+#define ROUTE53_PATH_MAX 80 /* size of the path of a request with such an id */
 
 /*!
  * \brief Copy the id of a zone or a change, without a leading "/hostedzone/" or "/change/"
@@ -44,7 +45,7 @@ void route53_zones_done(struct route53_zones *z);
  * AWS lists zones in the order of their reversed labels ("com.example.db"), beginning with \p name.
  * Pages are read until another name follows.
  *
- * \param[out] ret  untouched on failure; free with route53_zones_done()
+ * \param[out] ret  must be empty; free with route53_zones_done(), also after a failure
  *
  * Source: Route 53 API Reference, ListHostedZonesByName.
  */
@@ -71,11 +72,10 @@ struct route53_set {
     char *set_identifier; /* NULL for a simple record, which has no routing policy */
     bool has_values;      /* false: the set is an alias, or belongs to a traffic policy */
     uint64_t ttl_s;
-    struct addr *values; /* values of the records; family 0 for a value that is not an IP address */
-    size_t n_values;
-    char *before; /* XML elements that come before TTL and ResourceRecords */
-    char *data;   /* XML elements TTL and ResourceRecords */
-    char *after;  /* XML elements that come after TTL and ResourceRecords */
+    struct addr_list values; /* the first values; family 0 for one that is not an IP address */
+    struct buf before;       /* XML elements that come before TTL and ResourceRecords */
+    struct buf data;         /* XML elements TTL and ResourceRecords */
+    struct buf after;        /* XML elements that come after TTL and ResourceRecords */
 };
 
 struct route53_sets {
@@ -91,7 +91,7 @@ void route53_sets_done(struct route53_sets *sets);
  * One call reads up to 16 record sets. The result includes changes that Route 53 has accepted but
  * not yet sent to all its name servers (PENDING).
  *
- * \param[out] ret  untouched on failure; free with route53_sets_done()
+ * \param[out] ret  must be empty; free with route53_sets_done(), also after a failure
  *
  * \return 0; -ERR_NOT_FOUND when the zone does not exist; other errors as aws_call_all()
  *
@@ -111,6 +111,25 @@ struct route53_change {
     const struct addr *values; /* values of the new set */
     size_t n_values;           /* number of new values; 0: only delete the old set */
     uint64_t ttl_s;            /* TTL of the new set */
+    bool is_trial;             /* see route53_trial() */
+};
+
+/*!
+ * \brief A change of the records of type "A" or "AAAA" that only shows the permission for it
+ *
+ * Route 53 has no dry run. This change deletes a record that does not exist, and creates the same
+ * record again, so Route 53 refuses it with -ERR_CONFLICT. If this record did exist, it would stay
+ * as it is.
+ */
+struct route53_change route53_trial(const char *type);
+
+/* Changes of the A and AAAA records of a name in one zone. */
+struct route53_batch {
+    const char *zone_id;
+    const char *name;
+    struct route53_change changes[2];
+    size_t n;
+    char path[ROUTE53_PATH_MAX]; /* memory for route53_change_call() */
 };
 
 struct route53_change_info {
@@ -119,43 +138,33 @@ struct route53_change_info {
 };
 
 /*!
- * \brief Make all changes to the record sets of a name, or none (ChangeResourceRecordSets)
+ * \brief Set up a call that makes all changes of a batch, or none (ChangeResourceRecordSets)
  *
  * A change is a DELETE of the old set, exactly as it was read, and a CREATE of the new set. UPSERT
  * is never used. If somebody else has changed the set since it was read, Route 53 refuses the whole
- * request.
+ * request with -ERR_CONFLICT (InvalidChangeBatch). If the zone does not exist, the error is
+ * -ERR_NOT_FOUND.
  *
- * \return 0; -ERR_CONFLICT when Route 53 has refused the changes (InvalidChangeBatch);
- *         -ERR_NOT_FOUND when the zone does not exist; other errors as aws_call_all()
+ * \param[in] batch  must stay valid until the call is done
  *
  * Source: Route 53 API Reference, ChangeResourceRecordSets, "Change Batches and Transactional
  * Changes".
  */
-int route53_change_sets(struct aws_session *s, const char *zone_id, const char *name,
-                        const struct route53_change *changes, size_t n,
-                        struct route53_change_info *ret, struct deadline d,
-                        struct err *e) OCF_MUST_CHECK;
+void route53_change_call(struct route53_batch *batch, struct aws_call *ret);
 
 /*!
- * \brief Check the permission to change the A and AAAA records of a name, without a change
- *        (ChangeResourceRecordSets)
+ * \brief Read the answer to such a call, if it has one
  *
- * Route 53 has no dry run. For this reason, the function sends a real request that Route 53
- * refuses: the request deletes a record that does not exist, and creates the same record again. If
- * this record did exist, it would stay as it is.
+ * If the answer cannot be understood, the error of the call becomes -ERR_UNCERTAIN.
  *
- * \param[in] ipv4  check the permission for A records
- * \param[in] ipv6  check the permission for AAAA records
- *
- * \return as route53_change_sets(): -ERR_CONFLICT when the caller has the permission
+ * \param[out] ret  untouched on failure
  */
-int route53_try_change(struct aws_session *s, const char *zone_id, const char *name, bool ipv4,
-                       bool ipv6, struct deadline d, struct err *e) OCF_MUST_CHECK;
+void route53_change_settle(struct aws_call *c, struct route53_change_info *ret);
 
 /*!
  * \brief Read whether all name servers have a change (GetChange)
  *
- * \param[in] id  id of the change, from route53_change_sets()
+ * \param[in] id  id of the change, from route53_change_settle()
  *
  * \return 0; -ERR_NOT_FOUND when the change does not exist; other errors as aws_call_all()
  */

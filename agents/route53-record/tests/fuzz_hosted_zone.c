@@ -5,8 +5,7 @@
  */
 #include "tests/fuzz.h"
 
-#include "../hosted_zone.h"
-#include "base/state.h"
+#include "../record.h"
 
 FUZZ_XML_MUTATOR
 
@@ -14,51 +13,38 @@ FUZZ_XML_MUTATOR
 /* Without profile, credentials_file and endpoint_url. */
 #define KEY(visibility) "route53-zone\n" visibility "\n" NAME "\n\n\n"
 
-static const char *const keys[HOSTED_ZONE_MAX] = {KEY("private"), KEY("public")};
+static const char *const keys[ZONES_PER_NAME] = {KEY("private"), KEY("public")};
 
-static const struct hosted_zone_query query = {
-    .name = NAME, .visibility = HOSTED_ZONE_BOTH, .interface = FAKE_LINK};
-
+/* The ids must be valid, and a second search must find the same in the cache. */
 static void
-check_ids(char ids[HOSTED_ZONE_MAX][ROUTE53_ID_MAX], size_t n, struct buf *trace)
+check_ids(struct ocf_ctx *ctx, struct buf *trace)
 {
-    char id[ROUTE53_ID_MAX];
+    const struct record *r = ctx->params;
+    char ids[ZONES_PER_NAME][ROUTE53_ID_MAX];
+    struct err e = {0};
 
-    FUZZ_CHECK(n == HOSTED_ZONE_MAX);
-    for (size_t i = 0; i < n; i++) {
-        FUZZ_CHECK(route53_id(ids[i], id) && strcmp(ids[i], id) == 0);
+    for (size_t i = 0; i < ZONES_PER_NAME; i++) {
+        FUZZ_CHECK(route53_id(r->zones[i].id, ids[i]) && strcmp(r->zones[i].id, ids[i]) == 0);
         fuzz_word(ids[i]);
         fuzz_say(trace, "%s\n", ids[i]);
     }
-}
-
-/* The second search must find the same ids in the cache. */
-static void
-find_again(struct ocf_ctx *ctx, char before[HOSTED_ZONE_MAX][ROUTE53_ID_MAX])
-{
-    char ids[HOSTED_ZONE_MAX][ROUTE53_ID_MAX];
-    struct err e = {0};
-    size_t n = 0;
-
     (void)fuzz_answers("-TLS", strlen("-TLS"));
-    FUZZ_CHECK(hosted_zone_find(ctx, &query, ids, &n, &e) == 0 && n == HOSTED_ZONE_MAX);
-    for (size_t i = 0; i < n; i++) {
-        FUZZ_CHECK(strcmp(ids[i], before[i]) == 0);
-    }
+    FUZZ_CHECK(hosted_zone_find(ctx, false, &e) == 0);
+    FUZZ_CHECK(strcmp(r->zones[0].id, ids[0]) == 0 && strcmp(r->zones[1].id, ids[1]) == 0);
 }
 
 void
 fuzz_run(const char *text, size_t len, struct buf *trace)
 {
-    char ids[HOSTED_ZONE_MAX][ROUTE53_ID_MAX];
+    struct record r = {.name = NAME, .zone = NAME, .visibility = ZONE_BOTH, .interface = FAKE_LINK};
     const char *rest = text;
     size_t rest_len = len;
     struct err e = {0};
-    size_t n = 0;
     FAKE_INSTANCE ctx;
-    int rc = 0;
 
     fuzz_node(&ctx);
+    ctx.params = &r;
+    FUZZ_CHECK(record_parse_names(&r, &e) == 0);
     for (size_t i = 0; i < ARRAY_LEN(keys); i++) {
         const char *piece = NULL;
         size_t piece_len = 0;
@@ -68,15 +54,9 @@ fuzz_run(const char *text, size_t len, struct buf *trace)
         }
     }
     (void)fuzz_answers(rest == NULL ? "" : rest, rest_len);
-    rc = hosted_zone_find(&ctx, &query, ids, &n, &e);
-    if (rc == 0) {
-        check_ids(ids, n, trace);
-        find_again(&ctx, ids);
+    if (hosted_zone_find(&ctx, false, &e) == 0) {
+        check_ids(&ctx, trace);
     } else {
-        fuzz_error(trace, rc, &e);
-    }
-    hosted_zone_forget(&ctx, &query);
-    for (size_t i = 0; i < ARRAY_LEN(keys); i++) {
-        FUZZ_CHECK(state_has(&ctx.cache, keys[i], &e) == 0);
+        fuzz_error(trace, e.code, &e);
     }
 }

@@ -5,7 +5,7 @@
  */
 #include "tests/fuzz.h"
 
-#include "../resolver.h"
+#include "../record.h"
 
 #include <arpa/nameser.h>
 #include <netdb.h>

@@ -46,20 +46,21 @@
                   "</Status></ChangeInfo></GetChangeResponse>"                                     \
     }
 
-static struct param_addresses
-addresses(const char *first, const char *second)
+/* Set the parameter `value`, such as "10.0.1.10 2001:db8::10". */
+static void
+set_value(struct record *r, const char *text)
 {
-    struct param_addresses a = {.n = 0};
+    const struct param *p = record_rows;
 
-    assert_true(addr_parse(first, &a.items[a.n++]));
-    assert_true(second == NULL || addr_parse(second, &a.items[a.n++]));
-    return a;
+    while (strcmp(p->name, "value") != 0) {
+        p++;
+    }
+    assert_int_equal(param_set(p, text, r, NULL), 0);
 }
 
-/* The data that an agent keeps between its callbacks, and the reason of the last result. */
+/* An action of the agent, and the reason of its last result. */
 struct name {
     struct ocf_ctx ctx;
-    struct record_params p;
     struct record r;
     struct err why;
 };
@@ -68,52 +69,77 @@ struct name {
 static struct name *
 new_name(struct fake *f)
 {
-    struct name *n = calloc(1, sizeof(*n));
+    static const struct ocf_agent agent = {.metadata.name = "test", .links = &record_links};
+    struct name *n = NEW(struct name, 1);
 
-    assert_non_null(n);
-    n->p = (struct record_params){.name = "DB.corp.example",
-                                  .zone = "corp.example",
-                                  .visibility = HOSTED_ZONE_PRIVATE,
-                                  .value = addresses("10.0.1.10", NULL),
-                                  .ttl_ms = 10000,
-                                  .interface = FAKE_LINK,
-                                  .wait_insync = true,
-                                  .insync_interval_ms = 2000};
-    fake_instance_init(f, &n->ctx, NULL);
+    n->r = (struct record){.name = "DB.corp.example",
+                           .zone = "corp.example",
+                           .ttl_ms = 10000,
+                           .interface = FAKE_LINK,
+                           .wait_insync = true,
+                           .insync_interval_ms = 2000};
+    set_value(&n->r, "10.0.1.10");
+    fake_instance_init(f, &n->ctx, &agent);
+    n->ctx.params = &n->r;
     return n;
 }
 
 static void
 free_name(struct name **n)
 {
-    record_done(&(*n)->r);
+    route53_sets_done(&(*n)->r.zones[0].sets);
+    route53_sets_done(&(*n)->r.zones[1].sets);
+    link_clear(&(*n)->ctx);
     fake_instance_done(&(*n)->ctx);
     free(*n);
 }
 
 #define NAMED OCF_CLEANUP(free_name) struct name
 
-/* Read the records, and return their state. */
+/* Read the records, and return their state; UNKNOWN after an error. */
 static enum ocf_state
 look(struct name *n)
 {
     n->why = (struct err){0};
-    assert_int_equal(record_read(&n->ctx, &n->p, &n->r, &n->why), 0);
-    return record_state(&n->r, &n->why);
+    return link_read(&n->ctx, &n->why) < 0 ? OCF_UNKNOWN : link_state(&n->ctx, &n->why);
 }
 
 static int
 write_changes(struct name *n)
 {
+    enum ocf_acquired result = OCF_ACQUIRE_NOTHING;
+
     n->why = (struct err){0};
-    return record_write(&n->ctx, &n->r, &n->why);
+    result = link_take(&n->ctx, false, &n->why);
+    assert_int_equal(result > OCF_ACQUIRE_ACCEPTED, n->why.code < 0);
+    return n->why.code;
 }
 
 static enum ocf_state
 wait_until_in_sync(struct name *n)
 {
-    n->why = (struct err){0};
-    return record_wait_until_in_sync(&n->ctx, &n->p, &n->r, &n->why);
+    return insync_wait(&n->ctx, &n->why);
+}
+
+/* Script the next read of a zone. `memory` holds the answer. */
+static void
+script_sets(struct fake *f, const char *url, const char *sets, struct buf *memory)
+{
+    buf_addf(memory, SETS("%s", COMPLETE), sets);
+    FAKE_SCRIPT(f, {.method = "GET", .url = url, .status = 200, .answer = buf_str(memory)});
+}
+
+/* Script a write that Route 53 accepts; `changes` is NULL if there must be no write. */
+static void
+script_write(struct fake *f, const char *changes, struct buf *memory)
+{
+    if (changes != NULL) {
+        buf_addf(memory, HEAD "%s" TAIL, changes);
+        FAKE_SCRIPT(f, {.url = WRITES("Z1"),
+                        .body = buf_str(memory),
+                        .status = 200,
+                        .answer = CHANGED("PENDING")});
+    }
 }
 
 /* --- parameters ------------------------------------------------------------------------------ */
@@ -122,7 +148,7 @@ static void
 record_check_names_what_is_wrong(void **state)
 {
     static const struct {
-        struct record_params p;
+        struct record r;
         const char *says; /* NULL: the parameters are accepted */
     } cases[] = {
         {{.name = "db.corp.example", .zone = "corp.example."}, NULL},
@@ -135,6 +161,7 @@ record_check_names_what_is_wrong(void **state)
         {{.name = "a.b", .zone = "b b"}, "zone=\"b b\""},
         {{.name = "a.xb", .zone = "b"}, "allowed is a name in zone=\"b\""},
         {{.name = "a.b", .hosted_zone_id = "Z-1"}, "hosted_zone_id=\"Z-1\""},
+        {{.name = "a.b", .hosted_zone_id = ""}, "hosted_zone_id=\"\": allowed is an id like Z0"},
         {{.name = "a.b", .zone = "b", .ttl_ms = 1500}, "ttl=\"1500ms\""},
         {{.name = "a.b", .zone = "b", .delete_on_stop = true, .set_identifier = "x"},
          "delete_on_stop"},
@@ -142,8 +169,10 @@ record_check_names_what_is_wrong(void **state)
 
     (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+        struct record r = cases[i].r;
+        struct ocf_ctx ctx = {.params = &r};
         struct err e = {0};
-        int rc = record_check(&cases[i].p, &e);
+        int rc = record_check(&ctx, &e);
 
         assert_int_equal(rc, cases[i].says == NULL ? 0 : -ERR_PARAM);
         assert_int_equal(e.code, rc);
@@ -153,39 +182,127 @@ record_check_names_what_is_wrong(void **state)
 
 /* --- reading --------------------------------------------------------------------------------- */
 
+#define BOTH               "10.0.1.10 2001:db8::10"
+#define OURS6              AAAA("10", "2001:db8::10")
+#define THEIRS6            AAAA("10", "2001:db8::20")
+#define TEXT               SET(NAME, "TXT", "", DATA("10", "x"))
+#define AND(value)         "</Value></ResourceRecord><ResourceRecord><Value>" value
+#define ID(id)             "<SetIdentifier>" id "</SetIdentifier>"
+#define MEMBER(id, value)  SET(NAME, "A", ID(id), DATA("300", value))
+#define ALIAS(type, id)    SET(NAME, type, id, "<AliasTarget><DNSName>lb.</DNSName></AliasTarget>")
+#define A_RECORD           "A record " NAME " in Z1 "
+#define REPLACES(old, new) DELETES(old) CREATES(new)
+
 static void
-record_read_compares_the_values(void **state)
+record_is_compared_and_only_what_differs_is_written(void **state)
 {
     static const struct {
-        const char *name;
-        struct fake_rule answer;
-        enum ocf_state verdict;
+        const char *value;
+        const char *identifier;
+        const char *sets;
+        enum ocf_state state;
         const char *why;
+        const char *changes;
     } cases[] = {
-        {"ours", HAS("Z1", OURS), OCF_ACTIVE, ""},
-        {"theirs", HAS("Z1", THEIRS), OCF_ELSEWHERE, "A record " NAME " in Z1 points to 10.0.2.10"},
-        {"one that ours begins like", HAS("Z1", A("10", "10.0.1.1")), OCF_ELSEWHERE,
-         "A record " NAME " in Z1 points to 10.0.1.1"},
-        {"nothing", HAS("Z1", ""), OCF_INACTIVE, "A record " NAME " in Z1 does not exist"},
-        {"of another name", HAS("Z1", SET("x." NAME, "A", "", DATA("10", "10.0.1.10"))),
-         OCF_INACTIVE, "A record " NAME " in Z1 does not exist"},
-        {"another TTL", HAS("Z1", A("60", "10.0.1.10")), OCF_DEGRADED,
-         "A record " NAME " in Z1 has TTL 60s instead of 10s"},
-        {"AAAA of another node", HAS("Z1", OURS AAAA("60", "2001:db8::9")), OCF_ACTIVE, ""},
+        {"10.0.1.10", NULL, OURS, OCF_ACTIVE, "", NULL},
+        {BOTH, NULL, OURS AAAA("10", "2001:db8:0::10") TEXT, OCF_ACTIVE, "", NULL},
+        {"10.0.1.10", NULL, THEIRS, OCF_ELSEWHERE, A_RECORD "points to 10.0.2.10",
+         REPLACES(THEIRS, OURS)},
+        {"10.0.1.10", NULL, A("60", "10.0.1.1"), OCF_ELSEWHERE, A_RECORD "points to 10.0.1.1",
+         REPLACES(A("60", "10.0.1.1"), OURS)},
+        {"10.0.1.10", NULL, A("10", "x"), OCF_ELSEWHERE, A_RECORD "points to another value",
+         REPLACES(A("10", "x"), OURS)},
+        {"10.0.1.10", NULL, A("60", "10.0.1.10"), OCF_DEGRADED,
+         A_RECORD "has TTL 60s instead of 10s", REPLACES(A("60", "10.0.1.10"), OURS)},
+        {"10.0.1.10", NULL, SET("x." NAME, "A", "", DATA("10", "10.0.1.10")), OCF_INACTIVE,
+         A_RECORD "does not exist", CREATES(OURS)},
+        {BOTH, NULL, TEXT, OCF_INACTIVE, A_RECORD "does not exist", CREATES(OURS) CREATES(OURS6)},
+        /* One family of two. */
+        {BOTH, NULL, OURS, OCF_DEGRADED, "AAA" A_RECORD "does not exist", CREATES(OURS6)},
+        {BOTH, NULL, THEIRS OURS6, OCF_DEGRADED, A_RECORD "points to 10.0.2.10",
+         REPLACES(THEIRS, OURS)},
+        {BOTH, NULL, THEIRS6, OCF_ELSEWHERE, A_RECORD "does not exist",
+         CREATES(OURS) REPLACES(THEIRS6, OURS6)},
+        /* A family without a wanted address is left alone. */
+        {"10.0.1.10", NULL, OURS THEIRS6, OCF_ACTIVE, "", NULL},
+        {"10.0.1.10", NULL, OURS ALIAS("AAAA", ""), OCF_ACTIVE, "", NULL},
+        /* A member of a routing policy keeps its TTL, and the other members are left alone. */
+        {"10.0.1.10", "n1", MEMBER("n1", "10.0.2.1") MEMBER("n2", "10.0.1.10"), OCF_ELSEWHERE,
+         A_RECORD "points to 10.0.2.1",
+         REPLACES(MEMBER("n1", "10.0.2.1"), MEMBER("n1", "10.0.1.10"))},
+        {"10.0.1.10", "n2", MEMBER("n1", "10.0.2.1") MEMBER("n2", "10.0.1.10"), OCF_ACTIVE, "",
+         NULL},
+        {"10.0.1.10", "n1", ALIAS("A", ID("n2")) MEMBER("n1", "10.0.1.10"), OCF_ACTIVE, "", NULL},
+        /* Records that must not be touched. */
+        {"10.0.1.10", NULL, ALIAS("A", ""), OCF_UNKNOWN, A_RECORD "has no value (alias", NULL},
+        {"10.0.1.10", "n1", ALIAS("A", ID("n1")), OCF_UNKNOWN, "has no value (alias", NULL},
+        {"10.0.1.10", NULL, SET(NAME, "CNAME", "", DATA("10", "x")), OCF_UNKNOWN, "is a CNAME",
+         NULL},
+        {"10.0.1.10", "n1", SET(NAME, "CNAME", ID("n1"), DATA("10", "x")), OCF_UNKNOWN,
+         "is a CNAME", NULL},
+        {"10.0.1.10", NULL, MEMBER("n9", "10.0.2.1"), OCF_UNKNOWN, "set set_identifier", NULL},
+        {"10.0.1.10", "n1", THEIRS, OCF_UNKNOWN, "set_identifier=\"n1\": " A_RECORD, NULL},
+        {"10.0.1.10", "n1", MEMBER("n9", "10.0.2.1"), OCF_UNKNOWN, "has it: create one", NULL},
+        {"10.0.1.10", "n1", TEXT, OCF_UNKNOWN, "has it: create one", NULL},
+        {BOTH, "n1", MEMBER("n1", "10.0.2.1"), OCF_UNKNOWN, "no AAAA record " NAME, NULL},
+    };
+    struct fake *f = *state;
+
+    FAKE_SCRIPT(f, FINDS); /* once, as the id is cached */
+    for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+        OCF_BUF struct buf answer = BUF_INIT(4096);
+        OCF_BUF struct buf body = BUF_INIT(4096);
+        NAMED *n = new_name(f);
+
+        print_message("  %s\n", cases[i].sets);
+        set_value(&n->r, cases[i].value);
+        n->r.set_identifier = cases[i].identifier;
+        script_sets(f, READS("Z1"), cases[i].sets, &answer);
+        script_write(f, cases[i].changes, &body);
+        assert_int_equal(look(n), cases[i].state);
+        if (cases[i].state == OCF_UNKNOWN) {
+            assert_int_equal(n->why.code, -ERR_PARAM);
+            assert_non_null(strstr(n->why.text, cases[i].why));
+        } else {
+            assert_string_equal(n->why.text, cases[i].why);
+        }
+        assert_int_equal(write_changes(n), 0);
+        assert_string_equal(n->r.zones[0].change.id, cases[i].changes == NULL ? "" : "C123ABC");
+    }
+}
+
+/* The order of the values does not matter; an additional value does. */
+static void
+record_state_of_several_values_and_zones(void **state)
+{
+#define TWO A("10", "10.0.4.10" AND("10.0.1.10"))
+    static const struct {
+        const char *private;
+        const char *public;
+        enum ocf_state state;
+    } cases[] = {
+        {TWO, TWO, OCF_ACTIVE},
+        {TWO, A("10", "10.0.4.10" AND("10.0.1.10") AND("10.0.1.11")), OCF_DEGRADED},
+        {TWO, "", OCF_DEGRADED},
+        {A("60", "10.0.1.10" AND("10.0.4.10")), THEIRS, OCF_DEGRADED},
+        {OURS, A("10", "10.0.4.10" AND("not an address")), OCF_ELSEWHERE},
+        {THEIRS, "", OCF_ELSEWHERE},
+        {"", "", OCF_INACTIVE},
     };
     struct fake *f = *state;
 
     FAKE_SCRIPT(f, FINDS);
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+        OCF_BUF struct buf first = BUF_INIT(4096);
+        OCF_BUF struct buf second = BUF_INIT(4096);
         NAMED *n = new_name(f);
 
-        print_message("  %s\n", cases[i].name);
-        fake_script(f, &cases[i].answer, 1);
-        assert_int_equal(look(n), cases[i].verdict);
-        assert_string_equal(n->why.text, cases[i].why);
+        set_value(&n->r, "10.0.1.10 10.0.4.10");
+        n->r.visibility = ZONE_BOTH;
+        script_sets(f, READS("Z1"), cases[i].private, &first);
+        script_sets(f, READS("Z2"), cases[i].public, &second);
+        assert_int_equal(look(n), cases[i].state);
     }
-    assert_int_equal(f->n_requests,
-                     1 + ARRAY_LEN(cases)); /* one request each, as the id is cached */
 }
 
 /* The A record is on one page and the AAAA record on the next. */
@@ -195,7 +312,7 @@ record_read_over_several_pages(void **state)
     struct fake *f = *state;
     NAMED *n = new_name(f);
 
-    n->p.value = addresses("10.0.1.10", "2001:db8::10");
+    set_value(&n->r, BOTH);
     FAKE_SCRIPT(f, FINDS,
                 {.url = READS("Z1") "maxitems=16&name=" NAME,
                  .status = 200,
@@ -223,13 +340,13 @@ record_read_values_of_the_node(void **state)
         int rc;
         const char *found; /* the value of the A record */
     } cases[] = {
-        {"private", RECORD_PRIVATE, IMDS_GIVES(V4S, "10.0.1.10\n10.0.1.11"), IMDS_LACKS(V6S), 0,
+        {"private", VALUE_PRIVATE, IMDS_GIVES(V4S, "10.0.1.10\n10.0.1.11"), IMDS_LACKS(V6S), 0,
          "10.0.1.10"},
-        {"public", RECORD_PUBLIC, IMDS_GIVES(PUBS, "52.9.0.12"), IMDS_GIVES(V6S, "2001:db8::10"), 0,
+        {"public", VALUE_PUBLIC, IMDS_GIVES(PUBS, "52.9.0.12"), IMDS_GIVES(V6S, "2001:db8::10"), 0,
          "52.9.0.12"},
-        {"IPv6 alone", RECORD_PUBLIC, IMDS_LACKS(PUBS), IMDS_GIVES(V6S, "2001:db8::10"), 0, NULL},
-        {"no public one", RECORD_PUBLIC, IMDS_LACKS(PUBS), IMDS_LACKS(V6S), -ERR_PARAM_LOCAL, NULL},
-        {"no address", RECORD_PRIVATE, IMDS_GIVES(V4S, "<html/>"), IMDS_LACKS(V6S), -ERR_MALFORMED,
+        {"IPv6 alone", VALUE_PUBLIC, IMDS_LACKS(PUBS), IMDS_GIVES(V6S, "2001:db8::10"), 0, NULL},
+        {"no public one", VALUE_PUBLIC, IMDS_LACKS(PUBS), IMDS_LACKS(V6S), -ERR_PARAM_LOCAL, NULL},
+        {"no address", VALUE_PRIVATE, IMDS_GIVES(V4S, "<html/>"), IMDS_LACKS(V6S), -ERR_MALFORMED,
          NULL},
     };
     struct fake *f = *state;
@@ -240,26 +357,53 @@ record_read_values_of_the_node(void **state)
         int rc = 0;
 
         print_message("  %s\n", cases[i].name);
-        n->p.value = (struct param_addresses){.word = cases[i].word};
+        n->r.value = (struct param_addresses){.word = cases[i].word};
         fake_script(f, &cases[i].v4, 1);
         fake_script(f, &cases[i].v6, 1);
         if (cases[i].rc == 0) {
             FAKE_SCRIPT(f, HAS("Z1", THEIRS));
         }
-        rc = record_read(&n->ctx, &n->p, &n->r, &n->why);
+        rc = link_read(&n->ctx, &n->why);
         assert_int_equal(rc, cases[i].rc);
         assert_int_equal(n->why.code, rc);
         if (rc < 0) {
             continue;
         }
-        assert_int_equal(n->r.values.of[0].n, cases[i].found == NULL ? 0 : 1);
-        assert_int_equal(n->r.values.of[1].n, i == 0 ? 0 : 1);
+        assert_int_equal(n->r.wanted[0].n, cases[i].found == NULL ? 0 : 1);
+        assert_int_equal(n->r.wanted[1].n, i == 0 ? 0 : 1);
         if (cases[i].found != NULL) {
-            char text[ADDR_TEXT_MAX];
-
-            assert_string_equal(addr_text(&n->r.values.of[0].items[0], text), cases[i].found);
+            assert_string_equal(ADDR_TEXT(&n->r.wanted[0].items[0]), cases[i].found);
         }
     }
+}
+
+/* Addresses of the interface need no record each. A record of a family that it lacks is reported.
+ */
+static void
+record_read_families_of_the_interface(void **state)
+{
+    struct fake *f = *state;
+    NAMED *n = new_name(f);
+
+    set_value(&n->r, "private");
+    FAKE_SCRIPT(f, IMDS_GIVES_TOKEN, IMDS_GIVES_IDS, FINDS,
+                {.url = V4S, .times = FAKE_ALWAYS, .status = 200, .answer = "10.0.1.10"},
+                IMDS_LACKS(V6S), IMDS_LACKS(V6S),
+                {.url = V6S, .times = FAKE_ALWAYS, .status = 200, .answer = "2001:db8::10"},
+                HAS("Z1", OURS THEIRS6), HAS("Z1", OURS ALIAS("AAAA", "")),
+                HAS("Z1", MEMBER("n1", "10.0.2.1")),
+                TAKES("Z1", REPLACES(MEMBER("n1", "10.0.2.1"), MEMBER("n1", "10.0.1.10"))),
+                HAS("Z1", MEMBER("n2", "10.0.1.10")));
+    assert_int_equal(look(n), OCF_ACTIVE);
+    assert_int_equal(checks_leftover(&n->r, &n->r.zones[0], &n->why), -ERR_PARAM_LOCAL);
+    assert_non_null(strstr(n->why.text, "AAA" A_RECORD "points elsewhere: assign an IPv6"));
+    assert_int_equal(look(n), OCF_ACTIVE);
+    assert_int_equal(checks_leftover(&n->r, &n->r.zones[0], &n->why), 0);
+    n->r.set_identifier = "n1";
+    assert_int_equal(look(n), OCF_ELSEWHERE);
+    assert_int_equal(write_changes(n), 0);
+    assert_int_equal(look(n), OCF_UNKNOWN);
+    assert_int_equal(n->why.code, -ERR_PARAM);
 }
 
 /* The zone of a cached id may have been deleted and created again. */
@@ -287,33 +431,16 @@ record_read_zone_that_is_not_there(void **state)
     NAMED *by_id = new_name(f);
     NAMED *by_name = new_name(f);
 
-    by_id->p.zone = NULL;
-    by_id->p.hosted_zone_id = "Z1";
+    by_id->r.zone = NULL;
+    by_id->r.hosted_zone_id = "Z1";
     FAKE_SCRIPT(f, NO_ZONE("Z1"), FINDS, NO_ZONE("Z1"), FINDS, NO_ZONE("Z1"));
-    assert_int_equal(record_read(&by_id->ctx, &by_id->p, &by_id->r, &by_id->why), -ERR_NOT_FOUND);
+    assert_int_equal(link_read(&by_id->ctx, &by_id->why), -ERR_NOT_FOUND);
     assert_string_equal(by_id->why.text,
                         "hosted_zone_id=\"Z1\": this account has no such hosted zone");
-    assert_int_equal(record_read(&by_name->ctx, &by_name->p, &by_name->r, &by_name->why),
-                     -ERR_NOT_FOUND);
+    assert_int_equal(link_read(&by_name->ctx, &by_name->why), -ERR_NOT_FOUND);
 }
 
 /* --- writing --------------------------------------------------------------------------------- */
-
-static void
-record_write_replaces_exactly_what_was_read(void **state)
-{
-    struct fake *f = *state;
-    NAMED *n = new_name(f);
-
-    FAKE_SCRIPT(f, FINDS, HAS("Z1", THEIRS), TAKES("Z1", DELETES(THEIRS) CREATES(OURS)),
-                HAS("Z1", OURS));
-    assert_int_equal(look(n), OCF_ELSEWHERE);
-    assert_int_equal(write_changes(n), 0);
-    assert_string_equal(n->r.zones[0].change.id, "C123ABC");
-    assert_int_equal(look(n), OCF_ACTIVE);
-    assert_int_equal(write_changes(n), 0);
-    assert_int_equal(f->n_requests, 4); /* the second write has nothing to do */
-}
 
 /* If the record changes between read and write, the next write names its new value. */
 static void
@@ -419,7 +546,7 @@ record_write_to_a_zone_that_is_gone_is_read_again(void **state)
     assert_int_equal(write_changes(n), -ERR_UNCERTAIN);
 }
 
-/* If one zone refuses the change, the other is still written. The error names the first zone. */
+/* If one zone refuses the change, the other is still written. The error names the zone. */
 static void
 record_write_to_both_zones(void **state)
 {
@@ -430,10 +557,12 @@ record_write_to_both_zones(void **state)
         const char *zone;
     } cases[] = {
         {TAKES("Z1", DELETES(THEIRS) CREATES(OURS)), TAKES("Z2", CREATES(OURS)), 0, NULL},
-        {REFUSES("Z1", 403, "AccessDenied"), TAKES("Z2", CREATES(OURS)), -ERR_DENIED, "Z1: "},
-        {TAKES("Z1", ""), REFUSES("Z2", 403, "AccessDenied"), -ERR_DENIED, "Z2: "},
-        {TOO_LATE("Z1"), REFUSES("Z2", 403, "AccessDenied"), -ERR_DENIED, "Z2: "},
-        {REFUSES("Z1", 403, "AccessDenied"), TOO_LATE("Z2"), -ERR_DENIED, "Z1: "},
+        {REFUSES("Z1", 403, "AccessDenied"), TAKES("Z2", CREATES(OURS)), -ERR_REJECTED,
+         "on Z1 (1 of 2 zones)"},
+        {TAKES("Z1", ""), REFUSES("Z2", 403, "AccessDenied"), -ERR_REJECTED,
+         "on Z2 (1 of 2 zones)"},
+        {TOO_LATE("Z1"), REFUSES("Z2", 403, "AccessDenied"), -ERR_REJECTED, "on Z2 (1 of 2 zones)"},
+        {REFUSES("Z1", 403, "AccessDenied"), TOO_LATE("Z2"), -ERR_REJECTED, "on Z1 (1 of 2 zones)"},
         {TOO_LATE("Z1"), TAKES("Z2", CREATES(OURS)), -ERR_UNCERTAIN, "Z1: "},
     };
     struct fake *f = *state;
@@ -443,7 +572,7 @@ record_write_to_both_zones(void **state)
         struct fake_rule first = cases[i].first;
         NAMED *n = new_name(f);
 
-        n->p.visibility = HOSTED_ZONE_BOTH;
+        n->r.visibility = ZONE_BOTH;
         first.body = i == 0 ? first.body : NULL;
         FAKE_SCRIPT(f, HAS("Z1", THEIRS), HAS("Z2", ""));
         fake_script(f, &first, 1);
@@ -451,7 +580,8 @@ record_write_to_both_zones(void **state)
         assert_int_equal(look(n), OCF_ELSEWHERE);
         assert_int_equal(write_changes(n), cases[i].rc);
         assert_int_equal(n->why.code, cases[i].rc);
-        assert_true(cases[i].zone == NULL || strstr(n->why.text, cases[i].zone) == n->why.text);
+        assert_true(cases[i].zone == NULL || strstr(n->why.text, cases[i].zone) != NULL);
+        assert_int_equal(n->r.is_denied, cases[i].rc == -ERR_REJECTED); /* for the exit code */
     }
 }
 
@@ -465,7 +595,7 @@ record_write_after_a_failed_read_writes_nothing(void **state)
     FAKE_SCRIPT(f, FINDS, HAS("Z1", THEIRS),
                 {.url = READS("Z1"), .status = 403, .answer = ERROR("AccessDenied", "no")});
     assert_int_equal(look(n), OCF_ELSEWHERE);
-    assert_int_equal(record_read(&n->ctx, &n->p, &n->r, &n->why), -ERR_DENIED);
+    assert_int_equal(link_read(&n->ctx, &n->why), -ERR_DENIED);
     assert_int_equal(write_changes(n), 0);
     assert_int_equal(fake_count(f, WRITES("Z1")), 0);
 }
@@ -476,35 +606,30 @@ static void
 record_delete_what_is_ours_and_nothing_else(void **state)
 {
     static const struct {
-        const char *name;
-        struct fake_rule has;
-        const char *batch; /* NULL: no request is sent */
+        const char *value;
+        const char *sets;
+        const char *changes;
     } cases[] = {
-        {"ours", HAS("Z1", OURS), HEAD DELETES(OURS) TAIL},
-        {"with another TTL", HAS("Z1", A("60", "10.0.1.10")),
-         HEAD DELETES(A("60", "10.0.1.10")) TAIL},
-        {"with an AAAA of another node", HAS("Z1", OURS AAAA("10", "2001:db8::9")),
-         HEAD DELETES(OURS) TAIL},
-        {"theirs", HAS("Z1", THEIRS), NULL},
-        {"nothing", HAS("Z1", ""), NULL},
+        {BOTH, OURS OURS6, DELETES(OURS) DELETES(OURS6)},
+        {BOTH, A("60", "10.0.1.10"), DELETES(A("60", "10.0.1.10"))},
+        {BOTH, OURS THEIRS6, DELETES(OURS)},
+        {"10.0.1.10", OURS OURS6, DELETES(OURS)},
+        {BOTH, THEIRS, NULL},
+        {BOTH, "", NULL},
     };
     struct fake *f = *state;
 
     FAKE_SCRIPT(f, FINDS);
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+        OCF_BUF struct buf answer = BUF_INIT(4096);
+        OCF_BUF struct buf body = BUF_INIT(4096);
         NAMED *n = new_name(f);
 
-        print_message("  %s\n", cases[i].name);
-        fake_script(f, &cases[i].has, 1);
-        if (cases[i].batch != NULL) {
-            FAKE_SCRIPT(f, {.method = "POST",
-                            .url = WRITES("Z1"),
-                            .status = 200,
-                            .answer = CHANGED("PENDING")});
-        }
-        assert_int_equal(record_delete(&n->ctx, &n->p, &n->r, &n->why), 0);
-        assert_true(cases[i].batch == NULL ||
-                    strcmp(f->requests[f->n_requests - 1].body, cases[i].batch) == 0);
+        set_value(&n->r, cases[i].value);
+        script_sets(f, READS("Z1"), cases[i].sets, &answer);
+        script_write(f, cases[i].changes, &body);
+        assert_int_equal(link_read(&n->ctx, &n->why), 0);
+        assert_int_equal(link_release(&n->ctx, &n->why), 0);
     }
 }
 
@@ -523,7 +648,8 @@ record_delete_of_what_is_anothers_by_now(void **state)
 
         FAKE_SCRIPT(f, HAS("Z1", OURS));
         fake_script(f, &cases[i].answer, 1);
-        assert_int_equal(record_delete(&n->ctx, &n->p, &n->r, &n->why), cases[i].rc);
+        assert_int_equal(link_read(&n->ctx, &n->why), 0);
+        assert_int_equal(link_release(&n->ctx, &n->why), cases[i].rc);
     }
 }
 
@@ -535,7 +661,6 @@ new_written(struct fake *f)
 {
     struct name *n = new_name(f);
 
-    hosted_zone_forget(&n->ctx, &(struct hosted_zone_query){.name = ZONE});
     FAKE_SCRIPT(f, FINDS, HAS("Z1", ""), TAKES("Z1", CREATES(OURS)));
     assert_int_equal(look(n), OCF_INACTIVE);
     assert_int_equal(write_changes(n), 0);
@@ -588,7 +713,7 @@ record_wait_until_in_sync_keeps_a_long_interval(void **state)
     NAMED *n = new_written(f);
 
     begun_ms = f->mono_ms;
-    n->p.insync_interval_ms = 15000;
+    n->r.insync_interval_ms = 15000;
     n->ctx.deadline = fake_deadline(f, 60000);
     FAKE_SCRIPT(f, IS("PENDING"), IS("INSYNC"));
     assert_int_equal(wait_until_in_sync(n), OCF_ACTIVE);
@@ -711,9 +836,10 @@ record_check_zones_tells_what_keeps_clients_away(void **state)
 
         FAKE_SCRIPT(f, HAS("Z1", OURS));
         assert_int_equal(look(n), OCF_ACTIVE);
+        n->ctx.depth = 10;
         n->ctx.deadline = fake_deadline(f, 3000); /* not enough time to ask the resolver */
         fake_script(f, &cases[i].answer, 1);
-        assert_int_equal(record_check_zones(&n->ctx, &n->p, &n->r, &n->why), cases[i].verdict);
+        assert_int_equal(checks_by_depth(&n->ctx, &n->why), cases[i].verdict);
         assert_non_null(strstr(n->why.text, cases[i].why));
     }
 }
@@ -723,12 +849,13 @@ main(void)
 {
     static const struct CMUnitTest tests[] = {
         cmocka_unit_test(record_check_names_what_is_wrong),
-        FAKE_TEST(record_read_compares_the_values),
+        FAKE_TEST(record_is_compared_and_only_what_differs_is_written),
+        FAKE_TEST(record_state_of_several_values_and_zones),
+        FAKE_TEST(record_read_families_of_the_interface),
         FAKE_TEST(record_read_over_several_pages),
         FAKE_TEST(record_read_values_of_the_node),
         FAKE_TEST(record_read_forgets_a_zone_that_is_gone),
         FAKE_TEST(record_read_zone_that_is_not_there),
-        FAKE_TEST(record_write_replaces_exactly_what_was_read),
         FAKE_TEST(record_write_that_comes_too_late_decides_again),
         FAKE_TEST(record_write_that_always_comes_too_late_is_an_error),
         FAKE_TEST(record_write_of_a_protected_record_names_the_protection),

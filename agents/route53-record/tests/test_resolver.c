@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 #include "tests/fake_http.h"
 
-#include "../resolver.h"
+#include "../record.h"
 
 #include <arpa/inet.h>
 #include <arpa/nameser.h>

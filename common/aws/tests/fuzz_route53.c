@@ -28,12 +28,11 @@ static void
 read_zones(const char *text, size_t len, struct buf *trace)
 {
     OCF_CLEANUP(route53_zones_done) struct route53_zones zones = {.n = 0};
-    struct route53_zone zone = {.id = "untouched"};
+    struct route53_zone zone;
     struct err e = {0};
     int rc = route53_find_zones(fuzz_answers(text, len), NAME, &zones, fuzz_deadline(), &e);
 
     if (rc < 0) {
-        FUZZ_CHECK(zones.n == 0 && zones.items == NULL);
         fuzz_error(trace, rc, &e);
     }
     for (size_t i = 0; i < zones.n; i++) {
@@ -42,7 +41,6 @@ read_zones(const char *text, size_t len, struct buf *trace)
     }
     rc = route53_get_zone(fuzz_answers(text, len), ZONE, VPC, &zone, fuzz_deadline(), &e);
     if (rc < 0) {
-        FUZZ_CHECK(strcmp(zone.id, "untouched") == 0);
         fuzz_error(trace, rc, &e);
         return;
     }
@@ -74,9 +72,8 @@ check_set(const struct route53_set *set, struct buf *trace)
     const struct xml_node *root = NULL;
     struct err e = {0};
 
-    FUZZ_CHECK(buf_adds(&copy, "<s>") == 0 && buf_adds(&copy, set->before) == 0 &&
-               buf_adds(&copy, set->data) == 0 && buf_adds(&copy, set->after) == 0 &&
-               buf_adds(&copy, "</s>") == 0);
+    FUZZ_CHECK(buf_addf(&copy, "<s>%s%s%s</s>", buf_str(&set->before), buf_str(&set->data),
+                        buf_str(&set->after)) == 0);
     FUZZ_CHECK(xml_parse(copy.data, copy.len, &doc, &e) == 0);
     root = xml_root(doc, "s");
     FUZZ_CHECK(xml_is(root, "Type", set->type));
@@ -85,9 +82,9 @@ check_set(const struct route53_set *set, struct buf *trace)
     say_element(root, &again);
     FUZZ_CHECK(buf_adds(trace, buf_str(&again)) == 0);
     fuzz_say(trace, "\n%s %d %llu\n", set->type, set->has_values, (unsigned long long)set->ttl_s);
-    for (size_t i = 0; i < set->n_values; i++) {
-        if (set->values[i].family != 0) {
-            fuzz_say_addr(trace, &set->values[i]);
+    for (size_t i = 0; i < set->values.n; i++) {
+        if (set->values.items[i].family != 0) {
+            fuzz_say_addr(trace, &set->values.items[i]);
         }
     }
 }
@@ -95,17 +92,19 @@ check_set(const struct route53_set *set, struct buf *trace)
 static void
 write_sets(const char *text, size_t len, const struct route53_sets *sets, struct buf *trace)
 {
-    struct route53_change change = {.type = "A", .n_values = 1, .ttl_s = 60};
+    struct route53_batch batch = {
+        .zone_id = ZONE, .name = NAME, .changes = {route53_trial("A")}, .n = 1};
     struct route53_change_info info = {.id = ""};
-    struct addr value;
+    OCF_AWS_CALL struct aws_call c;
     struct err e = {0};
     int rc = 0;
 
-    FUZZ_CHECK(addr_parse("10.1.0.10", &value));
-    change.values = &value;
-    change.old = sets->n == 0 ? NULL : &sets->items[0];
-    rc = route53_change_sets(fuzz_answers(text, len), ZONE, NAME, &change, 1, &info,
-                             fuzz_deadline(), &e);
+    batch.changes[0].old = sets->n == 0 ? NULL : &sets->items[0];
+    route53_change_call(&batch, &c);
+    (void)!aws_call_all(fuzz_answers(text, len), &c, 1, fuzz_deadline());
+    route53_change_settle(&c, &info);
+    e = c.error;
+    rc = e.code;
     if (rc == -ERR_BUG) {
         fuzz_say(trace, "the batch does not fit into a request\n");
     } else if (rc < 0) {
@@ -129,7 +128,7 @@ fuzz_run(const char *text, size_t len, struct buf *trace)
     int rc = route53_list_sets(fuzz_answers(text, len), ZONE, NAME, &sets, fuzz_deadline(), &e);
 
     if (rc < 0) {
-        FUZZ_CHECK(sets.n == 0 && sets.items == NULL);
+        route53_sets_done(&sets);
         fuzz_error(trace, rc, &e);
     }
     for (size_t i = 0; i < sets.n; i++) {

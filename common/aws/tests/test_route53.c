@@ -46,8 +46,15 @@ static int
 change(struct fake *f, const struct route53_change *changes, size_t n,
        struct route53_change_info *ret, struct err *e)
 {
-    return route53_change_sets(&f->session, ZONE, NAME, changes, n, ret, fake_deadline(f, 30000),
-                               e);
+    struct route53_batch batch = {.zone_id = ZONE, .name = NAME, .n = n};
+    OCF_AWS_CALL struct aws_call c;
+
+    memcpy(batch.changes, changes, n * sizeof(*changes));
+    route53_change_call(&batch, &c);
+    (void)!aws_call_all(&f->session, &c, 1, fake_deadline(f, 30000));
+    route53_change_settle(&c, ret);
+    *e = c.error;
+    return e->code;
 }
 
 /* --- ids and zones ------------------------------------------------------------------------- */
@@ -133,7 +140,7 @@ static void
 route53_find_zones_endless_pages_given_up(void **state)
 {
     struct fake *f = *state;
-    struct route53_zones zones = {.n = 42};
+    OCF_CLEANUP(route53_zones_done) struct route53_zones zones = {0};
     struct err e = {0};
 
     FAKE_SCRIPT(f, {.times = FAKE_ALWAYS,
@@ -143,7 +150,6 @@ route53_find_zones_endless_pages_given_up(void **state)
     assert_int_equal(
         route53_find_zones(&f->session, "corp.example.", &zones, fake_deadline(f, 30000), &e),
         -ERR_TOO_BIG);
-    assert_int_equal(zones.n, 42);
 }
 
 static void
@@ -206,14 +212,13 @@ route53_get_zone_answers_that_cannot_be(void **state)
     struct fake *f = *state;
 
     for (size_t i = 0; i < ARRAY_LEN(answers); i++) {
-        struct route53_zone zone = {.id = "untouched"};
+        struct route53_zone zone;
         struct err e = {0};
 
         fake_script(f, &answers[i], 1);
         assert_int_equal(
             route53_get_zone(&f->session, "Z1", VPC, &zone, fake_deadline(f, 30000), &e),
             -ERR_MALFORMED);
-        assert_string_equal(zone.id, "untouched");
         assert_true(e.text[0] != '\0');
     }
 }
@@ -258,11 +263,11 @@ route53_list_sets_exact_name_every_type(void **state)
     assert_null(sets.items[0].set_identifier);
     assert_true(sets.items[0].has_values);
     assert_int_equal(sets.items[0].ttl_s, 10);
-    assert_int_equal(sets.items[0].n_values, 1);
-    assert_address(&sets.items[0].values[0], "10.0.2.10");
+    assert_int_equal(sets.items[0].values.n, 1);
+    assert_address(&sets.items[0].values.items[0], "10.0.2.10");
     assert_string_equal(sets.items[1].type, "AAAA");
-    assert_address(&sets.items[1].values[0], "2001:db8::1");
-    assert_int_equal(sets.items[2].values[0].family, 0);
+    assert_address(&sets.items[1].values.items[0], "2001:db8::1");
+    assert_int_equal(sets.items[2].values.items[0].family, 0);
 }
 
 static void
@@ -343,13 +348,12 @@ route53_list_sets_answers_that_cannot_be(void **state)
     struct fake *f = *state;
 
     for (size_t i = 0; i < ARRAY_LEN(answers); i++) {
-        struct route53_sets sets = {.n = 42};
+        OCF_CLEANUP(route53_sets_done) struct route53_sets sets = {0};
         struct err e = {0};
 
         fake_script(f, &answers[i], 1);
         print_message("%s\n", answers[i].answer);
         assert_int_equal(list(f, NAME, &sets, &e), -ERR_MALFORMED);
-        assert_int_equal(sets.n, 42);
     }
 }
 
@@ -357,7 +361,7 @@ static void
 route53_list_sets_too_deep_refused(void **state)
 {
     struct fake *f = *state;
-    struct route53_sets sets = {.n = 42};
+    OCF_CLEANUP(route53_sets_done) struct route53_sets sets = {0};
     struct err e = {0};
 
     FAKE_SCRIPT(f, {.status = 200,
@@ -372,7 +376,7 @@ route53_list_sets_too_deep_refused(void **state)
 /* --- changes ------------------------------------------------------------------------------- */
 
 static void
-route53_change_sets_new_set_created(void **state)
+route53_change_new_set_created(void **state)
 {
     struct fake *f = *state;
     struct addr values[] = {address("2001:db8::1"), address("2001:db8::2")};
@@ -408,7 +412,7 @@ route53_change_sets_new_set_created(void **state)
     "<LocationName>l</LocationName></CidrRoutingConfig><Invented><Later>1</Later></Invented>"
 
 static void
-route53_change_sets_old_deleted_as_read_attributes_kept(void **state)
+route53_change_old_deleted_as_read_attributes_kept(void **state)
 {
     struct fake *f = *state;
     OCF_CLEANUP(route53_sets_done) struct route53_sets sets = {0};
@@ -435,7 +439,7 @@ route53_change_sets_old_deleted_as_read_attributes_kept(void **state)
 }
 
 static void
-route53_change_sets_without_values_deletes(void **state)
+route53_change_without_values_deletes(void **state)
 {
     struct fake *f = *state;
     OCF_CLEANUP(route53_sets_done) struct route53_sets sets = {0};
@@ -452,7 +456,7 @@ route53_change_sets_without_values_deletes(void **state)
 
 /* Whoever else was faster: either form of the error, and no second attempt. */
 static void
-route53_change_sets_stale_is_a_conflict(void **state)
+route53_change_stale_is_a_conflict(void **state)
 {
     static const char *const answers[] = {
         ERROR("InvalidChangeBatch", "[Tried to delete resource record set but it was not found]"),
@@ -478,7 +482,7 @@ route53_change_sets_stale_is_a_conflict(void **state)
 }
 
 static void
-route53_change_sets_prior_request_waited_for(void **state)
+route53_change_prior_request_waited_for(void **state)
 {
     struct fake *f = *state;
     struct route53_change_info info = {.in_sync = false};
@@ -500,7 +504,7 @@ route53_change_sets_prior_request_waited_for(void **state)
 
 /* It was accepted, perhaps: never a failure, and never a reason to write again unseen. */
 static void
-route53_change_sets_lost_answer_uncertain(void **state)
+route53_change_lost_answer_uncertain(void **state)
 {
     static const struct fake_rule answers[] = {
         {.status = 200, .answer = "<ChangeResourceRecordSetsResponse/>"},
@@ -528,42 +532,30 @@ route53_change_sets_lost_answer_uncertain(void **state)
 
 /* If the request were accepted, the records would stay as they are. */
 static void
-route53_try_change_creates_what_it_deletes(void **state)
+route53_trial_creates_what_it_deletes(void **state)
 {
 #define NONE4 SET(NAME, "A", "", DATA("2147483647", "127.0.0.1"))
 #define NONE6 SET(NAME, "AAAA", "", DATA("2147483647", "::1"))
-    static const struct {
-        bool ipv4;
-        bool ipv6;
-        const char *body;
-    } cases[] = {
-        {true, false, HEAD DELETES(NONE4) CREATES(NONE4) TAIL},
-        {false, true, HEAD DELETES(NONE6) CREATES(NONE6) TAIL},
-        {true, true, HEAD DELETES(NONE4) CREATES(NONE4) DELETES(NONE6) CREATES(NONE6) TAIL},
-    };
+    const struct route53_change trials[] = {route53_trial("A"), route53_trial("AAAA")};
     struct fake *f = *state;
+    struct route53_change_info info;
+    struct err e = {0};
 
-    for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        struct err e = {0};
-
-        FAKE_SCRIPT(f, {.status = 400, .answer = ERROR("InvalidChangeBatch", "was not found")});
-        assert_int_equal(route53_try_change(&f->session, ZONE, NAME, cases[i].ipv4, cases[i].ipv6,
-                                            fake_deadline(f, 30000), &e),
-                         -ERR_CONFLICT);
-        assert_string_equal(f->requests[i].body, cases[i].body);
-    }
+    FAKE_SCRIPT(f, {.status = 400, .answer = ERROR("InvalidChangeBatch", "was not found")});
+    assert_int_equal(change(f, trials, 2, &info, &e), -ERR_CONFLICT);
+    assert_string_equal(f->requests[0].body,
+                        HEAD DELETES(NONE4) CREATES(NONE4) DELETES(NONE6) CREATES(NONE6) TAIL);
 }
 
 static void
-route53_change_sets_too_long_refused(void **state)
+route53_change_too_long_refused(void **state)
 {
     struct fake *f = *state;
-    OCF_FREE char *big = calloc(1, AWS_FORM_MAX);
-    struct route53_set old = {.before = big, .data = big, .after = big};
+    OCF_FREE char *big = NEW(char, AWS_FORM_MAX);
+    struct route53_set old = {.data.data = big};
     struct route53_change_info info = {.in_sync = false};
     struct err e = {0};
 
-    assert_non_null(big);
     memset(big, 'x', AWS_FORM_MAX - 1);
     assert_int_equal(change(f, &(struct route53_change){.old = &old, .type = "A"}, 1, &info, &e),
                      -ERR_BUG);
@@ -657,14 +649,14 @@ main(void)
         FAKE_TEST(route53_list_sets_alias_and_policy_have_no_values),
         FAKE_TEST(route53_list_sets_answers_that_cannot_be),
         FAKE_TEST(route53_list_sets_too_deep_refused),
-        FAKE_TEST(route53_change_sets_new_set_created),
-        FAKE_TEST(route53_change_sets_old_deleted_as_read_attributes_kept),
-        FAKE_TEST(route53_change_sets_without_values_deletes),
-        FAKE_TEST(route53_change_sets_stale_is_a_conflict),
-        FAKE_TEST(route53_change_sets_prior_request_waited_for),
-        FAKE_TEST(route53_change_sets_lost_answer_uncertain),
-        FAKE_TEST(route53_change_sets_too_long_refused),
-        FAKE_TEST(route53_try_change_creates_what_it_deletes),
+        FAKE_TEST(route53_change_new_set_created),
+        FAKE_TEST(route53_change_old_deleted_as_read_attributes_kept),
+        FAKE_TEST(route53_change_without_values_deletes),
+        FAKE_TEST(route53_change_stale_is_a_conflict),
+        FAKE_TEST(route53_change_prior_request_waited_for),
+        FAKE_TEST(route53_change_lost_answer_uncertain),
+        FAKE_TEST(route53_change_too_long_refused),
+        FAKE_TEST(route53_trial_creates_what_it_deletes),
         FAKE_TEST(route53_get_change_pending_then_in_sync),
         FAKE_TEST(route53_calls_and_retries_keep_the_pace),
         FAKE_TEST(route53_no_turn_before_the_deadline_no_request),

@@ -1,0 +1,171 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * Check that clients can find the records, and that the next start could write them: for monitors
+ * with OCF_CHECK_LEVEL 10 and 20, and for validate-all.
+ */
+#include "record.h"
+
+#define NO_CHANGE "C00000000000000" /* id of a change that does not exist */
+
+/*
+ * Whether the resolver answers with a record of this zone. If a Route 53 Profile makes a private
+ * zone visible in the VPC, GetHostedZone does not show it.
+ */
+static bool
+is_resolved(const struct ocf_ctx *ctx, const struct zone *z)
+{
+    const struct record *r = ctx->params;
+
+    for (size_t i = 0; i < z->sets.n; i++) {
+        const struct addr *first = &z->sets.items[i].values.items[0];
+        struct addr_list answer;
+
+        if (first->family != 0 &&
+            dns_addresses(&r->resolver, r->host, first->family, ctx->deadline, &answer, NULL) ==
+                0 &&
+            addr_list_has(&answer, first)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+int
+checks_leftover(const struct record *r, const struct zone *z, struct err *e)
+{
+    for (enum family f = 0; f < FAMILIES; f++) {
+        if (r->value.word != VALUE_ADDRESSES && r->wanted[f].n == 0 && z->of[f] != NULL) {
+            return err_set(
+                e, ERR_PARAM_LOCAL,
+                "%s record %.200s in %s points elsewhere: assign an %s address, or delete it",
+                z->of[f]->type, r->host, z->id, f == FAMILY_IPV4 ? "IPv4" : "IPv6");
+        }
+    }
+    return 0;
+}
+
+/* Level 10: each zone contains the host name and is visible in this VPC, and has no leftover. */
+static int
+check_zones(struct ocf_ctx *ctx, struct err *e)
+{
+    const struct record *r = ctx->params;
+    struct instance_nic nic;
+
+    TRY(ocf_nic(ctx, r->interface, &nic, e));
+    for (const struct zone *z = r->zones; z < &r->zones[r->n_zones]; z++) {
+        struct route53_zone shown;
+
+        TRY(route53_get_zone(&ctx->client.session, z->id, nic.vpc_id, &shown, ctx->deadline, e));
+        if (!dns_name_is_within(r->host, shown.name)) {
+            return err_set(e, ERR_PARAM, "%.200s is not in zone %s (%.200s): set another zone",
+                           r->host, z->id, shown.name);
+        }
+        if (shown.is_private && !shown.in_vpc && !is_resolved(ctx, z)) {
+            return err_set(
+                e, ERR_PARAM_LOCAL,
+                "private zone %s is not associated with %s: aws route53 "
+                "associate-vpc-with-hosted-zone --hosted-zone-id %s --vpc VPCRegion=%s,VPCId=%s",
+                z->id, nic.vpc_id, z->id, ctx->client.session.region, nic.vpc_id);
+        }
+        TRY(checks_leftover(r, z, e));
+    }
+    return 0;
+}
+
+/*
+ * Level 20: the resolver answers with the wanted addresses. If the record has a routing policy, it
+ * may answer with any record of the host name.
+ */
+static int
+check_answers(const struct ocf_ctx *ctx, struct err *e)
+{
+    const struct record *r = ctx->params;
+
+    for (enum family f = 0; f < FAMILIES; f++) {
+        const struct addr_list *wanted = &r->wanted[f];
+        struct addr_list answer;
+
+        if (wanted->n == 0 || r->zones[0].of[f] == NULL) {
+            continue;
+        }
+        TRY(dns_addresses(&r->resolver, r->host, wanted->items[0].family, ctx->deadline, &answer,
+                          e));
+        if (answer.n == 0) {
+            return err_set(e, ERR_NOT_FOUND, "resolver %s returns no address for %.200s",
+                           ADDR_TEXT(&r->resolver), r->host);
+        }
+        if (r->set_identifier == NULL && !record_has_exactly(&answer, wanted)) {
+            return err_set(e, ERR_NOT_FOUND,
+                           "resolver %s returns %s for %.200s: it may be cached until its TTL ends",
+                           ADDR_TEXT(&r->resolver), ADDR_TEXT(&answer.items[0]), r->host);
+        }
+    }
+    return 0;
+}
+
+enum ocf_state
+checks_by_depth(struct ocf_ctx *ctx, struct err *why)
+{
+    if (ctx->depth >= 10 && check_zones(ctx, why) < 0) {
+        return record_is_misconfigured(why) ? OCF_DEGRADED : OCF_UNKNOWN;
+    }
+    return ctx->depth >= 20 && check_answers(ctx, why) < 0 ? OCF_DEGRADED : OCF_ACTIVE;
+}
+
+/* Print what the parameters mean on this node, and read the records. */
+static int
+preflight_read(struct ocf_ctx *ctx, struct err *e)
+{
+    const struct record *r = ctx->params;
+    int wanted_rc = record_find_wanted(ctx, e);
+
+    if (wanted_rc < 0) {
+        ocf_finding_of(ctx, "value", e);
+    }
+    for (const struct addr_list *of = r->wanted; of < &r->wanted[FAMILIES]; of++) {
+        if (of->n > 0) {
+            ocf_finding(ctx, 0, "value %s%s", ADDR_TEXT(&of->items[0]),
+                        of->n > 1 ? " and others" : "");
+        }
+    }
+    if (hosted_zone_find(ctx, true, e) < 0) {
+        ocf_finding_of(ctx, "hosted zone", e);
+        return e->code;
+    }
+    for (size_t i = 0; i < r->n_zones; i++) {
+        ocf_finding(ctx, 0, "hosted zone %s%s", r->zones[i].id,
+                    r->zone != NULL ? ", the only one of this name and visibility" : "");
+    }
+    TRY(wanted_rc);
+    if (link_read(ctx, e) == -ERR_NOT_FOUND) {
+        e->code = -ERR_PARAM_LOCAL;
+    }
+    ocf_finding_of(ctx, "route53:ListResourceRecordSets", e);
+    return e->code;
+}
+
+void
+checks_preflight(struct ocf_ctx *ctx)
+{
+    const struct record *r = ctx->params;
+    struct route53_change_info info;
+    struct err e = {0};
+
+    if (preflight_read(ctx, &e) < 0) {
+        return;
+    }
+    for (size_t i = 0; i < ctx->links.n; i++) {
+        const char *problem = ctx->links.items[i].text;
+
+        ocf_finding(ctx, 0, "%s", problem != NULL ? problem : "record points to this node");
+    }
+    e.code = check_zones(ctx, &e);
+    ocf_finding_of(ctx, "hosted zone contains the name and is visible in this VPC", &e);
+    if (r->wait_insync) {
+        int rc = route53_get_change(&ctx->client.session, NO_CHANGE, &info, ctx->deadline, &e);
+
+        e.code = rc == -ERR_NOT_FOUND ? 0 : rc; /* "not found" shows the permission */
+        ocf_finding_of(ctx, "route53:GetChange", &e);
+    }
+    link_try(ctx, LINK_TAKE);
+}

@@ -1,0 +1,77 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * Recognise a record that must not be touched:
+ *
+ *   CNAME           it cannot exist beside A and AAAA records
+ *   alias           it contains no address; nor does a record of a traffic policy
+ *   routing policy  the record has a SetIdentifier, and the parameter set_identifier is not set
+ *   simple record   the record has no SetIdentifier, and the parameter is set
+ *   protected       Route 53 refuses the change; a read does not show this
+ *
+ * Records with another SetIdentifier, and records of an address family without a wanted address,
+ * are no part of the links (record.c), so they are never written either.
+ */
+#include "record.h"
+
+#include "base/log.h"
+
+#include <stdio.h>
+
+int
+untouchable_check(const struct record *r, const struct zone *z, const struct route53_set *set,
+                  struct err *e)
+{
+    const char *wanted = r->set_identifier;
+
+    if (strcmp(set->type, "CNAME") == 0) {
+        return err_set(e, ERR_PARAM, "%s is a CNAME record in %s: delete it, or set another name",
+                       r->host, z->id);
+    }
+    if (wanted == NULL && set->set_identifier != NULL) {
+        return err_set(e, ERR_PARAM,
+                       "%s record %s in %s has a routing policy: set set_identifier, for example "
+                       "to \"%.60s\"",
+                       set->type, r->host, z->id, set->set_identifier);
+    }
+    if (wanted != NULL && set->set_identifier == NULL) {
+        return err_set(e, ERR_PARAM,
+                       "set_identifier=\"%.60s\": %s record %s in %s is a simple record: remove "
+                       "set_identifier",
+                       wanted, set->type, r->host, z->id);
+    }
+    if (!set->has_values && (wanted == NULL || strcmp(wanted, set->set_identifier) == 0)) {
+        return err_set(e, ERR_PARAM,
+                       "%s record %s in %s has no value (alias or traffic policy): replace it",
+                       set->type, r->host, z->id);
+    }
+    return 0;
+}
+
+/*
+ * Route 53 returns InvalidChangeBatch for a protected record, and also for a record that has
+ * changed since the read. Only its message shows the difference. A host name in the message cannot
+ * look like one of these phrases, because it contains no blanks.
+ *
+ * Source: Route 53 Developer Guide, "Changing records that are protected".
+ */
+void
+untouchable_explain_protection(const struct record *r, const struct zone *z, struct err *e)
+{
+    OCF_BUF struct buf protections = BUF_INIT(ERR_TEXT_MAX);
+
+    if (e->code != -ERR_CONFLICT || strstr(e->text, " is protected") == NULL) {
+        return;
+    }
+    log_warning("%s: %s", z->id, e->text);
+    if (strstr(e->text, "type A ") != NULL || strstr(e->text, "type A,") != NULL) {
+        buf_addf(&protections, " RecordName=%s,RecordType=A", r->host);
+    }
+    if (strstr(e->text, "type AAAA") != NULL) {
+        buf_addf(&protections, " RecordName=%s,RecordType=AAAA", r->host);
+    }
+    (void)snprintf(e->text, sizeof(e->text),
+                   "%.200s is protected: aws route53 delete-resource-record-set-protections "
+                   "--hosted-zone-id %s --protections%s",
+                   r->host, z->id, buf_str(&protections));
+    e->code = -ERR_REJECTED;
+}
