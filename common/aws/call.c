@@ -13,6 +13,7 @@
 #include "aws/clock_skew.h"
 #include "aws/errors.h"
 #include "aws/http_retry.h"
+#include "aws/route53_rate.h"
 #include "base/log.h"
 
 #include <stdio.h>
@@ -204,7 +205,7 @@ prepare(void *arg, struct http_job *job)
     if (rc < 0) {
         return err_set(e, ERR_BUG, "%s: request cannot be built: %s", c->action, err_text(rc));
     }
-    rc = route53_rate_wait(s->cache, c->service->prefix, c->service->rate, job->deadline, &no_slot);
+    rc = c->service->is_paced ? route53_rate_wait(s->cache, job->deadline, &no_slot) : 0;
     if (rc == -ERR_DEADLINE && e->code < 0) {
         return e->code; /* the error of the last attempt explains more than "timed out" */
     }

@@ -5,8 +5,8 @@
 #include "aws/endpoint.h"
 #include "aws/http.h"
 #include "aws/profile.h"
-#include "aws/route53_rate.h"
 #include "aws/sigv4.h"
+#include "base/state.h"
 #include "base/xml.h"
 
 /*
@@ -35,11 +35,10 @@ struct aws_credentials_source {
 };
 
 struct aws_service {
-    const char *prefix;       /* signing name, and first part of the endpoint's host name: "ec2" */
-    const char *env_name;     /* the service in AWS_ENDPOINT_URL_<SERVICE>: "EC2" */
-    const char *version;      /* API version */
-    struct route53_rate rate; /* this node's limit for requests to the service, retries included;
-                                 all 0: no limit, as for all services but Route 53 */
+    const char *prefix;   /* signing name, and first part of the endpoint's host name: "ec2" */
+    const char *env_name; /* the service in AWS_ENDPOINT_URL_<SERVICE>: "EC2" */
+    const char *version;  /* API version */
+    bool is_paced;        /* each attempt waits for route53_rate_wait() */
 };
 
 /*

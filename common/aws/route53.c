@@ -17,10 +17,8 @@
 #define SET_XML_MAX   65536
 #define XML_DEPTH_MAX 8
 
-static const struct aws_service service = {.prefix = "route53",
-                                           .env_name = "ROUTE_53",
-                                           .version = "2013-04-01",
-                                           .rate = {.per_second = 3, .burst = 2}};
+static const struct aws_service service = {
+    .prefix = "route53", .env_name = "ROUTE_53", .version = "2013-04-01", .is_paced = true};
 
 bool
 route53_id(const char *text, char ret[ROUTE53_ID_MAX])

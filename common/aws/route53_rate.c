@@ -1,7 +1,13 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Keep all agents of this node together below a number of requests per second. Only Route 53 has
- * such a limit; throttling by AWS is handled in http_retry.c.
+ * Keep all agents of this node together below a number of Route 53 requests per second. The quota
+ * applies to a whole AWS account, and is so low that one node with many resources would exceed it.
+ *
+ * Each call needs a time slot of its own. A file in the state directory contains the time
+ * (CLOCK_BOOTTIME) up to which all slots are reserved. A call reserves the next slot by moving this
+ * time forward, and waits until its slot begins.
+ *
+ * Source: ITU-T Recommendation I.371, annex on the generic cell rate algorithm.
  */
 #include "aws/route53_rate.h"
 
@@ -12,6 +18,10 @@
 #include <fcntl.h>
 #include <stdio.h>
 #include <sys/file.h>
+
+#define FILE_NAME  "pace-route53"
+#define PER_SECOND 3
+#define SLOT_MS    ((MS_PER_S + PER_SECOND - 1) / PER_SECOND)
 
 /*
  * How often to try to lock the file, and the pause between two attempts. Another process holds the
@@ -53,48 +63,39 @@ read_used(int fd, uint64_t now_ms)
 }
 
 /*
- * Reserve the next time slot in a file, and return how many ms to wait for it. A slot that begins
- * after the deadline is not reserved.
+ * Reserve the next time slot, and return how many ms to wait for it. A slot that begins after the
+ * deadline is not reserved. A call may go out one slot early, so two calls in a row do not wait.
  */
 static uint64_t
-reserve(const struct cache *cache, const char *file, struct route53_rate rate, struct deadline d)
+reserve(const struct cache *cache, struct deadline d)
 {
-    OCF_CLOSE int fd =
-        openat(cache->dir_fd, file, O_RDWR | O_CREAT | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC, 0600);
+    OCF_CLOSE int fd = openat(cache->dir_fd, FILE_NAME,
+                              O_RDWR | O_CREAT | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC, 0600);
 
     if (fd >= 0 && lock(fd, d)) {
-        uint64_t each_ms = (MS_PER_S + rate.per_second - 1) / rate.per_second;
-        uint64_t ahead_ms = each_ms * (rate.burst > 0 ? rate.burst - 1 : 0);
         uint64_t now_ms = deadline_now_ms(d);
         unsigned long long used_ms = read_used(fd, now_ms);
-        uint64_t wait_ms = used_ms - now_ms > ahead_ms ? used_ms - now_ms - ahead_ms : 0;
+        uint64_t wait_ms = used_ms > now_ms + SLOT_MS ? used_ms - now_ms - SLOT_MS : 0;
 
-        if (wait_ms >= deadline_left_ms(d) || dprintf(fd, "%020llu\n", used_ms + each_ms) > 0) {
+        if (wait_ms >= deadline_left_ms(d) || dprintf(fd, "%020llu\n", used_ms + SLOT_MS) > 0) {
             return wait_ms;
         }
     }
-    log_debug("%s/%s: %s; calling without a rate limit", cache->dir, file, strerror(errno));
+    log_debug("%s/" FILE_NAME ": %s; calling without a rate limit", cache->dir, strerror(errno));
     return 0;
 }
 
 int
-route53_rate_wait(const struct cache *cache, const char *name, struct route53_rate rate,
-                  struct deadline d, struct err *e)
+route53_rate_wait(const struct cache *cache, struct deadline d, struct err *e)
 {
-    uint64_t wait_ms = 0;
-    char file[64];
-    int rc = 0;
+    uint64_t wait_ms = cache == NULL || cache->dir_fd < 0 ? 0 : reserve(cache, d);
+    int rc = wait_ms == 0 ? 0 : deadline_sleep(d, wait_ms);
 
-    if (rate.per_second == 0 || cache == NULL || cache->dir_fd < 0) {
-        return 0;
-    }
-    (void)snprintf(file, sizeof(file), "pace-%s", name);
-    wait_ms = reserve(cache, file, rate, d);
-    rc = wait_ms == 0 ? 0 : deadline_sleep(d, wait_ms);
     if (rc < 0) {
-        return err_set(e, (enum err_code) - rc,
-                       "timed out waiting for the rate limit of %s (%u requests/s on this node)",
-                       name, rate.per_second);
+        return err_set(
+            e, (enum err_code) - rc,
+            "timed out waiting for the rate limit of route53 (%d requests/s on this node)",
+            PER_SECOND);
     }
     return 0;
 }

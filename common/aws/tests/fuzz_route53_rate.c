@@ -4,8 +4,7 @@
 
 #include "aws/route53_rate.h"
 
-#define NAME       "fuzz"
-#define FILE_NAME  "pace-" NAME
+#define FILE_NAME  "pace-route53"
 #define NUMBER_LEN 20
 #define CALLS      8
 
@@ -26,7 +25,6 @@ is_number(const char *text, size_t len)
 void
 fuzz_run(const char *text, size_t len, struct buf *trace)
 {
-    const struct route53_rate rate = {.per_second = 2, .burst = 2};
     FAKE_INSTANCE ctx;
 
     fuzz_node(&ctx);
@@ -34,14 +32,14 @@ fuzz_run(const char *text, size_t len, struct buf *trace)
     for (unsigned i = 0; i < CALLS; i++) {
         struct err e = {0};
         uint64_t before_ms = deadline_now_ms(ctx.deadline);
-        int rc = route53_rate_wait(&ctx.cache, NAME, rate, ctx.deadline, &e);
+        int rc = route53_rate_wait(&ctx.cache, ctx.deadline, &e);
         uint64_t waited_ms = deadline_now_ms(ctx.deadline) - before_ms;
 
         /* Who cannot have a turn in time is told so at once; a turn is no more than a pause away
          * from the one before, and what is no number keeps nobody waiting. */
         FUZZ_CHECK(rc == 0 || rc == -ERR_DEADLINE);
         FUZZ_CHECK(rc == 0 || (waited_ms == 0 && is_number(text, len)));
-        FUZZ_CHECK(i == 0 || waited_ms <= 500);
+        FUZZ_CHECK(i == 0 || waited_ms <= 334);
         FUZZ_CHECK(i > 0 || waited_ms == 0 || is_number(text, len));
         fuzz_say(trace, "%d %llu\n", rc, (unsigned long long)waited_ms);
         if (rc < 0) {

@@ -7,20 +7,16 @@
 #include <sys/stat.h>
 #include <sys/wait.h>
 
-#define WHAT "route53"
-
-static const struct route53_rate rate = {.per_second = 3, .burst = 2};
-
 static int
 turn(struct fake *f, struct deadline d, struct err *e)
 {
-    return route53_rate_wait(&f->cache, WHAT, rate, d, e);
+    return route53_rate_wait(&f->cache, d, e);
 }
 
 static void
 rate_file(const struct fake *f, char ret[256])
 {
-    (void)snprintf(ret, 256, "%s/pace-" WHAT, f->cache.dir);
+    (void)snprintf(ret, 256, "%s/pace-route53", f->cache.dir);
 }
 
 /* The most calls that any second has, of those at these times. */
@@ -101,20 +97,6 @@ route53_rate_wait_cancelled(void **state)
 }
 
 static void
-route53_rate_wait_each_name_counts_for_itself(void **state)
-{
-    struct fake *f = *state;
-    struct err e = {0};
-
-    for (unsigned i = 0; i < 2; i++) {
-        assert_int_equal(turn(f, fake_deadline(f, 1000), &e), 0);
-        assert_int_equal(route53_rate_wait(&f->cache, "other", rate, fake_deadline(f, 1000), &e),
-                         0);
-    }
-    assert_int_equal(f->n_sleeps, 0);
-}
-
-static void
 route53_rate_wait_nowhere_to_meet_not_paced(void **state)
 {
     struct fake *f = *state;
@@ -124,9 +106,8 @@ route53_rate_wait_nowhere_to_meet_not_paced(void **state)
     for (unsigned i = 0; i < 20; i++) {
         struct deadline d = fake_deadline(f, 10);
 
-        assert_int_equal(route53_rate_wait(NULL, WHAT, rate, d, &e), 0);
-        assert_int_equal(route53_rate_wait(&closed, WHAT, rate, d, &e), 0);
-        assert_int_equal(route53_rate_wait(&f->cache, WHAT, (struct route53_rate){0}, d, &e), 0);
+        assert_int_equal(route53_rate_wait(NULL, d, &e), 0);
+        assert_int_equal(route53_rate_wait(&closed, d, &e), 0);
     }
     assert_int_equal(f->n_sleeps, 0);
 }
@@ -220,8 +201,7 @@ route53_rate_wait_processes_do_not_share_a_turn(void **state)
         if (children[i] == 0) {
             struct err e = {0};
 
-            _exit(route53_rate_wait(&f->cache, WHAT, rate,
-                                    deadline_in(&clock_system, NULL, 60000, -1), &e) == 0
+            _exit(route53_rate_wait(&f->cache, deadline_in(&clock_system, NULL, 60000, -1), &e) == 0
                       ? 0
                       : 1);
         }
@@ -248,7 +228,6 @@ main(void)
         FAKE_TEST(route53_rate_wait_without_a_pause_three_a_second),
         FAKE_TEST(route53_rate_wait_turn_after_the_deadline_reserves_nothing),
         FAKE_TEST(route53_rate_wait_cancelled),
-        FAKE_TEST(route53_rate_wait_each_name_counts_for_itself),
         FAKE_TEST(route53_rate_wait_nowhere_to_meet_not_paced),
         FAKE_TEST(route53_rate_wait_file_of_others_not_paced),
         FAKE_TEST(route53_rate_wait_damaged_file_begins_anew),
