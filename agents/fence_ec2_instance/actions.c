@@ -1,18 +1,23 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Run the action that the cluster or a user asks for, and report its result. power.c stops and
- * starts the instance.
+ * Run the action that the cluster or a user asks for, and report its result. off.c stops the
+ * instance and waits until it is stopped; on.c starts it.
  */
-#include "actions.h"
+#include "fence.h"
 
-#include "aftermath.h"
 #include "base/text.h"
-#include "confirmation.h"
-#include "power.h"
-#include "target.h"
+#include "ocf/fencing_trial.h"
 
 #include <stdio.h>
-#include <string.h>
+#include <sys/param.h>
+
+/*
+ * Pacemaker repeats a failed attempt at once. If EC2 refuses the stop for good, that would be
+ * hundreds of refused calls a minute, which fill logs and audit logs. Therefore a repeated attempt
+ * waits a tenth of the time since the first one, with this limit.
+ */
+#define PAUSE_MAX_MS 10000
+#define PAUSE_MS     500
 
 static int
 fail(const struct fence *f, const struct err *e)
@@ -28,64 +33,22 @@ fail(const struct fence *f, const struct err *e)
     return FENCE_EXIT_FAILED;
 }
 
-/* --- actions that change the power --------------------------------------------------------- */
+/* --- actions that change the power ---------------------------------------------------------- */
 
-/*
- * Pacemaker repeats a failed attempt at once. If EC2 refuses the stop for good, that would be
- * hundreds of refused calls a minute, which fill logs and audit logs. Therefore a repeated attempt
- * waits a tenth of the time since the first one, with this limit.
- */
-#define PAUSE_MAX_MS 10000
-#define PAUSE_MS     500
-
+/* After a failed attempt, ask the operator for help, and delay the next attempt. */
 static void
-slow_down(struct fence *f)
+prepare_next_attempt(struct fence *f, const struct err *e)
 {
-    uint64_t left_ms = f->earlier_ms / 10 < PAUSE_MAX_MS ? f->earlier_ms / 10 : PAUSE_MAX_MS;
+    bool is_denied = err_class(e->code) == ERR_CLASS_DENIED;
+    uint64_t left_ms = MIN(f->earlier_ms / 10, PAUSE_MAX_MS);
+    char denial[ERR_TEXT_MAX];
 
-    while (left_ms >= PAUSE_MS && deadline_sleep(f->deadline, PAUSE_MS) == 0) {
+    (void)snprintf(denial, sizeof(denial), "IAM denies %s", e->action);
+    operator_ask_to_confirm(f, is_denied ? denial : e->text, 0);
+    while (left_ms >= PAUSE_MS && deadline_sleep(f->deadline, PAUSE_MS) == 0 &&
+           !operator_has_confirmed(f)) {
         left_ms -= PAUSE_MS;
-        if (confirmation_is_given(f)) {
-            confirmation_forget(f);
-            return;
-        }
     }
-}
-
-static int
-fail_off(struct fence *f, const struct err *e)
-{
-    (void)fail(f, e);
-    /*
-     * In these cases the operator need not confirm: this node is being stopped itself, or the
-     * cluster already knows that the node is down.
-     */
-    if (e->code == -ERR_CONFLICT || e->code == -ERR_CANCELLED) {
-        return FENCE_EXIT_FAILED;
-    }
-    if (err_class(e->code) == ERR_CLASS_DENIED) {
-        (void)snprintf(f->problem, sizeof(f->problem), "IAM denies %s", e->action);
-    } else {
-        (void)snprintf(f->problem, sizeof(f->problem), "%s", e->text);
-    }
-    confirmation_ask(f, CONFIRMATION_FAILED);
-    slow_down(f);
-    return FENCE_EXIT_FAILED;
-}
-
-static int
-run_off(struct fence *f)
-{
-    enum ec2_instance_state state = EC2_INSTANCE_RUNNING;
-    struct err e = {0};
-
-    confirmation_begin(f);
-    if (fence_off(f, &state, &e) < 0) {
-        return fail_off(f, &e);
-    }
-    confirmation_forget(f);
-    (void)printf("%s is %s\n", f->target.label, ec2_instance_state_name(state));
-    return FENCE_EXIT_OK;
 }
 
 /*
@@ -93,40 +56,40 @@ run_off(struct fence *f)
  * failed start is only a warning. Source: FenceAgentAPI.md, "reboot".
  */
 static int
-run_reboot(struct fence *f)
+run_off_or_reboot(struct fence *f, struct err *e)
 {
-    enum ec2_instance_state state = EC2_INSTANCE_RUNNING;
-    struct err e = {0};
+    const struct fence_target *t = &f->target;
 
-    confirmation_begin(f);
-    if (fence_off(f, &state, &e) < 0) {
-        return fail_off(f, &e);
-    }
-    confirmation_forget(f);
-    if (state == EC2_INSTANCE_TERMINATED) {
-        fence_print(f, LOG_WARNING, "%s is terminated and cannot be started again",
-                    f->target.label);
-        return FENCE_EXIT_OK;
-    }
-    if (fence_start_after_off(f, &e) < 0) {
-        fence_print(f, LOG_WARNING, "%s was stopped, but does not start; start it by hand: %s",
-                    f->target.label, e.text);
-        if (f->target.node != NULL) {
-            aftermath_show_stopped(f, f->target.node, f->target.id, e.text);
+    operator_begin_attempt(f);
+    if (fence_stop_and_wait(f, e) < 0) {
+        (void)fail(f, e);
+        /* Nobody need confirm if this node is being stopped, or if the cluster has ended the
+         * action. */
+        if (e->code != -ERR_CONFLICT && e->code != -ERR_CANCELLED) {
+            prepare_next_attempt(f, e);
         }
-        return FENCE_EXIT_OK;
+        return FENCE_EXIT_FAILED;
     }
-    (void)printf("%s was stopped and is starting\n", f->target.label);
+    operator_end_attempts(f);
+    if (f->options->action == FENCE_OFF) {
+        (void)printf("%s is %s\n", t->label, ec2_instance_state_name(t->state));
+    } else if (t->state == EC2_INSTANCE_TERMINATED) {
+        fence_print(f, LOG_WARNING, "%s is terminated and cannot be started again", t->label);
+    } else if (fence_start_after_stop(f, e) < 0) {
+        fence_print(f, LOG_WARNING, "%s was stopped, but does not start; start it by hand: %s",
+                    t->label, e->text);
+        operator_show_stopped(f, t->node.name, t->id, e->text);
+    } else {
+        (void)printf("%s was stopped and is starting\n", t->label);
+    }
     return FENCE_EXIT_OK;
 }
 
 static int
-run_on(struct fence *f)
+run_on(struct fence *f, struct err *e)
 {
-    struct err e = {0};
-
-    if (fence_on(f, &e) < 0) {
-        return fail(f, &e);
+    if (fence_start_and_wait(f, e) < 0) {
+        return fail(f, e);
     }
     (void)printf("%s is running\n", f->target.label);
     return FENCE_EXIT_OK;
@@ -135,49 +98,76 @@ run_on(struct fence *f)
 /* --- actions that only read ----------------------------------------------------------------- */
 
 /*
- * Say whether the device can fence the node, without asking EC2. Pacemaker runs this action before
- * each fencing, and does not use a device for which it fails. In an emergency EC2 may not answer.
+ * Whether the device could find the instance of a node. Pacemaker asks this by `status` or `list`
+ * before each fencing. EC2 may not answer in an emergency, so it is not asked.
  */
-static int
-run_status_for_pacemaker(struct fence *f)
+static bool
+can_fence(const struct fence *f, const struct cluster_node *node)
 {
-    const struct cluster_node *node =
-        f->target.node == NULL ? NULL : cluster_nodes_find(fence_nodes(f), f->target.node);
-    bool covers = fence_has_instance_id(f) || (node != NULL && fence_covers(f, node));
-
-    return covers ? FENCE_EXIT_OK : FENCE_EXIT_FAILED;
+    return node != NULL &&
+           (f->options->tag != NULL || node->instance[0] != '\0' || node->address.family != 0);
 }
 
 static int
-run_list_for_pacemaker(struct fence *f)
+run_status(struct fence *f, struct err *e)
 {
-    const struct cluster_nodes *all = fence_nodes(f);
+    if (f->options->by_pacemaker) {
+        const struct cluster_node *node = cluster_nodes_find(&f->nodes, f->target.node.name);
 
-    for (size_t i = 0; i < all->n; i++) {
-        if (fence_covers(f, &all->items[i])) {
-            /* With pcmk_host_map and pcmk_host_check=dynamic-list, Pacemaker looks for the id. */
-            (void)printf("%s\n%s%s", all->items[i].name, all->items[i].instance,
-                         all->items[i].instance[0] == '\0' ? "" : "\n");
+        return f->options->plug_id != NULL || can_fence(f, node) ? FENCE_EXIT_OK
+                                                                 : FENCE_EXIT_FAILED;
+    }
+    if (fence_read_state(f, e) < 0) {
+        return fail(f, e);
+    }
+    (void)printf("Status: %s (%s)\n", fence_is_off(f->target.state) ? "OFF" : "ON",
+                 ec2_instance_state_name(f->target.state));
+    return fence_is_off(f->target.state) ? FENCE_EXIT_OFF : FENCE_EXIT_OK;
+}
+
+static int
+list_nodes(const struct fence *f)
+{
+    for (size_t i = 0; i < f->nodes.n; i++) {
+        const struct cluster_node *node = &f->nodes.items[i];
+
+        if (can_fence(f, node)) {
+            (void)printf("%s\n", node->name);
+        }
+        /* With pcmk_host_map and pcmk_host_check=dynamic-list, Pacemaker looks for the id. */
+        if (node->instance[0] != '\0') {
+            (void)printf("%s\n", node->instance);
         }
     }
-    return all->n > 0 ? FENCE_EXIT_OK : FENCE_EXIT_FAILED;
+    return f->nodes.n > 0 ? FENCE_EXIT_OK : FENCE_EXIT_FAILED;
 }
 
 static int
-run_status(struct fence *f)
+list_instances(struct fence *f, struct err *e)
 {
-    enum ec2_instance_state state = EC2_INSTANCE_RUNNING;
-    struct err e = {0};
+    const struct fence_options *o = f->options;
+    OCF_FREE char *filter = must_have(strdup(o->filter == NULL ? "" : o->filter));
+    char *value = filter;
+    const char *name = strsep(&value, "=");
+    const struct ec2_instance_query query = {name, (const char *[]){value}, value == NULL ? 0 : 1};
+    OCF_EC2_INSTANCES struct ec2_instance_list found = {0};
+    struct aws_session *session = NULL;
 
-    if (f->cluster != NULL) {
-        return run_status_for_pacemaker(f);
+    if (fence_session(f, &session, e) < 0 ||
+        ec2_describe_instances(session, &query, &found, f->deadline, e) < 0) {
+        return fail(f, e);
     }
-    if (fence_read_state(f, &state, &e) < 0) {
-        return fail(f, &e);
+    for (size_t i = 0; i < found.n; i++) {
+        char line[EC2_INSTANCE_NAME_MAX];
+
+        text_one_line(found.items[i].name, line, sizeof(line));
+        (void)printf("%s%s%s", found.items[i].id, o->separator, line);
+        if (o->action == FENCE_LIST_STATUS) {
+            (void)printf("%s%s", o->separator, fence_is_off(found.items[i].state) ? "OFF" : "ON");
+        }
+        (void)printf("\n");
     }
-    (void)printf("Status: %s (%s)\n", fence_is_off(state) ? "OFF" : "ON",
-                 ec2_instance_state_name(state));
-    return fence_is_off(state) ? FENCE_EXIT_OFF : FENCE_EXIT_OK;
+    return FENCE_EXIT_OK;
 }
 
 /*
@@ -185,114 +175,73 @@ run_status(struct fence *f)
  * it fills the caches of this node, so that `off` needs neither the metadata service nor STS.
  */
 static int
-run_monitor(struct fence *f)
+run_monitor(struct fence *f, struct err *e)
 {
-    struct err e = {0};
+    OCF_CLEANUP(cib_done) struct cib c = {0};
 
-    if (fence_look_at_nodes(f, &e) < 0) {
-        return fail(f, &e);
+    if (fence_look_at_nodes(f, e) < 0) {
+        return fail(f, e);
     }
-    if (f->cluster != NULL) {
-        f->cluster->look_after(f);
+    if (!f->options->by_pacemaker) {
+        return FENCE_EXIT_OK;
+    }
+    /* The device itself works, so further problems are only shown in attributes. */
+    operator_tidy(f->deadline);
+    if (cib_read(f->deadline, &c, e) < 0) {
+        log_info("fencing is not tried: %s", e->text);
+    } else {
+        fencing_trial(&f->ctx, &c, false);
     }
     return FENCE_EXIT_OK;
-}
-
-static void
-print_instance(const struct fence *f, const struct ec2_listed_instance *i)
-{
-    char name[EC2_INSTANCE_NAME_MAX];
-
-    text_one_line(i->name, name, sizeof(name));
-    (void)printf("%s%s%s", i->id, f->options->separator, name);
-    if (f->options->action == FENCE_LIST_STATUS) {
-        (void)printf("%s%s", f->options->separator, fence_is_off(i->state) ? "OFF" : "ON");
-    }
-    (void)printf("\n");
-}
-
-static int
-run_list(struct fence *f)
-{
-    const char *filter = f->options->filter;
-    OCF_FREE char *name = filter == NULL ? NULL : strndup(filter, strcspn(filter, "="));
-    const char *value = filter == NULL ? NULL : strchr(filter, '=') + 1;
-    const struct ec2_instance_query query = {name, &value, 1};
-    struct aws_session *session = NULL;
-    struct ec2_instance_list found = {0};
-    struct err e = {0};
-    int rc = 0;
-
-    if (f->cluster != NULL) {
-        return run_list_for_pacemaker(f);
-    }
-    rc = fence_session(f, &session, &e);
-    rc = rc < 0 ? rc : ec2_describe_instances(session, &query, &found, f->deadline, &e);
-    if (rc < 0) {
-        return fail(f, &e);
-    }
-    for (size_t i = 0; i < found.n; i++) {
-        print_instance(f, &found.items[i]);
-    }
-    free(found.items);
-    return FENCE_EXIT_OK;
-}
-
-static bool
-is_power_action(const struct fence *f)
-{
-    return f->options->action == FENCE_OFF || f->options->action == FENCE_REBOOT ||
-           f->options->action == FENCE_ON;
 }
 
 /*
- * Find out which node and which instance the options name. Pacemaker sets `nodename` to the name of
- * the node, and `plug` to its value in pcmk_host_map, if there is one. A user may set `plug` to a
- * name or to an instance id.
+ * Find out which node the options name. Pacemaker sets `nodename` to the name of the node, and
+ * `plug` to its value in pcmk_host_map, if there is one. A user may set `plug` to a name or to an
+ * instance id.
  */
 static void
 name_target(struct fence *f)
 {
-    const char *plug = f->options->plug;
-    const char *node = f->options->nodename;
+    const struct fence_options *o = f->options;
+    const char *name = o->nodename == NULL && o->plug_id == NULL ? o->plug : o->nodename;
+    struct fence_target *t = &f->target;
 
-    f->target.node = node == NULL && !fence_has_instance_id(f) ? plug : node;
-    (void)snprintf(f->target.label, sizeof(f->target.label), "%.250s",
-                   plug != NULL   ? plug
-                   : node != NULL ? node
-                                  : "");
+    if (name != NULL) {
+        const struct cluster_node *known = cluster_nodes_find(&f->nodes, name);
+
+        t->node = known != NULL ? *known : (struct cluster_node){0};
+        (void)snprintf(t->node.name, sizeof(t->node.name), "%s", name);
+    }
+    (void)snprintf(t->label, sizeof(t->label), "%.250s", o->plug != NULL ? o->plug : t->node.name);
 }
 
 int
 fence_run(struct fence *f)
 {
-    /*
-     * A power action repeats each request itself until its deadline. Between two requests it
-     * reports problems, and notices that an operator has confirmed that the node is down.
-     */
-    f->request_ms =
-        is_power_action(f) ? f->ctx.aws_params->api_timeout_ms : deadline_left_ms(f->deadline);
-    f->begun_ms = deadline_now_ms(f->deadline);
+    struct err e = {0};
+
     f->begun_s = deadline_wall_s(f->deadline);
-    f->asked_ms = deadline_now_ms(f->deadline);
+    f->begun_ms = deadline_now_ms(f->deadline);
+    f->asked_ms = f->begun_ms;
+    f->reported_ms = f->begun_ms; /* a quick stop needs no message */
     name_target(f);
     switch (f->options->action) {
     case FENCE_OFF:
-        return run_off(f);
     case FENCE_REBOOT:
-        return run_reboot(f);
+        return run_off_or_reboot(f, &e);
     case FENCE_ON:
-        return run_on(f);
+        return run_on(f, &e);
     case FENCE_STATUS:
-        return run_status(f);
+        return run_status(f, &e);
     case FENCE_MONITOR:
-        return run_monitor(f);
+        return run_monitor(f, &e);
     case FENCE_LIST:
     case FENCE_LIST_STATUS:
-        return run_list(f);
+        return f->options->by_pacemaker ? list_nodes(f) : list_instances(f, &e);
     case FENCE_VALIDATE:
     case FENCE_METADATA:
-        return FENCE_EXIT_OK; /* main() has done the work: it has checked the options */
+        break; /* main() does all their work */
     }
     return FENCE_EXIT_FAILED;
 }

@@ -1,23 +1,33 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/*
- * Functions that several actions share: sessions with EC2, the state of the instance to fence, and
- * messages while an action waits.
- */
+/* Functions that several actions share: sessions with EC2, messages, and the pace of requests. */
 #include "fence.h"
 
 #include "ocf/actions.h"
-#include "target.h"
 
-#include <stdarg.h>
 #include <stdio.h>
-#include <string.h>
+#include <sys/param.h>
 
 #define REPORT_AGAIN_MS 30000
+
+/*
+ * Time from one DescribeInstances to the next: a tenth of the time that the action has taken,
+ * within these limits. A quick stop is noticed at once, and a slow one costs few requests. EC2
+ * allows an account 20 of them a second in a region, for all its clusters; if a zone fails, many
+ * wait. Source: EC2 Developer Guide, "Request throttling for the Amazon EC2 API".
+ */
+#define POLL_MIN_MS 200
+#define POLL_MAX_MS 3000
 
 struct deadline
 fence_limit_request(struct fence *f)
 {
-    f->ctx.deadline = deadline_cap(f->deadline, f->request_ms);
+    /*
+     * An action that waits repeats each request itself. Between two requests it reports problems,
+     * and notices that an operator has confirmed that the node is down.
+     */
+    f->ctx.deadline = f->options->waits
+                          ? deadline_cap(f->deadline, f->ctx.aws_params->api_timeout_ms)
+                          : f->deadline;
     return f->ctx.deadline;
 }
 
@@ -30,34 +40,6 @@ fence_session(struct fence *f, struct aws_session **ret, struct err *e)
     return region == NULL ? ocf_aws(&f->ctx, ret, e) : ocf_aws_in(&f->ctx, region, ret, e);
 }
 
-int
-fence_read_state(struct fence *f, enum ec2_instance_state *ret, struct err *e)
-{
-    const char *const id = f->target.id;
-    const struct ec2_instance_query query = {EC2_FILTER_ID, &id, 1};
-    struct ec2_instance_list list = {0};
-    struct aws_session *session = NULL;
-    int rc = id[0] == '\0' ? fence_find_target(f, e) : 0;
-
-    rc = rc < 0 ? rc : fence_session(f, &session, e);
-    rc = rc < 0 ? rc : ec2_describe_instances(session, &query, &list, fence_limit_request(f), e);
-    if (rc == 0 && list.n == 0) {
-        rc = err_set(e, ERR_NOT_FOUND,
-                     "%s does not exist in region %s of this account; check pcmk_host_map, "
-                     "region and role_arn",
-                     id, session->region);
-    } else if (rc == 0 && (list.n > 1 || list.items[0].value != 0)) {
-        rc = err_set(e, ERR_MALFORMED, "DescribeInstances: the answer is not about %s", id);
-    }
-    if (rc == 0) {
-        *ret = list.items[0].state;
-        f->target.is_certain =
-            f->target.is_certain || (f->target.is_found && !fence_is_off(list.items[0].state));
-    }
-    free(list.items);
-    return rc;
-}
-
 bool
 fence_is_off(enum ec2_instance_state state)
 {
@@ -67,25 +49,11 @@ fence_is_off(enum ec2_instance_state state)
 bool
 fence_is_final(int code)
 {
-    switch (err_class(code)) {
-    case ERR_CLASS_CONFIG:
-    case ERR_CLASS_ENVIRONMENT:
-    case ERR_CLASS_DENIED:
-    case ERR_CLASS_NOT_FOUND:
-    case ERR_CLASS_CONFLICT:
-    case ERR_CLASS_BUG:
-        return true;
-    case ERR_CLASS_DEADLINE:
-        return code == -ERR_CANCELLED;
-    case ERR_CLASS_NONE:
-    case ERR_CLASS_AUTH:
-    case ERR_CLASS_THROTTLED:
-    case ERR_CLASS_TRANSIENT:
-    case ERR_CLASS_UNCERTAIN:
-    case ERR_CLASS_PROTOCOL:
-        return false;
-    }
-    return true;
+    enum err_class class = err_class(code);
+
+    return class == ERR_CLASS_CONFIG || class == ERR_CLASS_ENVIRONMENT ||
+           class == ERR_CLASS_DENIED || class == ERR_CLASS_NOT_FOUND ||
+           class == ERR_CLASS_CONFLICT || class == ERR_CLASS_BUG || code == -ERR_CANCELLED;
 }
 
 void
@@ -104,29 +72,42 @@ fence_print(const struct fence *f, int priority, const char *format, ...)
 }
 
 bool
-fence_print_waiting(struct fence *f, enum ec2_instance_state state, const struct err *e)
+fence_report_waiting(struct fence *f, const struct err *e)
 {
     uint64_t now_ms = deadline_now_ms(f->deadline);
+    bool is_new = e->code < 0 && e->code != f->reported_code;
     char text[ERR_TEXT_MAX];
 
-    if (f->reported_ms == 0) {
-        f->reported_ms = now_ms; /* a stop that takes less than 30 s needs no message */
-    }
-    if ((e->code == 0 || e->code == f->reported_code) &&
-        now_ms - f->reported_ms < REPORT_AGAIN_MS) {
+    if (!is_new && now_ms - f->reported_ms < REPORT_AGAIN_MS) {
         return false;
     }
     f->reported_code = e->code;
     f->reported_ms = now_ms;
     if (e->code < 0) {
-        (void)snprintf(f->problem, sizeof(f->problem), "%s", e->text);
         result_line("still trying", e, text, sizeof(text));
         fence_print(f, LOG_WARNING, "%s: %s", f->target.label, text);
     } else {
-        (void)snprintf(f->problem, sizeof(f->problem), "%s is still %s", f->target.label,
-                       ec2_instance_state_name(state));
         fence_print(f, LOG_WARNING, "%s: still waiting, EC2 reports the state %s", f->target.label,
-                    ec2_instance_state_name(state));
+                    ec2_instance_state_name(f->target.state));
     }
     return true;
+}
+
+int
+fence_pause(const struct fence *f, uint64_t read_ms, bool has_failed, struct err *e)
+{
+    uint64_t now_ms = deadline_now_ms(f->deadline);
+    uint64_t tenth_ms = (now_ms - f->begun_ms) / 10;
+    uint64_t next_ms = read_ms + MAX(POLL_MIN_MS, MIN(tenth_ms, POLL_MAX_MS));
+    uint64_t pause_ms = next_ms > now_ms ? next_ms - now_ms : 0;
+    int rc = deadline_sleep(f->deadline, has_failed ? FENCE_PAUSE_AFTER_ERROR_MS : pause_ms);
+
+    if (rc == -ERR_CANCELLED) {
+        return err_of(e, rc);
+    }
+    if (rc < 0 && e->code == 0) {
+        return err_set(e, ERR_DEADLINE, "%s is still %s at the end of power_timeout",
+                       f->target.label, ec2_instance_state_name(f->target.state));
+    }
+    return rc < 0 ? e->code : 0;
 }

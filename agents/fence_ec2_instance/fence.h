@@ -8,63 +8,139 @@
 #include "ocf/cluster_nodes.h"
 #include "options.h"
 
-struct fence;
-
-/* The functions by which the agent reads and changes the cluster. */
-struct fence_cluster {
-    /* Returns when an operator last confirmed that the node is down, in seconds since 1970. */
-    int64_t (*last_confirmed_s)(const char *node);
-    /* node_attribute_set() */
-    int (*set_attribute)(const char *name, const char *value, struct err *e);
-    /* cluster_nodes_record() */
-    int (*record_instance)(const char *node, const char *instance, struct err *e);
-    /*
-     * Delete attributes whose cause has ended, and check once a day whether the nodes can be
-     * fenced. A problem is only reported, because the device itself works.
-     */
-    void (*look_after)(struct fence *f);
+/* Source: ClusterLabs fence-agents, FenceAgentAPI.md, "Agent Operations and Return Values". */
+enum fence_exit {
+    FENCE_EXIT_OK = 0,
+    FENCE_EXIT_FAILED = 1,
+    FENCE_EXIT_OFF = 2, /* only of the action status: the instance is off */
 };
 
-/* The instance to fence, see target.h. */
+/* The instance to fence. */
 struct fence_target {
-    const char *node;    /* name of the node; NULL: only an instance was named */
-    char id[AWS_ID_MAX]; /* "": not known yet */
-    bool is_found;       /* fence_find_target() has succeeded */
-    bool is_certain;     /* the instance is known to be the node */
+    struct cluster_node node;      /* the name is "" if only an instance was named */
+    char id[AWS_ID_MAX];           /* "": not known yet */
+    bool is_found;                 /* fence_find_target() has succeeded */
+    bool is_certain;               /* the instance is known to be the node */
+    enum ec2_instance_state state; /* of the last fence_read_state() that has succeeded */
     char label[CLUSTER_NODE_NAME_MAX + AWS_ID_MAX]; /* for messages: "i-..." or "n1 (i-...)" */
 };
 
 /* One run of the fence agent, and what all its actions need. */
 struct fence {
     const struct fence_options *options;
-    struct ocf_ctx ctx;                  /* credentials, caches and AWS sessions */
-    struct deadline deadline;            /* of the whole action; ctx.deadline limits one request */
-    const struct fence_cluster *cluster; /* NULL: Pacemaker does not run this action */
-    /* Reads the nodes of the cluster; NULL: there is no cluster. */
-    int (*read_nodes)(struct cluster_nodes *ret, struct err *e);
-    struct cluster_nodes nodes; /* use fence_nodes() */
-    bool has_read_nodes;
+    struct ocf_ctx ctx;         /* credentials, caches and AWS sessions */
+    struct deadline deadline;   /* of the whole action; ctx.deadline limits one request */
+    struct cluster_nodes nodes; /* empty: there is no cluster */
     /* fence_run() sets the members from here on. */
     struct fence_target target;
-    uint64_t request_ms; /* time limit for one request with its retries */
-    uint64_t begun_ms;   /* when this action has begun */
-    uint64_t earlier_ms; /* time from the first attempt to fence the node until then */
-    int64_t begun_s;     /* the same in seconds since 1970 */
-    uint64_t asked_ms;   /* when last_confirmed_s() was last called */
-    /* The last problem that was reported while the action was waiting, and when. */
-    int reported_code;
-    uint64_t reported_ms;
-    char problem[ERR_TEXT_MAX];
+    uint64_t begun_ms;    /* when this action has begun */
+    int64_t begun_s;      /* the same in seconds since 1970 */
+    uint64_t earlier_ms;  /* time from the first attempt to fence the node until then */
+    uint64_t asked_ms;    /* when operator_has_confirmed() has last asked Pacemaker */
+    uint64_t reported_ms; /* when fence_report_waiting() has last printed something */
+    int reported_code;    /* the error that it has printed */
 };
 
-/*! \brief Limit the next request to request_ms. Returns the deadline of this request. */
+/* --- actions.c ------------------------------------------------------------------------------ */
+
+/*! \brief Run the action that the options name, and return its exit code, enum fence_exit. */
+int fence_run(struct fence *f);
+
+/* --- off.c and on.c ------------------------------------------------------------------------- */
+
+/*!
+ * \brief Stop the instance, and wait until EC2 says that it is stopped or terminated
+ *
+ * \return 0 only after EC2 has reported this state; -ERR_DEADLINE when the instance was still
+ *         running or stopping at the deadline; other errors as fence_is_final() describes
+ */
+int fence_stop_and_wait(struct fence *f, struct err *e) OCF_MUST_CHECK;
+
+/*! \brief Start the instance, and wait until EC2 says that it is running. */
+int fence_start_and_wait(struct fence *f, struct err *e) OCF_MUST_CHECK;
+
+/*! \brief Start an instance that is stopped. Returns when EC2 has accepted the request. */
+int fence_start_after_stop(struct fence *f, struct err *e) OCF_MUST_CHECK;
+
+/* --- target.c ------------------------------------------------------------------------------- */
+
+/*!
+ * \brief Find the instance to fence, and check that this node may stop it
+ *
+ * One DescribeInstances shows both this node's own instance and the other one if they are in the
+ * same region and account. A node whose own instance is not running must not stop another one,
+ * unless skip_race_check is set. After a success f->target.id is set.
+ *
+ * \return 0; -ERR_CONFLICT when this node's own instance is being stopped; -ERR_SERVICE when it is
+ *         still `pending`; -ERR_NOT_FOUND; -ERR_PARAM when the name of another node leads to this
+ *         node's own instance; other errors as ec2_describe_instances()
+ */
+int fence_find_target(struct fence *f, struct err *e) OCF_MUST_CHECK;
+
+/*! \brief Read f->target.state, and first find the instance if that was not done. */
+int fence_read_state(struct fence *f, struct err *e) OCF_MUST_CHECK;
+
+/*!
+ * \brief Check that an instance that is off is the instance of the node
+ *
+ * Asks EC2 only if that is not known yet. pcmk_host_map may name an old instance, while the node
+ * runs on another one.
+ *
+ * \return 0; -ERR_PARAM when another instance has the address of the node; other errors as
+ *         ec2_describe_instances()
+ */
+int fence_prove_target(struct fence *f, struct err *e) OCF_MUST_CHECK;
+
+/*!
+ * \brief Check the access to EC2, and record which instances the nodes are
+ *
+ * Asks EC2 once, and once more if the device has a region or a role of its own.
+ */
+int fence_look_at_nodes(struct fence *f, struct err *e) OCF_MUST_CHECK;
+
+/* --- operator.c ----------------------------------------------------------------------------- */
+
+/*!
+ * \brief Begin an attempt to fence, and set f->earlier_ms
+ *
+ * Pacemaker ends an attempt after pcmk_reboot_timeout, 60 s by default, and begins another one.
+ */
+void operator_begin_attempt(struct fence *f);
+
+/*!
+ * \brief Print the command that tells the cluster that the node is down, and show it in crm_mon
+ *
+ * \param[in] problem      why the agent cannot tell
+ * \param[in] patience_ms  crm_mon shows nothing until this time after the first attempt
+ */
+void operator_ask_to_confirm(struct fence *f, const char *problem, uint64_t patience_ms);
+
+/*! \brief End the attempts to fence a node that is down, and take the request out of crm_mon. */
+void operator_end_attempts(struct fence *f);
+
+/*!
+ * \brief Whether an operator has confirmed that the node is down; that ends the attempts
+ *
+ * Asks Pacemaker at most every two seconds.
+ */
+bool operator_has_confirmed(struct fence *f);
+
+/*! \brief Show that a node does not start. \p reason is the error, or the code of EC2's reason. */
+void operator_show_stopped(const struct fence *f, const char *node, const char *instance,
+                           const char *reason);
+
+/*! \brief Delete the attributes of all nodes whose cause has ended. Errors are only logged. */
+void operator_tidy(struct deadline d);
+
+/* --- fence.c -------------------------------------------------------------------------------- */
+
+#define FENCE_PAUSE_AFTER_ERROR_MS 1000
+
+/*! \brief Limit the time for the next request with its retries. Returns its deadline. */
 struct deadline fence_limit_request(struct fence *f);
 
 /*! \brief Get the session for the region and the account of the instance to fence. */
 int fence_session(struct fence *f, struct aws_session **ret, struct err *e) OCF_MUST_CHECK;
-
-/*! \brief Read the state of the instance to fence, and first find it if that was not done. */
-int fence_read_state(struct fence *f, enum ec2_instance_state *ret, struct err *e) OCF_MUST_CHECK;
 
 /*! \brief Whether an instance in this state cannot run. */
 bool fence_is_off(enum ec2_instance_state state);
@@ -88,6 +164,18 @@ void fence_print(const struct fence *f, int priority, const char *format, ...) O
  *
  * \return whether something was printed
  */
-bool fence_print_waiting(struct fence *f, enum ec2_instance_state state, const struct err *e);
+bool fence_report_waiting(struct fence *f, const struct err *e);
+
+/*!
+ * \brief Sleep until the state is to be read again
+ *
+ * \param[in]     read_ms     when the last read has begun
+ * \param[in]     has_failed  whether that read has failed
+ * \param[in,out] e           the present problem, as for fence_report_waiting()
+ *
+ * \return 0; at the deadline the code of the problem, or else -ERR_DEADLINE; -ERR_CANCELLED
+ */
+int fence_pause(const struct fence *f, uint64_t read_ms, bool has_failed,
+                struct err *e) OCF_MUST_CHECK;
 
 #endif

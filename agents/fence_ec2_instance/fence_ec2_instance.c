@@ -1,9 +1,17 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* Fence agent: stops the EC2 instance of a cluster node, and starts it again. */
-#include "actions.h"
+/*
+ * Fence agent: stops the EC2 instance of a cluster node, and starts it again.
+ *
+ *   options.c   reads the options, which option_table.c defines and metadata.c describes
+ *   actions.c   runs the action, and reports its result
+ *   target.c    finds the instance of a node, and checks that this node may stop it
+ *   off.c       stops the instance, and waits until EC2 says "stopped"
+ *   on.c        starts the instance
+ *   operator.c  shows in crm_mon what needs the help of an operator
+ */
 #include "base/process.h"
-#include "confirmation.h"
-#include "metadata.h"
+#include "fence.h"
+#include "ocf/cib.h"
 
 #include <signal.h>
 #include <stdio.h>
@@ -15,49 +23,15 @@
 #define UNLIMITED_MS 3600000
 /* Time limit for actions that only read. Pacemaker's default for a monitor is 20 s. */
 #define READ_MS 15000
-/* Time limit for Corosync and Pacemaker to name the nodes. */
-#define NODES_MS 5000
 
 static int
-print(int (*write_text)(struct buf *))
+print(void (*write_text)(struct buf *))
 {
     OCF_BUF struct buf text = BUF_INIT(TEXT_MAX);
 
-    return write_text(&text) < 0 || fputs(buf_str(&text), stdout) == EOF ? FENCE_EXIT_FAILED
-                                                                         : FENCE_EXIT_OK;
-}
-
-static bool
-is_power_action(const struct fence_options *o)
-{
-    return o->action == FENCE_OFF || o->action == FENCE_REBOOT || o->action == FENCE_ON;
-}
-
-/* Returns the time limit of the action, without `delay`. */
-static uint64_t
-action_ms(const struct fence_options *o)
-{
-    if (!is_power_action(o)) {
-        return READ_MS;
-    }
-    return o->has_timeout ? o->power_timeout_ms : UNLIMITED_MS;
-}
-
-/* Use the keys of the options in the same way as keys in the environment. */
-static void
-use_keys(const struct fence_options *o)
-{
-    if (o->access_key != NULL) {
-        (void)setenv("AWS_ACCESS_KEY_ID", o->access_key, 1);
-        (void)setenv("AWS_SECRET_ACCESS_KEY", o->secret_key, 1);
-        (void)unsetenv("AWS_SESSION_TOKEN");
-    }
-}
-
-static int
-read_nodes(struct cluster_nodes *ret, struct err *e)
-{
-    return cluster_nodes_read(deadline_in(&clock_system, NULL, NODES_MS, -1), ret, e);
+    write_text(&text);
+    return text.overflowed || fputs(buf_str(&text), stdout) == EOF ? FENCE_EXIT_FAILED
+                                                                   : FENCE_EXIT_OK;
 }
 
 static int
@@ -65,35 +39,29 @@ run_action(const struct fence_options *o, int cancel_fd)
 {
     /* Never change the name: it is part of the keys of state files. */
     static const struct ocf_agent agent = {.metadata = {.name = FENCE_NAME}};
-    bool has_delay = o->action == FENCE_OFF || o->action == FENCE_REBOOT;
-    uint64_t delay_ms = has_delay ? o->delay_ms : 0;
+    uint64_t delay_ms = o->stops ? o->delay_ms : 0;
+    uint64_t wait_ms = o->has_timeout ? o->power_timeout_ms : UNLIMITED_MS;
     struct fence f = {.options = o,
-                      .deadline =
-                          deadline_in(&clock_system, NULL, delay_ms + action_ms(o), cancel_fd)};
+                      .ctx = {.agent = &agent, .aws_params = &o->aws, .instance = FENCE_NAME}};
+    struct err e = {0};
     int code = FENCE_EXIT_FAILED;
 
-    f.read_nodes = read_nodes;
-    f.cluster = o->by_pacemaker ? &confirmation_pacemaker : NULL;
-    f.ctx = (struct ocf_ctx){
-        .agent = &agent, .aws_params = &o->aws, .instance = FENCE_NAME, .deadline = f.deadline};
+    f.deadline =
+        deadline_in(&clock_system, NULL, o->waits ? delay_ms + wait_ms : READ_MS, cancel_fd);
+    f.ctx.deadline = f.deadline;
+    if (deadline_sleep(f.deadline, delay_ms) < 0) {
+        return FENCE_EXIT_FAILED;
+    }
+    if (cluster_nodes_read(deadline_in(&clock_system, NULL, CIB_LIMIT_MS, -1), &f.nodes, &e) < 0) {
+        log_info("the nodes of the cluster are not known: %s", e.text);
+    }
     cache_open(&f.ctx.cache, getenv("HA_RSCTMP"));
     ocf_client_init(&f.ctx.client);
-    if (deadline_sleep(f.deadline, delay_ms) == 0) {
-        code = fence_run(&f);
-    }
-    cluster_nodes_done(&f.nodes);
+    code = fence_run(&f);
     ocf_client_done(&f.ctx.client);
     cache_close(&f.ctx.cache);
+    cluster_nodes_done(&f.nodes);
     return code;
-}
-
-/* Report wrong options. Pacemaker copies this text to its log. */
-static int
-refuse(const struct err *e)
-{
-    log_error("%s", e->text);
-    (void)fprintf(stderr, "%s: %s\n", FENCE_NAME, e->text);
-    return FENCE_EXIT_FAILED;
 }
 
 int
@@ -102,8 +70,10 @@ main(int argc, char **argv)
     OCF_CLEANUP(fence_options_done) struct fence_options o;
     OCF_CLOSE int cancel_fd = -1;
     struct err e = {0};
-    int rc = fence_options_read(argc, argv, STDIN_FILENO, &o, &e);
+    int rc = 0;
 
+    no_memory_exits_with(FENCE_EXIT_FAILED); /* a success would say that the node is off */
+    rc = fence_options_read(argc, argv, STDIN_FILENO, &o, &e);
     if (rc == 0 && o.help) {
         return print(fence_metadata_usage);
     }
@@ -118,10 +88,15 @@ main(int argc, char **argv)
     }
     log_open(FENCE_NAME);
     if (rc < 0) {
-        return refuse(&e);
+        log_error("%s", e.text);
+        (void)fprintf(stderr, "%s: %s\n", FENCE_NAME, e.text);
+        return FENCE_EXIT_FAILED;
     }
     if (o.unknown[0] != '\0') {
         log_notice("ignored options: %s", o.unknown);
+    }
+    if (o.action == FENCE_VALIDATE) {
+        return FENCE_EXIT_OK;
     }
     process_protect_secrets();
     /*
@@ -132,6 +107,11 @@ main(int argc, char **argv)
         (void)prctl(PR_SET_PDEATHSIG, SIGTERM);
     }
     cancel_fd = process_open_signals();
-    use_keys(&o);
+    /* Keys in the options are used in the same way as keys in the environment. */
+    if (o.access_key != NULL) {
+        (void)setenv("AWS_ACCESS_KEY_ID", o.access_key, 1);
+        (void)setenv("AWS_SECRET_ACCESS_KEY", o.secret_key, 1);
+        (void)unsetenv("AWS_SESSION_TOKEN");
+    }
     return run_action(&o, cancel_fd);
 }

@@ -2,84 +2,43 @@
 /* Read the options from standard input or from the command line, and check them. */
 #include "options.h"
 
-#include "option_table.h"
-
 #include <errno.h>
 #include <getopt.h>
+#include <limits.h>
 #include <stdio.h>
-#include <string.h>
 #include <strings.h>
 
 #define INPUT_MAX   65536
-#define NAME_SIZE   64
-#define OPTIONS_MAX 64
 #define RETRIES_MAX 100
 
-/* --- values --------------------------------------------------------------------------------- */
-
-/* Whether a name from the input means the option. '-' and '_' are equal. */
-static bool
-is_name(const char *option, const char *name)
-{
-    size_t i = 0;
-
-    if (option == NULL) {
-        return false;
-    }
-    while (option[i] != '\0' && (option[i] == name[i] || (option[i] == '_' && name[i] == '-'))) {
-        i++;
-    }
-    return option[i] == '\0' && name[i] == '\0';
-}
-
-/* Remember an unknown name for a log message, without its value, which may be a secret. */
-static void
-add_unknown(struct fence_options *o, const char *name)
-{
-    size_t len = strlen(o->unknown);
-
-    (void)snprintf(o->unknown + len, sizeof(o->unknown) - len, "%s%.60s", len > 0 ? " " : "", name);
-}
-
 static int
-set_by_name(struct fence_options *o, const char *name, const char *value, struct err *e)
+set(struct fence_options *o, const struct param *p, const char *value, struct err *e)
 {
-    struct fence_option option;
-    int rc = 0;
+    /* An empty value means that the option is not set. */
+    const char *text = value[0] == '\0' ? p->default_text : value;
+    int rc = text == NULL ? 0 : param_set(p, text, o, e);
 
-    for (size_t i = 0; fence_option_at(i, &option); i++) {
-        if (is_name(option.param.name, name) || is_name(option.obsoletes, name)) {
-            /* An empty value means that the option is not set. */
-            value = *value == '\0' ? option.param.default_text : value;
-            rc = value == NULL ? 0 : param_set(&option.param, value, o, e);
-            return rc == 0 || strcmp(option.param.name, "secret_key") != 0
-                       ? rc
-                       : err_set(e, ERR_PARAM, "secret_key: control characters are not allowed");
-        }
-    }
-    if (strcmp(name, "nodename") == 0) {
-        o->nodename = value;
-    } else {
-        add_unknown(o, name);
-    }
-    return 0;
-}
-
-static int
-set_defaults(struct fence_options *o, struct err *e)
-{
-    struct fence_option option;
-    int rc = 0;
-
-    for (size_t i = 0; rc == 0 && fence_option_at(i, &option); i++) {
-        if (option.param.default_text != NULL) {
-            rc = param_set(&option.param, option.param.default_text, o, e);
-        }
+    if (rc < 0 && strcmp(p->name, "secret_key") == 0) { /* the usual message has the value */
+        return err_set(e, ERR_PARAM, "secret_key: control characters are not allowed");
     }
     return rc;
 }
 
 /* --- standard input ------------------------------------------------------------------------- */
+
+/* Whether a name means the option. '-' and '_' are equal. */
+static bool
+is_name_of(const struct fence_option *option, const char *name)
+{
+    size_t i = 0;
+
+    while (name[i] != '\0' &&
+           (name[i] == option->param.name[i] || name[i] == option->long_name[i])) {
+        i++;
+    }
+    return (name[i] == '\0' && option->param.name[i] == '\0') ||
+           (option->obsoletes != NULL && strcmp(name, option->obsoletes) == 0);
+}
 
 /* Remove white space at both ends of a text. Returns the new start. */
 static char *
@@ -108,131 +67,87 @@ unquote(char *value)
     return value;
 }
 
+/* Set the option of a line "NAME=VALUE"; `value` is NULL if the line has no '='. */
+static int
+read_line(struct fence_options *o, const char *name, const char *value, struct err *e)
+{
+    size_t len = strlen(o->unknown);
+
+    for (const struct fence_option *row = fence_option_table(); row->param.name != NULL; row++) {
+        if (value != NULL && is_name_of(row, name)) {
+            return set(o, &row->param, value, e);
+        }
+    }
+    if (value != NULL && strcmp(name, "nodename") == 0) {
+        o->nodename = value;
+    } else if (name[0] != '#' && name[0] != '\0') {
+        /* The value of an unknown option may be a secret. */
+        (void)snprintf(o->unknown + len, sizeof(o->unknown) - len, "%s%.60s", len > 0 ? " " : "",
+                       name);
+    }
+    return 0;
+}
+
 static int
 read_input(struct fence_options *o, int fd, struct err *e)
 {
     int rc = buf_read(&o->input, fd);
-    char *line = o->input.data;
 
     if (rc == -ERR_SYSTEM) {
         return err_set(e, ERR_SYSTEM, "cannot read the options from standard input: %s",
                        strerror(errno));
     }
     if (rc < 0) {
-        return err_set(e, (enum err_code) - rc, "options on standard input: %s", err_text(rc));
+        return err_set(e, ERR_TOO_BIG, "options on standard input: %s", err_text(rc));
     }
-    while (rc == 0 && line != NULL) {
-        char *next = strchr(line, '\n');
-        char *value = NULL;
+    for (char *lines = o->input.data; lines != NULL;) {
+        char *value = strsep(&lines, "\n");
+        const char *name = trim(strsep(&value, "="));
 
-        if (next != NULL) {
-            *next++ = '\0';
-        }
-        line = trim(line);
-        value = strchr(line, '=');
-        if (*line != '#' && value != NULL) {
-            *value++ = '\0';
-            rc = set_by_name(o, trim(line), unquote(trim(value)), e);
-        } else if (*line != '#' && *line != '\0') {
-            add_unknown(o, line);
-        }
-        line = next;
+        TRY(read_line(o, name, value == NULL ? NULL : unquote(trim(value)), e));
     }
-    return rc;
+    return 0;
 }
 
 /* --- command line --------------------------------------------------------------------------- */
 
-/* The tables for getopt_long(). Long options are accepted with '-' and with '_'. */
-struct getopt_tables {
-    char letters[2 * OPTIONS_MAX + 1];
-    char names[2 * OPTIONS_MAX][NAME_SIZE];
-    struct option options[2 * OPTIONS_MAX + 1];
-    size_t n;
-};
-
-static void
-add_long(struct getopt_tables *t, const char *name, bool is_flag, bool with_dashes)
-{
-    char *copy = t->names[t->n];
-
-    (void)snprintf(copy, NAME_SIZE, "%s", name);
-    for (char *c = copy; with_dashes && *c != '\0'; c++) {
-        if (*c == '_') {
-            *c = '-';
-        }
-    }
-    t->options[t->n] =
-        (struct option){.name = copy, .has_arg = is_flag ? no_argument : required_argument};
-    t->n++;
-}
-
-static void
-build_tables(struct getopt_tables *t)
-{
-    struct fence_option option;
-    size_t len = 0;
-
-    *t = (struct getopt_tables){.n = 0};
-    for (size_t i = 0; i < OPTIONS_MAX && fence_option_at(i, &option); i++) {
-        add_long(t, option.param.name, option.is_flag, true);
-        if (strchr(option.param.name, '_') != NULL) {
-            add_long(t, option.param.name, option.is_flag, false);
-        }
-        if (option.letter != '\0') {
-            t->letters[len++] = option.letter;
-            if (!option.is_flag) {
-                t->letters[len++] = ':';
-            }
-        }
-    }
-}
-
-static const char *
-name_of_letter(int letter)
-{
-    struct fence_option option;
-
-    for (size_t i = 0; fence_option_at(i, &option); i++) {
-        if (option.letter == letter) {
-            return option.param.name;
-        }
-    }
-    return "";
-}
-
 static int
 read_arguments(struct fence_options *o, int argc, char **argv, struct err *e)
 {
-    struct getopt_tables t;
-    int rc = 0;
+    const struct fence_option *table = fence_option_table();
+    /* Row i of the table is at 2 * i with '-' in its name, and at 2 * i + 1 with '_'. */
+    struct option names[2 * FENCE_OPTIONS_MAX + 1] = {0};
+    const struct fence_option *by_letter[UCHAR_MAX + 1] = {0};
+    OCF_BUF struct buf letters = BUF_INIT(2 * FENCE_OPTIONS_MAX);
+    int index = 0;
+    int found = 0;
 
-    build_tables(&t);
+    for (size_t i = 0; table[i].param.name != NULL; i++) {
+        int has_arg = table[i].is_flag ? no_argument : required_argument;
+
+        names[2 * i] = (struct option){.name = table[i].long_name, .has_arg = has_arg};
+        names[2 * i + 1] = (struct option){.name = table[i].param.name, .has_arg = has_arg};
+        if (table[i].letter != '\0') {
+            buf_addf(&letters, "%c%s", table[i].letter, table[i].is_flag ? "" : ":");
+            by_letter[(unsigned char)table[i].letter] = &table[i];
+        }
+    }
     optind = 0; /* begin with the first argument, also when called again */
     opterr = 0;
-    while (rc == 0) {
-        int index = -1;
-        /* getopt_long() is not thread-safe, but this process has only one thread. */
-        int found =
-            getopt_long(argc, argv, t.letters, t.options, &index); /* NOLINT(concurrency-*) */
+    while ((found = getopt_long(argc, argv, buf_str(&letters), names, &index)) != -1) {
+        const struct fence_option *row = found == 0 ? &table[index / 2] : by_letter[found];
 
-        if (found == -1) {
-            break;
-        }
-        if (found == '?') {
-            const char *argument = argv[optind - 1];
-
+        if (row == NULL) {
             return err_set(e, ERR_PARAM,
                            "%.*s is not an option, or its value is missing; see --help",
-                           (int)strcspn(argument, "="), argument);
+                           (int)strcspn(argv[optind - 1], "="), argv[optind - 1]);
         }
-        rc = set_by_name(o, index >= 0 ? t.names[index] : name_of_letter(found),
-                         optarg != NULL ? optarg : "1", e);
+        TRY(set(o, &row->param, optarg != NULL ? optarg : "1", e));
     }
-    if (rc == 0 && optind < argc) {
+    if (optind < argc) {
         return err_set(e, ERR_PARAM, "argument %d is not an option; see --help", optind);
     }
-    return rc;
+    return 0;
 }
 
 /* --- checks --------------------------------------------------------------------------------- */
@@ -246,6 +161,8 @@ check_action(struct fence_options *o, struct err *e)
     for (int i = 0; fence_action_names[i] != NULL; i++) {
         if (strcasecmp(name, fence_action_names[i]) == 0) {
             o->action = i > FENCE_METADATA ? FENCE_METADATA : (enum fence_action)i;
+            o->stops = o->action == FENCE_OFF || o->action == FENCE_REBOOT;
+            o->waits = o->stops || o->action == FENCE_ON;
             return 0;
         }
     }
@@ -256,88 +173,59 @@ check_action(struct fence_options *o, struct err *e)
                    o->action_name);
 }
 
-static bool
-needs_plug(const struct fence_options *o)
+static int
+check_plug(struct fence_options *o, struct err *e)
 {
-    return o->action == FENCE_OFF || o->action == FENCE_ON || o->action == FENCE_REBOOT ||
-           o->action == FENCE_STATUS;
-}
-
-/* Names of nodes are host names. Pacemaker allows others, too, but no administrator uses them. */
-static bool
-is_node_name(const char *text)
-{
+    /* Names of nodes are host names. Pacemaker allows others, too, but no administrator uses them.
+     */
     static const char allowed[] =
         "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.-_";
 
-    return strspn(text, allowed) == strlen(text);
+    /* Pacemaker passes no plug if the entry of the node in pcmk_host_map has no id. */
+    if (o->plug == NULL && o->nodename == NULL && (o->waits || o->action == FENCE_STATUS)) {
+        return err_set(e, ERR_PARAM,
+                       "plug is not set, but required: name of a cluster node, or id of its EC2 "
+                       "instance, i-...");
+    }
+    if (o->plug != NULL && strspn(o->plug, allowed) != strlen(o->plug)) {
+        return err_set(e, ERR_PARAM,
+                       "plug=\"%.60s\": allowed is the name of one cluster node, or one instance "
+                       "id like i-0123456789abcdef0",
+                       o->plug);
+    }
+    o->plug_id = o->plug != NULL && resource_id_is(o->plug, "i") ? o->plug : NULL;
+    return 0;
 }
 
+/*
+ * Pacemaker does not tell a fence agent its timeout, and kills the agent when this time is over.
+ * Therefore the limit is left to Pacemaker, as other fence agents do.
+ */
 static int
-check_plug(const struct fence_options *o, struct err *e)
+check_timeout(struct fence_options *o, struct err *e)
 {
-    if (o->plug == NULL) {
-        /* Pacemaker passes no plug if the entry of the node in pcmk_host_map has no id. */
-        return o->nodename != NULL || !needs_plug(o)
-                   ? 0
-                   : err_set(e, ERR_PARAM,
-                             "plug is not set, but required: name of a cluster node, or id of its "
-                             "EC2 instance, i-...");
+    static const struct param disable = {.name = "disable_timeout", .type = PARAM_BOOLEAN};
+    bool is_disabled = o->by_pacemaker;
+
+    if (o->disable_timeout != NULL) {
+        TRY(param_set(&disable, o->disable_timeout, &is_disabled, e));
     }
-    if (!resource_id_is(o->plug, "i") && !is_node_name(o->plug)) {
-        return err_set(
-            e, ERR_PARAM,
-            "plug=\"%.60s\": allowed is the name of one cluster node, or one instance id "
-            "like i-0123456789abcdef0",
-            o->plug);
-    }
+    o->has_timeout = !is_disabled && o->power_timeout_ms > 0;
     return 0;
 }
 
 static int
-check_keys(const struct fence_options *o, struct err *e)
+check(struct fence_options *o, struct err *e)
 {
+    TRY(check_action(o, e));
+    TRY(check_timeout(o, e));
+    TRY(check_plug(o, e));
     if ((o->access_key == NULL) != (o->secret_key == NULL)) {
         return err_set(e, ERR_PARAM, "access_key and secret_key: set both or none");
     }
     if (o->access_key != NULL && (o->aws.profile != NULL || o->aws.credentials_file != NULL)) {
         return err_set(e, ERR_PARAM,
                        "access_key and profile or credentials_file: set only one of them");
-    }
-    return 0;
-}
-
-static int
-check_timeout(struct fence_options *o, struct err *e)
-{
-    static const struct param disable = {.name = "disable_timeout", .type = PARAM_BOOLEAN};
-    const char *service = getenv("PCMK_service");
-    bool is_disabled = false;
-    int rc = 0;
-
-    o->by_pacemaker = service != NULL && strcmp(service, "pacemaker-fenced") == 0;
-    /*
-     * Pacemaker does not tell a fence agent its timeout, and kills the agent when this time is
-     * over. Therefore the limit is left to Pacemaker, as other fence agents do.
-     */
-    is_disabled = o->by_pacemaker;
-    if (o->disable_timeout != NULL) {
-        rc = param_set(&disable, o->disable_timeout, &is_disabled, e);
-    }
-    o->has_timeout = !is_disabled && o->power_timeout_ms > 0;
-    return rc;
-}
-
-static int
-check(struct fence_options *o, struct err *e)
-{
-    int rc = check_action(o, e);
-
-    rc = rc < 0 ? rc : check_timeout(o, e);
-    rc = rc < 0 ? rc : check_plug(o, e);
-    rc = rc < 0 ? rc : check_keys(o, e);
-    if (rc < 0) {
-        return rc;
     }
     if (o->region != NULL && !region_name_is_valid(o->region)) {
         return err_set(e, ERR_PARAM, "region=\"%.60s\": allowed is a region like ap-northeast-1",
@@ -359,17 +247,15 @@ check(struct fence_options *o, struct err *e)
 int
 fence_options_read(int argc, char **argv, int stdin_fd, struct fence_options *ret, struct err *e)
 {
-    int rc = 0;
+    const char *service = getenv("PCMK_service");
 
     *ret = (struct fence_options){.input = BUF_INIT_SECRET(INPUT_MAX)};
-    rc = set_defaults(ret, e);
-    if (rc == 0) {
-        rc = argc > 1 ? read_arguments(ret, argc, argv, e) : read_input(ret, stdin_fd, e);
+    ret->by_pacemaker = service != NULL && strcmp(service, "pacemaker-fenced") == 0;
+    for (const struct fence_option *row = fence_option_table(); row->param.name != NULL; row++) {
+        TRY(set(ret, &row->param, "", e));
     }
-    if (rc < 0 || ret->help || ret->version) {
-        return rc;
-    }
-    return check(ret, e);
+    TRY(argc > 1 ? read_arguments(ret, argc, argv, e) : read_input(ret, stdin_fd, e));
+    return ret->help || ret->version ? 0 : check(ret, e);
 }
 
 void

@@ -13,6 +13,8 @@
  * Source: ClusterLabs fence-agents, FenceAgentAPI.md.
  */
 
+#define FENCE_NAME "fence_ec2_instance"
+
 enum fence_action {
     FENCE_REBOOT,
     FENCE_OFF,
@@ -35,7 +37,10 @@ struct fence_options {
     struct aws_params aws;
     const char *action_name;
     enum fence_action action;
+    bool stops;           /* the action is off or reboot */
+    bool waits;           /* the action is off, reboot or on: it waits for a state */
     const char *plug;     /* id of the instance, or name of the node */
+    const char *plug_id;  /* `plug` if it is the id of an instance */
     const char *nodename; /* name of the node to fence, which Pacemaker adds to the options */
     const char *tag;      /* key of the tag that has the name of the node; NULL: none */
     const char *region;   /* region of the instance; NULL: the region of this node */
@@ -74,5 +79,30 @@ int fence_options_read(int argc, char **argv, int stdin_fd, struct fence_options
                        struct err *e) OCF_MUST_CHECK;
 
 void fence_options_done(struct fence_options *o);
+
+/* --- the definitions of the options, for the parser, the metadata and the usage text ---------- */
+
+#define FENCE_OPTIONS_MAX 64
+
+struct fence_option {
+    struct param param;
+    const char *obsoletes; /* older name of the same option; NULL: there is none */
+    char long_name[32];    /* the name with '-' for '_', as on the command line */
+    char letter;           /* short option; '\0': there is none */
+    bool is_flag;          /* the command line has the option without a value */
+    bool no_effect;        /* accepted because devices of fence_aws may have it */
+};
+
+/*! \brief All options; the last row has no name. Static storage. */
+const struct fence_option *fence_option_table(void);
+
+/* All actions in the metadata; the last row is NULL. */
+extern const char *const fence_action_names[];
+
+/*! \brief Append the metadata as XML. Source: ClusterLabs fence-agents, lib/metadata.rng. */
+void fence_metadata_xml(struct buf *ret);
+
+/*! \brief Append the usage text. */
+void fence_metadata_usage(struct buf *ret);
 
 #endif

@@ -8,7 +8,6 @@
 #include "base/array.h"
 
 #include <stdio.h>
-#include <string.h>
 
 /* In the order of enum ec2_instance_state. */
 static const char *const state_names[] = {"pending", "running",       "stopping",
@@ -19,6 +18,25 @@ ec2_instance_state_name(enum ec2_instance_state state)
 {
     return (size_t)state < ARRAY_LEN(state_names) ? state_names[state] : "unknown";
 }
+
+void
+ec2_instance_list_done(struct ec2_instance_list *list)
+{
+    free(list->items);
+}
+
+const struct ec2_listed_instance *
+ec2_find_instance(const struct ec2_instance_list *list, const char *id)
+{
+    for (size_t i = 0; i < list->n; i++) {
+        if (strcmp(list->items[i].id, id) == 0) {
+            return &list->items[i];
+        }
+    }
+    return NULL;
+}
+
+/* --- DescribeInstances ----------------------------------------------------------------------- */
 
 static bool
 read_state(const struct xml_node *item, enum ec2_instance_state *ret)
@@ -32,18 +50,119 @@ read_state(const struct xml_node *item, enum ec2_instance_state *ret)
     return false;
 }
 
-/* Make one call, and free it. */
-static int
-call_one(struct aws_session *s, struct aws_call *c, struct deadline d, struct err *e)
+static const struct xml_node *
+find_tag(const struct xml_node *item, const char *key)
 {
-    int rc = aws_call_all(s, c, 1, d);
+    const struct xml_node *tag = xml_first(xml_find(item, "tagSet"));
 
-    if (rc < 0) {
-        *e = c->error;
+    while (tag != NULL && !xml_is(tag, "key", key)) {
+        tag = xml_next(tag);
     }
-    aws_call_done(c);
-    return rc;
+    return tag;
 }
+
+/* Whether the interfaces below `n` have an address. */
+static bool
+has_address(const struct xml_node *n, const char *address)
+{
+    bool found = xml_is(n, "privateIpAddress", address) || xml_is(n, "ipv6Address", address);
+
+    for (n = xml_first(n); n != NULL && !found; n = xml_next(n)) {
+        found = has_address(n, address);
+    }
+    return found;
+}
+
+/* Whether an instance has this value of a filter. */
+static bool
+has_value(const struct xml_node *item, const char *filter, const char *value)
+{
+    if (strcmp(filter, EC2_FILTER_IPV4) == 0 || strcmp(filter, EC2_FILTER_IPV6) == 0) {
+        return has_address(xml_find(item, "networkInterfaceSet"), value);
+    }
+    if (strncmp(filter, "tag:", strlen("tag:")) == 0) {
+        return xml_is(find_tag(item, filter + strlen("tag:")), "value", value);
+    }
+    return strcmp(filter, EC2_FILTER_ID) == 0 && xml_is(item, "instanceId", value);
+}
+
+static int
+add_instance(const struct xml_node *item, const struct ec2_instance_query *query,
+             struct ec2_instance_list *all)
+{
+    const char *name = xml_text(find_tag(item, "Name"), "value");
+    const char *reason = xml_text(item, "stateReason/code");
+    struct ec2_listed_instance new = {0};
+
+    if (!ec2_copy_id(item, "instanceId", "i", new.id) || !read_state(item, &new.state)) {
+        return -ERR_MALFORMED;
+    }
+    (void)!ec2_copy_id(item, "vpcId", "vpc", new.vpc_id);
+    (void)snprintf(new.name, sizeof(new.name), "%s", name == NULL ? "" : name);
+    (void)snprintf(new.reason, sizeof(new.reason), "%s", reason == NULL ? "" : reason);
+    while (new.value < query->n_values &&
+           !has_value(item, query->filter, query->values[new.value])) {
+        new.value++;
+    }
+    return ARRAY_ADD(&all->items, &all->n, EC2_INSTANCES_MAX, &new);
+}
+
+static int
+read_page(const struct aws_call *c, const struct ec2_instance_query *query,
+          struct ec2_instance_list *all)
+{
+    const struct xml_node *set =
+        xml_find(xml_root(c->answer, "DescribeInstancesResponse"), "reservationSet");
+
+    for (const struct xml_node *r = xml_first(set); r != NULL; r = xml_next(r)) {
+        const struct xml_node *instances = xml_find(r, "instancesSet");
+
+        for (const struct xml_node *n = xml_first(instances); n != NULL; n = xml_next(n)) {
+            TRY(add_instance(n, query, all));
+        }
+    }
+    return set == NULL ? -ERR_MALFORMED : 0;
+}
+
+int
+ec2_describe_instances(struct aws_session *s, const struct ec2_instance_query *query,
+                       struct ec2_instance_list *ret, struct deadline d, struct err *e)
+{
+    struct ec2_pages pages = EC2_PAGES(EC2_INSTANCES_PAGE);
+    OCF_EC2_INSTANCES struct ec2_instance_list all = {0};
+
+    while (!pages.ended) {
+        OCF_AWS_CALL struct aws_call c;
+        int rc = 0;
+
+        aws_call_init(&c, &ec2_service, "DescribeInstances");
+        if (query->n_values > 0) {
+            aws_call_param(&c, query->filter, "Filter.1.Name");
+        }
+        for (size_t i = 0; i < query->n_values; i++) {
+            aws_call_param(&c, query->values[i], "Filter.1.Value.%zu", i + 1);
+        }
+        ec2_pages_ask(&pages, &c);
+        if (aws_call_all(s, &c, 1, d) < 0) {
+            if (!ec2_pages_begin_again(&pages, &c.error)) {
+                *e = c.error;
+                return e->code;
+            }
+            all.n = 0;
+            continue;
+        }
+        rc = read_page(&c, query, &all);
+        if (rc < 0) {
+            return err_set(e, (enum err_code) - rc, "%s: %s", c.action, err_text(rc));
+        }
+        TRY(ec2_pages_next(&pages, &c, e));
+    }
+    *ret = all;
+    all.items = NULL;
+    return 0;
+}
+
+/* --- stop and start -------------------------------------------------------------------------- */
 
 /*
  * Neither StopInstances nor StartInstances is marked as a write: both can be repeated without harm,
@@ -53,7 +172,7 @@ int
 ec2_stop_instance(struct aws_session *s, const char *id, bool skip_os_shutdown, struct deadline d,
                   struct err *e)
 {
-    struct aws_call c;
+    OCF_AWS_CALL struct aws_call c;
 
     aws_call_init(&c, &ec2_service, "StopInstances");
     aws_call_param(&c, id, "InstanceId.1");
@@ -61,177 +180,28 @@ ec2_stop_instance(struct aws_session *s, const char *id, bool skip_os_shutdown, 
     if (skip_os_shutdown) {
         aws_call_param(&c, "true", "SkipOsShutdown");
     }
-    return call_one(s, &c, d, e);
+    return aws_call_one(s, &c, d, e);
 }
 
 int
 ec2_start_instance(struct aws_session *s, const char *id, struct deadline d, struct err *e)
 {
-    struct aws_call c;
+    OCF_AWS_CALL struct aws_call c;
 
     aws_call_init(&c, &ec2_service, "StartInstances");
     aws_call_param(&c, id, "InstanceId.1");
-    return call_one(s, &c, d, e);
+    return aws_call_one(s, &c, d, e);
 }
 
-static void
-read_name(const struct xml_node *item, char ret[EC2_INSTANCE_NAME_MAX])
-{
-    const struct xml_node *tag = xml_first(xml_find(item, "tagSet"));
-
-    ret[0] = '\0';
-    for (; tag != NULL; tag = xml_next(tag)) {
-        const char *value = xml_text(tag, "value");
-
-        if (value != NULL && xml_is(tag, "key", "Name")) {
-            (void)snprintf(ret, EC2_INSTANCE_NAME_MAX, "%s", value);
-        }
-    }
-}
-
-/* Whether the interfaces below `n` have an address. */
-static bool
-has_address(const struct xml_node *n, const char *address)
-{
-    if (xml_is(n, "privateIpAddress", address) || xml_is(n, "ipv6Address", address)) {
-        return true;
-    }
-    for (n = n == NULL ? NULL : xml_first(n); n != NULL; n = xml_next(n)) {
-        if (has_address(n, address)) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static bool
-has_tag(const struct xml_node *item, const char *key, const char *value)
-{
-    const struct xml_node *tag = xml_first(xml_find(item, "tagSet"));
-
-    while (tag != NULL && !(xml_is(tag, "key", key) && xml_is(tag, "value", value))) {
-        tag = xml_next(tag);
-    }
-    return tag != NULL;
-}
-
-static size_t
-find_value(const struct xml_node *item, const struct ec2_instance_query *query)
-{
-    static const char tag[] = "tag:";
-    const char *filter = query->filter == NULL ? "" : query->filter;
-    bool is_address = strcmp(filter, EC2_FILTER_IPV4) == 0 || strcmp(filter, EC2_FILTER_IPV6) == 0;
-    size_t i = 0;
-
-    for (; i < query->n_values; i++) {
-        const char *value = query->values[i];
-
-        if ((strcmp(filter, EC2_FILTER_ID) == 0 && xml_is(item, "instanceId", value)) ||
-            (is_address && has_address(xml_find(item, "networkInterfaceSet"), value)) ||
-            (strncmp(filter, tag, strlen(tag)) == 0 &&
-             has_tag(item, filter + strlen(tag), value))) {
-            break;
-        }
-    }
-    return i;
-}
-
-/* Add the instances of one reservation. */
-static int
-read_instances(const struct xml_node *reservation, const struct ec2_instance_query *query,
-               struct ec2_instance_list *all)
-{
-    const struct xml_node *item = xml_first(xml_find(reservation, "instancesSet"));
-
-    for (; item != NULL; item = xml_next(item)) {
-        const char *id = xml_text(item, "instanceId");
-        const char *reason = xml_text(item, "stateReason/code");
-        struct ec2_listed_instance new = {.value = find_value(item, query)};
-        int rc = 0;
-
-        if (id == NULL || !resource_id_is(id, "i") || !read_state(item, &new.state)) {
-            return -ERR_MALFORMED;
-        }
-        (void)snprintf(new.id, sizeof(new.id), "%s", id);
-        read_name(item, new.name);
-        (void)!ec2_copy_id(item, "vpcId", "vpc", new.vpc_id);
-        (void)snprintf(new.reason, sizeof(new.reason), "%s", reason == NULL ? "" : reason);
-        rc = ARRAY_ADD(&all->items, &all->n, EC2_INSTANCES_MAX, &new);
-        if (rc < 0) {
-            return rc;
-        }
-    }
-    return 0;
-}
-
-static int
-read_page(const struct aws_call *c, const struct ec2_instance_query *query,
-          struct ec2_instance_list *all, struct err *e)
-{
-    const struct xml_node *set =
-        xml_find(xml_root(c->answer, "DescribeInstancesResponse"), "reservationSet");
-    int rc = set == NULL ? -ERR_MALFORMED : 0;
-
-    for (const struct xml_node *n = xml_first(set); rc == 0 && n != NULL; n = xml_next(n)) {
-        rc = read_instances(n, query, all);
-    }
-    return rc < 0 ? err_set(e, (enum err_code) - rc, "%s: %s", c->action, err_text(rc)) : 0;
-}
-
-int
-ec2_describe_instances(struct aws_session *s, const struct ec2_instance_query *query,
-                       struct ec2_instance_list *ret, struct deadline d, struct err *e)
-{
-    struct ec2_pages pages = EC2_PAGES(EC2_INSTANCES_PAGE);
-    struct ec2_instance_list all = {0};
-    int rc = 0;
-
-    while (rc == 0 && !pages.ended) {
-        OCF_AWS_CALL struct aws_call c;
-
-        aws_call_init(&c, &ec2_service, "DescribeInstances");
-        if (query->filter != NULL) {
-            aws_call_param(&c, query->filter, "Filter.1.Name");
-        }
-        for (size_t i = 0; query->filter != NULL && i < query->n_values; i++) {
-            aws_call_param(&c, query->values[i], "Filter.1.Value.%zu", i + 1);
-        }
-        ec2_pages_ask(&pages, &c);
-        rc = aws_call_all(s, &c, 1, d);
-        if (rc < 0 && ec2_pages_begin_again(&pages, &c.error)) {
-            all.n = 0;
-            rc = 0;
-            continue;
-        }
-        if (rc < 0) {
-            *e = c.error;
-            break;
-        }
-        rc = read_page(&c, query, &all, e);
-        rc = rc < 0 ? rc : ec2_pages_next(&pages, &c, e);
-    }
-    if (rc < 0) {
-        free(all.items);
-        return rc;
-    }
-    *ret = all;
-    return 0;
-}
-
-/* --- whether EC2 would stop an instance ------------------------------------------------------ */
-
+/* Whether an instance has no EBS root volume, or is a Spot Instance of a fleet. */
 static bool
 cannot_be_stopped(const struct xml_node *item)
 {
-    static const char *const fleets[] = {"aws:ec2:fleet-id", "aws:ec2spot:fleet-request-id"};
-    const struct xml_node *tag = xml_first(xml_find(item, "tagSet"));
+    bool is_of_fleet = find_tag(item, "aws:ec2:fleet-id") != NULL ||
+                       find_tag(item, "aws:ec2spot:fleet-request-id") != NULL;
 
-    for (; tag != NULL && xml_is(item, "instanceLifecycle", "spot"); tag = xml_next(tag)) {
-        if (xml_is(tag, "key", fleets[0]) || xml_is(tag, "key", fleets[1])) {
-            return true;
-        }
-    }
-    return xml_is(item, "rootDeviceType", "instance-store");
+    return xml_is(item, "rootDeviceType", "instance-store") ||
+           (is_of_fleet && xml_is(item, "instanceLifecycle", "spot"));
 }
 
 enum ec2_stop_verdict
@@ -249,13 +219,11 @@ ec2_try_stop(struct aws_session *s, const char *id, struct deadline d)
     }
     aws_call_param(&c[STOP], id, "InstanceId.1");
     aws_call_param(&c[STOP], "true", "Force");
-    aws_call_param(&c[STOP], "true", "DryRun");
-    aws_call_param(&c[INSTANCE], EC2_FILTER_ID, "Filter.1.Name");
-    aws_call_param(&c[INSTANCE], id, "Filter.1.Value.1");
+    ec2_ask_dry_run(&c[STOP], true);
+    ec2_add_filter(&c[INSTANCE], 1, EC2_FILTER_ID, id);
     aws_call_param(&c[PROTECTION], id, "InstanceId");
     aws_call_param(&c[PROTECTION], "disableApiStop", "Attribute");
-    aws_call_param(&c[SPOT], EC2_FILTER_ID, "Filter.1.Name");
-    aws_call_param(&c[SPOT], id, "Filter.1.Value.1");
+    ec2_add_filter(&c[SPOT], 1, EC2_FILTER_ID, id);
     (void)!aws_call_all(s, c, N_CALLS, d);
     ec2_settle_dry_run(&c[STOP].error);
     if (err_class(c[STOP].error.code) == ERR_CLASS_DENIED) {

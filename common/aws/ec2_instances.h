@@ -36,9 +36,9 @@ const char *ec2_instance_state_name(enum ec2_instance_state state);
 
 /* Which instances to read. The strings are borrowed. */
 struct ec2_instance_query {
-    const char *filter; /* name of a filter of DescribeInstances; NULL: all instances */
+    const char *filter; /* name of a filter of DescribeInstances */
     const char *const *values;
-    size_t n_values;
+    size_t n_values; /* 0: all instances */
 };
 
 struct ec2_listed_instance {
@@ -55,9 +55,17 @@ struct ec2_listed_instance {
 };
 
 struct ec2_instance_list {
-    struct ec2_listed_instance *items; /* free with free() */
+    struct ec2_listed_instance *items;
     size_t n;
 };
+
+void ec2_instance_list_done(struct ec2_instance_list *list);
+
+#define OCF_EC2_INSTANCES OCF_CLEANUP(ec2_instance_list_done)
+
+/*! \brief Find an instance by its id; NULL: the list does not have it. */
+const struct ec2_listed_instance *ec2_find_instance(const struct ec2_instance_list *list,
+                                                    const char *id);
 
 /*!
  * \brief Read instances with DescribeInstances, all pages
@@ -65,7 +73,7 @@ struct ec2_instance_list {
  * Instances are selected by a filter, also by their ids. Such a query has twice the quota of one
  * with the parameter InstanceId, and an id that does not exist is no error.
  *
- * \param[out] ret  untouched on failure
+ * \param[out] ret  untouched on failure; free with ec2_instance_list_done()
  *
  * Source: EC2 API Reference, DescribeInstances; EC2 Developer Guide, "Request throttling".
  */

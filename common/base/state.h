@@ -36,7 +36,7 @@
  *   services-returned AGENT RESOURCE
  *                                  monotonic time in ms when services came back despite an event
  *
- * Entries of fence_ec2_instance: see its confirmation.c.
+ * Entries of fence_ec2_instance: see its operator.c.
  *
  * The listener of nlb-health-probe keeps files of its own in this directory: see its process.h and
  * control.h.

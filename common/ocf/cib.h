@@ -5,36 +5,57 @@
 #include "base/xml.h"
 #include "ocf/agent.h"
 
-/*
- * The configuration of the cluster, for the checks of validate-all with OCF_CHECK_LEVEL=10. The
- * strings and elements are valid until cib_done().
+/* --- the programs of the cluster -------------------------------------------------------------- */
+
+#define CIB_OUTPUT_MAX (16 * 1024 * 1024)
+
+/* Time limit for a program. A node whose daemons hang must not hold up the action. */
+#define CIB_LIMIT_MS 5000
+
+/*!
+ * \brief Run a program that asks the cluster, for at most CIB_LIMIT_MS
+ *
+ * \param[in]     argv    the program and its arguments; ends with NULL
+ * \param[in]     d       must use clock_system
+ * \param[in,out] output  what the program prints is appended, also if it fails
+ *
+ * \return 0; -ERR_SYSTEM if the exit code is not 0; other errors as program_run()
  */
+int cib_ask(const char *const argv[], struct deadline d, struct buf *output,
+            struct err *e) OCF_MUST_CHECK;
+
+/*! \brief The same for a program that prints XML. Free \p ret with xml_free(). */
+int cib_ask_xml(const char *const argv[], struct deadline d, struct xml_document **ret,
+                struct err *e) OCF_MUST_CHECK;
+
+/* --- the configuration of the cluster --------------------------------------------------------- */
+
+/* The strings and elements are valid until cib_done(). */
 struct cib {
-    const char *resource;              /* the id of the resource that is checked */
-    const struct xml_node *properties; /* crm_config */
-    const struct xml_node *defaults;   /* rsc_defaults */
-    const struct xml_node *op_defaults;
-    const struct xml_node *constraints;
+    struct xml_document *document;
+    const struct xml_node *root; /* <configuration> */
     const struct xml_node *resources;
     const struct xml_node *nodes;
-    const char *quorum; /* output of corosync-quorumtool -s; "": none */
-    unsigned missing;   /* number of problems that cib_missing() has printed */
-    struct xml_document *document;
-    struct buf quorum_text;
+    const struct xml_node **devices; /* the fence devices; NULL after the last one */
+    unsigned missing;                /* number of problems that were printed */
 };
 
 /*!
  * \brief Read the configuration with cibadmin
  *
- * \param[in]  resource  see struct cib
- * \param[out] ret       free with cib_done(), also after a failure
+ * \param[out] ret  free with cib_done(), also after a failure
  *
  * \return 0; a negative code if this node runs no cluster
  */
-int cib_read(struct deadline d, const char *resource, struct cib *ret,
-             struct err *e) OCF_MUST_CHECK;
+int cib_read(struct deadline d, struct cib *ret, struct err *e) OCF_MUST_CHECK;
 
 void cib_done(struct cib *c);
+
+/*! \brief An attribute of an element; "": the element does not have it. */
+const char *cib_attribute(const struct xml_node *n, const char *name);
+
+/*! \brief Whether an attribute of an element has this value. */
+bool cib_is(const struct xml_node *n, const char *name, const char *value);
 
 /*!
  * \brief Find a setting in the sets below an element
@@ -46,22 +67,28 @@ void cib_done(struct cib *c);
 const char *cib_setting(const struct xml_node *n, const char *set_name, const char *name,
                         const char *otherwise);
 
+/*! \brief A parameter of a resource, or an attribute of a node; NULL: not set, or empty. */
+const char *cib_parameter(const struct xml_node *n, const char *name);
+
 /*! \brief A property of the cluster. If it is not set, \p otherwise is returned. */
 const char *cib_property(const struct cib *c, const char *name, const char *otherwise);
 
-/*! \brief An attribute of an element; "": the element does not have it. */
-const char *cib_attribute(const struct xml_node *n, const char *name);
+/*! \brief Whether a fence device stops EC2 instances. */
+bool cib_is_for_ec2(const struct xml_node *device);
 
-/*! \brief Print a problem, and the command that solves it. */
-void cib_missing(struct cib *c, const char *problem, const char *command);
+/* --- checks of validate-all with OCF_CHECK_LEVEL=10 ------------------------------------------- */
 
-/*! \brief Whether an element is a fence device for EC2 instances. */
-bool cib_is_for_ec2(const struct xml_node *n);
+/*! \brief Print a problem, and the command that solves it, as a warning: "PROBLEM: COMMAND". */
+void cib_missing(struct cib *c, const char *format, ...) OCF_PRINTF(2, 3);
 
 /*! \brief Check the settings of the resource. See resource_settings.c. */
-void resource_settings_check(struct cib *c, const struct metadata_agent *agent);
+void resource_settings_check(const struct ocf_ctx *ctx, struct cib *c);
 
-/*! \brief Check whether the cluster can fence its nodes. See fencing_settings.c. */
-void fencing_settings_check(struct ocf_ctx *ctx, struct cib *c);
+/*!
+ * \brief Check whether the cluster can fence its nodes. See fencing_settings.c
+ *
+ * \param[in] has_two_nodes  Corosync lets each of two nodes have quorum alone
+ */
+void fencing_settings_check(struct ocf_ctx *ctx, struct cib *c, bool has_two_nodes);
 
 #endif

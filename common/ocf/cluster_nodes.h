@@ -15,6 +15,9 @@
 #define CLUSTER_NODE_NAME_MAX 256
 #define CLUSTER_NODES_MAX     1000
 
+/* The permanent attribute in which the fence agent records the instance of a node. */
+#define CLUSTER_NODE_INSTANCE "ec2-instance"
+
 struct cluster_node {
     char name[CLUSTER_NODE_NAME_MAX];
     /* Id of the instance that the fence agent has last seen for the node; "": not known. */
@@ -24,6 +27,7 @@ struct cluster_node {
      * known, as for a remote node.
      */
     struct addr address;
+    uint64_t corosync_id; /* 0: not known */
 };
 
 struct cluster_nodes {
@@ -35,7 +39,7 @@ struct cluster_nodes {
  * \brief Read the nodes from Corosync and from the configuration of the cluster
  *
  * \param[in]  d    must use clock_system
- * \param[out] ret  untouched on failure; free with cluster_nodes_done()
+ * \param[out] ret  must be empty, and stays so on failure; free with cluster_nodes_done()
  *
  * \return 0; a negative code if this host runs no cluster
  */
@@ -49,26 +53,5 @@ const struct cluster_node *cluster_nodes_find(const struct cluster_nodes *c, con
 /*! \brief Find the node that is an instance; NULL: no node is known to be this instance. */
 const struct cluster_node *cluster_nodes_find_instance(const struct cluster_nodes *c,
                                                        const char *instance);
-
-/*!
- * \brief Record which instance a node is, with cluster_nodes_mark()
- *
- * Each call changes the configuration of the cluster, so call it only if the instance differs from
- * the recorded one.
- */
-int cluster_nodes_record(const char *node, const char *instance, struct err *e) OCF_MUST_CHECK;
-
-/*!
- * \brief Set a permanent attribute of any node
- *
- * It also outlives the node and Pacemaker's daemons, unlike those of node_attribute_set().
- *
- * \param[in] value  see node_attribute_set(); NULL: delete the attribute
- */
-int cluster_nodes_mark(const char *node, const char *name, const char *value,
-                       struct err *e) OCF_MUST_CHECK;
-
-/*! \brief Delete an attribute of any node that node_attribute_set() has set. */
-int cluster_nodes_forget(const char *node, const char *name, struct err *e) OCF_MUST_CHECK;
 
 #endif

@@ -4,170 +4,98 @@
  * whether EC2 would stop the instances.
  */
 #include "base/parse.h"
-#include "ocf/actions.h"
-#include "ocf/cib.h"
 #include "ocf/fencing_trial.h"
 
-#include <crm/common/agents.h>
-#include <stdio.h>
-#include <string.h>
 #include <strings.h>
-#include <unistd.h>
 
 /* EC2 needs seconds to stop most instances, and minutes to stop some. */
 #define FENCING_S 180
 
-/*
- * Whether a resource can fence nodes. fence_kdump cannot: it only reports that a node has crashed.
- */
-static bool
-is_fence_device(const struct xml_node *resource)
-{
-    return strcmp(cib_attribute(resource, "class"), PCMK_RESOURCE_CLASS_STONITH) == 0 &&
-           strcmp(cib_attribute(resource, "type"), "fence_kdump") != 0;
-}
+/* XPath of the devices that can fence. fence_kdump only reports that a node has crashed. */
+#define DEVICES "*[@class='stonith'][not(@type='fence_kdump')]"
 
-/*
- * A property such as stonith-enabled. Pacemaker 3.0.2 renamed it to fencing-enabled. If both are
- * set, the new one counts.
- */
+/* The name of a property that Pacemaker 3.0.2 has renamed. If both are set, the new one counts. */
 static const char *
-fencing_property(const struct cib *c, const char *name, const char *otherwise)
+name_in_use(const struct cib *c, const char *new_name, const char *old_name)
 {
-    char renamed[64];
-
-    (void)snprintf(renamed, sizeof(renamed), "fencing-%s", name + strlen("stonith-"));
-    return cib_property(c, renamed, cib_property(c, name, otherwise));
+    return cib_property(c, new_name, NULL) != NULL ? new_name : old_name;
 }
 
 static void
-missing_property(struct cib *c, const char *problem, const char *name, const char *value)
+check_time(struct cib *c, const struct xml_node *device)
 {
-    char renamed[64];
-    char command[128];
-
-    (void)snprintf(renamed, sizeof(renamed), "fencing-%s", name + strlen("stonith-"));
-    (void)snprintf(command, sizeof(command), "pcs property set %s=%s",
-                   cib_property(c, renamed, NULL) == NULL ? name : renamed, value);
-    cib_missing(c, problem, command);
-}
-
-static void
-check_fencing_time(struct cib *c, const struct xml_node *device)
-{
-    bool is_off = strcmp(fencing_property(c, "stonith-action", "reboot"), "off") == 0;
-    const char *name = is_off ? "pcmk_off_timeout" : "pcmk_reboot_timeout";
-    const char *value = cib_setting(device, "instance_attributes", name,
-                                    fencing_property(c, "stonith-timeout", "60s"));
-    char problem[256];
-    char command[256];
+    const char *action = cib_property(c, name_in_use(c, "fencing-action", "stonith-action"), "");
+    const char *usual =
+        cib_property(c, name_in_use(c, "fencing-timeout", "stonith-timeout"), "60s");
+    const char *name = strcmp(action, "off") == 0 ? "pcmk_off_timeout" : "pcmk_reboot_timeout";
+    const char *value = cib_setting(device, "instance_attributes", name, usual);
+    const char *id = cib_attribute(device, "id");
     uint64_t ms = 0;
 
-    if (!parse_duration(value, &ms) || ms >= FENCING_S * MS_PER_S) {
-        return;
+    if (parse_duration(value, &ms) && ms < FENCING_S * MS_PER_S) {
+        cib_missing(c, "%s may take only %s, but EC2 can need longer: pcs stonith update %s %s=%ds",
+                    id, value, id, name, FENCING_S);
     }
-    (void)snprintf(problem, sizeof(problem), "%s may take only %s, but EC2 can need longer",
-                   cib_attribute(device, "id"), value);
-    (void)snprintf(command, sizeof(command), "pcs stonith update %s %s=%ds",
-                   cib_attribute(device, "id"), name, FENCING_S);
-    cib_missing(c, problem, command);
 }
 
-/* Whether one of two nodes that lose each other is fenced later than the other one. */
-static bool
-has_delay(const struct cib *c)
-{
-    const char *first = NULL;
-    bool differs = cib_property(c, "priority-fencing-delay", NULL) != NULL;
-
-    for (const struct xml_node *r = xml_first(c->resources); r != NULL; r = xml_next(r)) {
-        const char *base = NULL;
-
-        if (!is_fence_device(r)) {
-            continue;
-        }
-        base = cib_setting(r, "instance_attributes", "pcmk_delay_base", "0");
-        first = first == NULL ? base : first;
-        /* A value for each node has the form "n1:0;n2:5s". */
-        differs = differs || strcmp(first, base) != 0 || strchr(base, ':') != NULL ||
-                  cib_setting(r, "instance_attributes", "pcmk_delay_max", NULL) != NULL;
-    }
-    return differs;
-}
-
-/*
- * Report the nodes that cannot be fenced. This is an error, because this node could not take over
- * from such a node. It is only a warning if the node is this one, or if fence_ec2_instance finds
- * the right instance in spite of a wrong setting.
- */
+/* Of two nodes that lose each other, one must be fenced later than the other one. */
 static void
-check_trial(struct ocf_ctx *ctx, struct cib *c)
+check_delay(struct cib *c, const struct xml_node *const *devices)
 {
-    /* instance-health sets this variable, because it runs validate-all every few minutes. */
-    bool is_fresh = getenv("OCF_AWS_UNATTENDED") == NULL;
-    OCF_BUF struct buf lines = BUF_INIT(FENCING_TRIAL_MAX);
-    char own[256] = "";
+    static const char problem[] = "two nodes that lose each other may fence each other";
+    const char *first = cib_setting(devices[0], "instance_attributes", "pcmk_delay_base", "0");
+    const struct xml_node *node = xml_first(c->nodes);
+    size_t n = 0;
 
-    fencing_trial(ctx, c, is_fresh, &lines);
-    (void)gethostname(own, sizeof(own) - 1);
-    for (char *line = lines.data, *next = NULL; line != NULL && *line != '\0'; line = next) {
-        next = strchr(line, '\n');
-        if (next != NULL) {
-            *next++ = '\0';
+    for (; devices[n] != NULL; n++) {
+        const char *base = cib_setting(devices[n], "instance_attributes", "pcmk_delay_base", "0");
+
+        /* A value for each node has the form "n1:0;n2:5s". */
+        if (strcmp(first, base) != 0 || strchr(base, ':') != NULL ||
+            cib_parameter(devices[n], "pcmk_delay_max") != NULL) {
+            return;
         }
-        c->missing++;
-        if ((strncmp(line, own, strlen(own)) == 0 && line[strlen(own)] == ' ') ||
-            strstr(line, " is i-") == strchr(line, ' ')) {
-            ocf_print_line("WARNING: %s", line);
-        } else {
-            ocf_finding(ctx, -ERR_CONFLICT, "%s", line);
-        }
+    }
+    if (n == 1 && xml_next(node) != NULL) {
+        cib_missing(c, "%s: pcs stonith update %s pcmk_delay_base=\"%s:5s;%s:0s\"", problem,
+                    cib_attribute(devices[0], "id"), cib_attribute(node, "uname"),
+                    cib_attribute(xml_next(node), "uname"));
+    } else {
+        cib_missing(c, "%s: pcs stonith update %s pcmk_delay_base=5s", problem,
+                    cib_attribute(devices[n - 1], "id"));
     }
 }
 
 void
-fencing_settings_check(struct ocf_ctx *ctx, struct cib *c)
+fencing_settings_check(struct ocf_ctx *ctx, struct cib *c, bool has_two_nodes)
 {
-    const char *enabled = fencing_property(c, "stonith-enabled", "true");
-    const char *attempts = fencing_property(c, "stonith-max-attempts", "10");
-    const struct xml_node *device = NULL;
-    unsigned n_devices = 0;
+    OCF_FREE const struct xml_node **devices = xml_select_all(c->resources, DEVICES);
+    const char *enabled = name_in_use(c, "fencing-enabled", "stonith-enabled");
+    const char *attempts = name_in_use(c, "fencing-max-attempts", "stonith-max-attempts");
+    const char *is_enabled = cib_property(c, enabled, "true");
 
-    if (strcasecmp(enabled, "false") == 0 || strcmp(enabled, "0") == 0) {
-        missing_property(c, "without fencing, two nodes may run the service", "stonith-enabled",
-                         "true");
+    if (strcasecmp(is_enabled, "false") == 0 || strcmp(is_enabled, "0") == 0) {
+        cib_missing(c, "without fencing, two nodes may run the service: pcs property set %s=true",
+                    enabled);
     }
-    for (const struct xml_node *r = xml_first(c->resources); r != NULL; r = xml_next(r)) {
-        if (is_fence_device(r)) {
-            device = r;
-            n_devices++;
-        }
-        if (cib_is_for_ec2(r)) {
-            check_fencing_time(c, r);
-        }
-    }
-    if (device == NULL) {
-        cib_missing(c, "there is no fence device, so a lost node is never replaced",
-                    "pcs stonith create fence fence_ec2_instance pcmk_reboot_timeout=180s");
+    if (devices[0] == NULL) {
+        cib_missing(c, "there is no fence device, so a lost node is never replaced: "
+                       "pcs stonith create fence fence_ec2_instance pcmk_reboot_timeout=180s");
         return;
     }
-    check_trial(ctx, c);
-    if (strcmp(attempts, "INFINITY") != 0) {
-        missing_property(c, "after some failed attempts, Pacemaker stops fencing a node",
-                         "stonith-max-attempts", "INFINITY");
-    }
-    if (strstr(c->quorum, "2Node") != NULL && !has_delay(c)) {
-        const struct xml_node *first = xml_first(c->nodes);
-        char delay[1024] = "5s";
-        char command[1280];
-
-        /* One device for both nodes needs a delay for only one of them. */
-        if (n_devices == 1 && first != NULL && xml_next(first) != NULL) {
-            (void)snprintf(delay, sizeof(delay), "\"%s:5s;%s:0s\"", cib_attribute(first, "uname"),
-                           cib_attribute(xml_next(first), "uname"));
+    for (size_t i = 0; devices[i] != NULL; i++) {
+        if (cib_is_for_ec2(devices[i])) {
+            check_time(c, devices[i]);
         }
-        (void)snprintf(command, sizeof(command), "pcs stonith update %s pcmk_delay_base=%s",
-                       cib_attribute(device, "id"), delay);
-        cib_missing(c, "two nodes that lose each other may fence each other", command);
+    }
+    fencing_trial(ctx, c, true);
+    if (strcmp(cib_property(c, attempts, "10"), "INFINITY") != 0) {
+        cib_missing(c,
+                    "after some failed attempts, Pacemaker stops fencing a node: "
+                    "pcs property set %s=INFINITY",
+                    attempts);
+    }
+    if (has_two_nodes && cib_property(c, "priority-fencing-delay", NULL) == NULL) {
+        check_delay(c, devices);
     }
 }

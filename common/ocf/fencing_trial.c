@@ -5,70 +5,70 @@
  */
 #include "ocf/fencing_trial.h"
 
-#include "aws/ec2_instances.h"
 #include "base/array.h"
+#include "base/fields.h"
 #include "base/log.h"
 #include "base/parse.h"
 #include "base/sha256.h"
-#include "ocf/cluster_nodes.h"
+#include "ocf/node_attribute.h"
+#include "ocf/node_search.h"
 
-#include <crm/common/agents.h>
 #include <stdio.h>
-#include <string.h>
+#include <strings.h>
 
 #define DAY_MS    86400000
 #define HOUR_MS   3600000
 #define LIMIT_MS  10000
-#define CACHE_KEY "fencing trial"
+#define CACHE_KEY "fencing problems"
 #define ATTRIBUTE "fencing-problem"
-#define MAP_MAX   2048
-/* EC2 accepts no more values for a filter. */
-#define VALUES_MAX 200
 /* Pacemaker separates the entries of pcmk_host_map and pcmk_host_list by any of these. */
 #define SEPARATORS "; ,\t\n"
 
-/* --- devices -------------------------------------------------------------------------------- */
+/* The first character of a problem. */
+#define SERIOUS  "!" /* the node cannot be fenced */
+#define HARMLESS "?" /* a setting is wrong, but fence_ec2_instance finds the right instance */
 
-static const char *
-option(const struct xml_node *device, const char *name)
-{
-    const char *value = cib_setting(device, "instance_attributes", name, NULL);
+struct trial {
+    struct ocf_ctx *ctx;
+    struct cib *cib;
+    struct cluster_nodes nodes;
+    struct deadline deadline;
+    int compared; /* 0: EC2 has shown the instances of the nodes; else the error */
+    /*
+     * A line for each node: empty, or SERIOUS or HARMLESS and then the problem with its remedy. A
+     * tab precedes a command of the AWS CLI, which an exit reason must not have in part.
+     */
+    struct buf problems;
+};
 
-    return value != NULL && value[0] != '\0' ? value : NULL;
-}
+/* --- which device is for which node --------------------------------------------------------- */
 
-/* Take the next entry from a list. The entry does not end with a NUL. Returns NULL at the end. */
-static const char *
-next_entry(const char **list, size_t *ret_len)
-{
-    const char *entry = *list == NULL ? NULL : *list + strspn(*list, SEPARATORS);
+/* An entry of pcmk_host_map or pcmk_host_list. */
+struct entry {
+    char node[CLUSTER_NODE_NAME_MAX];
+    char id[AWS_ID_MAX]; /* "": the entry has only a name */
+};
 
-    if (entry == NULL || *entry == '\0') {
-        return NULL;
-    }
-    *ret_len = strcspn(entry, SEPARATORS);
-    *list = entry + *ret_len;
-    return entry;
-}
-
-/*
- * Find a node in pcmk_host_map or pcmk_host_list. Stores the id after the name; "": there is none.
- */
+/* Take the next entry from a list, which may be NULL. Returns false at the end. */
 static bool
-find_entry(const char *list, const char *node, char ret_id[AWS_ID_MAX])
+next_entry(const char **list, struct entry *ret)
 {
-    size_t name_len = strlen(node);
-    const char *entry = NULL;
-    size_t len = 0;
+    const char *text = *list == NULL ? "" : *list + strspn(*list, SEPARATORS);
+    int len = (int)strcspn(text, SEPARATORS);
+    int name_len = (int)strcspn(text, SEPARATORS ":=");
+    int id_at = name_len < len ? name_len + 1 : len;
 
-    while ((entry = next_entry(&list, &len)) != NULL) {
-        size_t until = strcspn(entry, ":=");
+    (void)snprintf(ret->node, sizeof(ret->node), "%.*s", name_len, text);
+    (void)snprintf(ret->id, sizeof(ret->id), "%.*s", len - id_at, text + id_at);
+    *list = text + len;
+    return len > 0;
+}
 
-        until = until < len ? until : len;
-        if (until == name_len && strncasecmp(entry, node, name_len) == 0) {
-            size_t id_at = until < len ? until + 1 : len;
-
-            (void)snprintf(ret_id, AWS_ID_MAX, "%.*s", (int)(len - id_at), entry + id_at);
+static bool
+find_entry(const char *list, const char *node, struct entry *ret)
+{
+    while (next_entry(&list, ret)) {
+        if (strcasecmp(ret->node, node) == 0) {
             return true;
         }
     }
@@ -76,92 +76,64 @@ find_entry(const char *list, const char *node, char ret_id[AWS_ID_MAX])
 }
 
 /*
- * Whether a device fences a node. Stores the instance that its options name for the node; "": the
- * device finds the instance itself.
+ * Whether a device fences a node. ret->id is the instance that its options name for the node; "":
+ * the device has to find the instance itself.
  */
 static bool
-fences_node(const struct xml_node *device, const char *node, char ret_id[AWS_ID_MAX])
+fences_node(const struct xml_node *device, const char *node, struct entry *ret)
 {
-    const char *map = option(device, "pcmk_host_map");
-    const char *list = option(device, "pcmk_host_list");
-    const char *plug =
-        option(device, "plug") == NULL ? option(device, "port") : option(device, "plug");
+    const char *map = cib_parameter(device, "pcmk_host_map");
+    const char *list = cib_parameter(device, "pcmk_host_list");
+    const char *plug = cib_parameter(device, "plug");
+    const char *port = cib_setting(device, "instance_attributes", "port", "");
+    bool is_listed = find_entry(list, node, ret);
 
-    ret_id[0] = '\0';
-    if (find_entry(map, node, ret_id)) {
+    if (find_entry(map, node, ret)) {
         return true;
     }
-    if (plug != NULL) {
-        (void)snprintf(ret_id, AWS_ID_MAX, "%s", plug);
-    }
-    return (map == NULL && list == NULL) || find_entry(list, node, (char[AWS_ID_MAX]){""});
-}
-
-/* --- problems of a node --------------------------------------------------------------------- */
-
-struct trial {
-    struct ocf_ctx *ctx;
-    const struct cib *cib;
-    struct cluster_nodes nodes;
-    struct deadline deadline;
-    struct buf *lines;
-    int compared; /* 0: EC2 has shown the instances of the nodes; else the error */
-};
-
-static void
-add_problem(struct trial *t, const struct cluster_node *node, const char *problem,
-            const char *remedy)
-{
-    buf_addf(t->lines, "%s %s: %s\n", node->name, problem, remedy);
+    (void)snprintf(ret->id, sizeof(ret->id), "%s", plug != NULL ? plug : port);
+    return is_listed || (map == NULL && list == NULL);
 }
 
 static bool
 has_device(const struct trial *t, const char *node)
 {
-    char ignored[AWS_ID_MAX];
+    struct entry ignored = {0};
 
-    for (const struct xml_node *d = xml_first(t->cib->resources); d != NULL; d = xml_next(d)) {
-        if (strcmp(cib_attribute(d, "class"), PCMK_RESOURCE_CLASS_STONITH) == 0 && fences_node(d, node, ignored)) {
+    for (size_t i = 0; t->cib->devices[i] != NULL; i++) {
+        if (fences_node(t->cib->devices[i], node, &ignored)) {
             return true;
         }
     }
     return false;
 }
 
+/* --- the problem of a node ------------------------------------------------------------------ */
+
 /*
- * Write pcmk_host_map with the instances that the nodes really are. A device with a map is only for
- * the nodes in it, so the map has all nodes that the device is for, and those without a device.
+ * Append the remedy for a wrong pcmk_host_map: one with the instances that the nodes really are. A
+ * device with a map is only for the nodes in it, so the map has all nodes that the device is for,
+ * and those without a device.
  */
 static void
-correct_map(const struct trial *t, const struct xml_node *device, char *out, size_t size)
+add_correct_map(struct trial *t, const struct xml_node *device)
 {
-    size_t len = 0;
+    const char *separator = "";
 
-    out[0] = '\0';
-    for (size_t i = 0; i < t->nodes.n && len < size; i++) {
+    buf_addf(&t->problems, ": pcs stonith update %s pcmk_host_map=\"", cib_attribute(device, "id"));
+    for (size_t i = 0; i < t->nodes.n; i++) {
         const struct cluster_node *n = &t->nodes.items[i];
-        char id[AWS_ID_MAX];
+        struct entry entry = {0};
 
-        if (fences_node(device, n->name, id) || !has_device(t, n->name)) {
-            const char *known = id[0] == '\0' ? "i-..." : id;
+        if (fences_node(device, n->name, &entry) || !has_device(t, n->name)) {
+            const char *configured = entry.id[0] == '\0' ? "i-..." : entry.id;
 
-            len += (size_t)snprintf(out + len, size - len, "%s%s:%s", len == 0 ? "" : ";", n->name,
-                                    n->instance[0] == '\0' ? known : n->instance);
+            buf_addf(&t->problems, "%s%s:%s", separator, n->name,
+                     n->instance[0] == '\0' ? configured : n->instance);
+            separator = ";";
         }
     }
-}
-
-static void
-add_wrong_map(struct trial *t, const struct cluster_node *node, const struct xml_node *device,
-              const char *problem)
-{
-    char map[MAP_MAX];
-    char remedy[MAP_MAX + 256];
-
-    correct_map(t, device, map, sizeof(map));
-    (void)snprintf(remedy, sizeof(remedy), "pcs stonith update %s pcmk_host_map=\"%s\"",
-                   cib_attribute(device, "id"), map);
-    add_problem(t, node, problem, remedy);
+    buf_adds(&t->problems, "\"");
 }
 
 /*
@@ -171,34 +143,27 @@ add_wrong_map(struct trial *t, const struct cluster_node *node, const struct xml
 static void
 add_missing_device(struct trial *t, const struct cluster_node *node)
 {
-    char remedy[2 * CLUSTER_NODE_NAME_MAX];
-    bool has_fence = false;
+    /* The name "fence" may be used by a device for other nodes. */
+    bool is_taken = xml_select(t->cib->resources, "*[@id='fence']") != NULL;
 
-    for (const struct xml_node *d = xml_first(t->cib->resources); d != NULL; d = xml_next(d)) {
-        const char *map = cib_is_for_ec2(d) ? option(d, "pcmk_host_map") : NULL;
-        const char *entry = NULL;
-        size_t len = 0;
+    for (size_t i = 0; t->cib->devices[i] != NULL; i++) {
+        const struct xml_node *device = t->cib->devices[i];
+        const char *map = cib_parameter(device, "pcmk_host_map");
+        struct entry entry = {0};
 
-        has_fence = has_fence || strcmp(cib_attribute(d, "id"), "fence") == 0;
-        while ((entry = next_entry(&map, &len)) != NULL) {
-            char name[CLUSTER_NODE_NAME_MAX];
-            char problem[2 * CLUSTER_NODE_NAME_MAX];
-
-            (void)snprintf(name, sizeof(name), "%.*s", (int)len, entry);
-            name[strcspn(name, ":=")] = '\0';
-            if (cluster_nodes_find(&t->nodes, name) == NULL) {
-                (void)snprintf(problem, sizeof(problem),
-                               "has no fence device; %.60s is for %.200s, which is no node",
-                               cib_attribute(d, "id"), name);
-                add_wrong_map(t, node, d, problem);
+        while (cib_is_for_ec2(device) && next_entry(&map, &entry)) {
+            if (cluster_nodes_find(&t->nodes, entry.node) == NULL) {
+                buf_addf(&t->problems,
+                         SERIOUS "has no fence device; %.60s is for %.200s, which is no node",
+                         cib_attribute(device, "id"), entry.node);
+                add_correct_map(t, device);
                 return;
             }
         }
     }
-    /* The name "fence" may be used by a device for other nodes. */
-    (void)snprintf(remedy, sizeof(remedy), "pcs stonith create fence%s%s fence_ec2_instance",
-                   has_fence ? "-" : "", has_fence ? node->name : "");
-    add_problem(t, node, "has no fence device", remedy);
+    buf_addf(&t->problems,
+             SERIOUS "has no fence device: pcs stonith create fence%s%s fence_ec2_instance",
+             is_taken ? "-" : "", is_taken ? node->name : "");
 }
 
 /*
@@ -208,11 +173,11 @@ add_missing_device(struct trial *t, const struct cluster_node *node)
 static struct aws_session *
 session_of(const struct trial *t, const struct xml_node *device)
 {
-    const char *key = option(device, "access_key");
+    const char *key = cib_parameter(device, "access_key");
     const char *own_key = getenv("AWS_ACCESS_KEY_ID");
-    const char *profile = option(device, "profile");
+    const char *profile = cib_parameter(device, "profile");
     const char *own_profile = t->ctx->aws_params->profile;
-    const char *region = option(device, "region");
+    const char *region = cib_parameter(device, "region");
     struct aws_session *session = NULL;
     struct err e = {0};
 
@@ -222,8 +187,8 @@ session_of(const struct trial *t, const struct xml_node *device)
         return NULL;
     }
     if (ocf_aws(t->ctx, &session, &e) < 0 ||
-        ocf_aws_as(t->ctx, region == NULL ? session->region : region, option(device, "role_arn"),
-                   &session, &e) < 0) {
+        ocf_aws_as(t->ctx, region == NULL ? session->region : region,
+                   cib_parameter(device, "role_arn"), &session, &e) < 0) {
         log_info("fencing is not tried: %s", e.text);
         return NULL;
     }
@@ -235,7 +200,6 @@ try_stop(struct trial *t, const struct cluster_node *node, const struct xml_node
          const char *id)
 {
     struct aws_session *session = session_of(t, device);
-    char remedy[256];
 
     switch (session == NULL ? EC2_STOP_UNKNOWN : ec2_try_stop(session, id, t->deadline)) {
     case EC2_STOP_POSSIBLE:
@@ -244,19 +208,22 @@ try_stop(struct trial *t, const struct cluster_node *node, const struct xml_node
         log_info("whether %s can be fenced was not checked", node->name);
         break;
     case EC2_STOP_DENIED:
-        (void)snprintf(remedy, sizeof(remedy), "allow ec2:StopInstances for %s in the IAM policy",
-                       id);
-        add_problem(t, node, "cannot be fenced, IAM denies it", remedy);
+        buf_addf(&t->problems,
+                 SERIOUS "cannot be fenced, IAM denies it: "
+                         "allow ec2:StopInstances for %s in the IAM policy",
+                 id);
         break;
     case EC2_STOP_PROTECTED:
-        (void)snprintf(remedy, sizeof(remedy),
-                       "aws ec2 modify-instance-attribute --instance-id %s --no-disable-api-stop",
-                       id);
-        add_problem(t, node, "cannot be fenced, its instance has stop protection", remedy);
+        buf_addf(&t->problems,
+                 SERIOUS "cannot be fenced, its instance has stop protection\t"
+                         "aws ec2 modify-instance-attribute --instance-id %s --no-disable-api-stop",
+                 id);
         break;
     case EC2_STOP_UNSUPPORTED:
-        (void)snprintf(remedy, sizeof(remedy), "replace %s by On-Demand or persistent Spot", id);
-        add_problem(t, node, "cannot be fenced, its Spot Instance cannot be stopped", remedy);
+        buf_addf(&t->problems,
+                 SERIOUS "cannot be fenced, its Spot Instance cannot be stopped: "
+                         "replace %s by On-Demand or persistent Spot",
+                 id);
         break;
     }
 }
@@ -268,183 +235,145 @@ try_stop(struct trial *t, const struct cluster_node *node, const struct xml_node
 static bool
 is_tag_ambiguous(struct trial *t, const struct cluster_node *node, const struct xml_node *device)
 {
+    OCF_NODE_SEARCH struct node_search search = {.tag = cib_parameter(device, "tag")};
     struct aws_session *session = session_of(t, device);
-    const char *value = node->name;
-    const char *first = NULL;
-    char filter[CLUSTER_NODE_NAME_MAX];
-    char problem[3 * CLUSTER_NODE_NAME_MAX];
-    const struct ec2_instance_query query = {filter, &value, 1};
-    struct ec2_instance_list list = {0};
+    struct node_match match = {0};
     struct err e = {0};
-    bool ret = false;
 
-    (void)snprintf(filter, sizeof(filter), "tag:%s", option(device, "tag"));
-    if (session == NULL || ec2_describe_instances(session, &query, &list, t->deadline, &e) < 0) {
-        return false;
+    node_search_add(&search, node);
+    if (session != NULL && node_search_run(&search, session, t->deadline, &e) == 0) {
+        match = node_search_match(&search, node, "");
     }
-    for (size_t i = 0; i < list.n && !ret; i++) {
-        if (list.items[i].state == EC2_INSTANCE_TERMINATED) {
-            continue;
-        }
-        if (first != NULL) {
-            (void)snprintf(problem, sizeof(problem),
-                           "cannot be fenced, %s and %s both have the tag %s=%s", first,
-                           list.items[i].id, filter + strlen("tag:"), node->name);
-            add_problem(t, node, problem, "remove it from the instance that is not the node");
-            ret = true;
-        }
-        first = list.items[i].id;
+    if (match.second != NULL) {
+        buf_addf(&t->problems,
+                 SERIOUS "cannot be fenced, %s and %s both have the tag %s=%s: "
+                         "remove it from the instance that is not the node",
+                 match.first->id, match.second->id, search.tag, node->name);
     }
-    free(list.items);
-    return ret;
+    return match.second != NULL;
 }
 
-/* Try a device that is for a node, with the instance that it has for the node. */
-static void
+/*
+ * Try a device for EC2 with the instance `id` that its options name for the node. Returns false if
+ * the device has no way to find the instance.
+ */
+static bool
 try_device(struct trial *t, const struct cluster_node *node, const struct xml_node *device,
-           const char *id, bool finds_it)
+           const char *id)
 {
-    bool has_tag = option(device, "tag") != NULL;
-    char problem[256];
+    bool finds_it = cib_is(device, "type", "fence_ec2_instance");
+    bool has_tag = cib_parameter(device, "tag") != NULL;
+    bool is_known = node->instance[0] != '\0';
+    /* For fence_aws, an entry without an id is wrong, too. */
+    bool is_named = id[0] != '\0' || (!finds_it && cib_parameter(device, "pcmk_host_map") != NULL);
 
-    if (finds_it && id[0] == '\0' && has_tag && is_tag_ambiguous(t, node, device)) {
-        return;
+    if (finds_it && !is_named && has_tag && is_tag_ambiguous(t, node, device)) {
+        return true;
     }
-    if (node->instance[0] != '\0' && strcmp(id, node->instance) != 0 &&
-        (id[0] != '\0' || (!finds_it && option(device, "pcmk_host_map") != NULL))) {
-        /* fence_ec2_instance looks for the right one itself. */
-        (void)snprintf(problem, sizeof(problem), "%sis %s, but %.60s has \"%s\" for it",
-                       finds_it ? "" : "cannot be fenced, it ", node->instance,
-                       cib_attribute(device, "id"), id);
-        add_wrong_map(t, node, device, problem);
-    } else if (node->instance[0] != '\0' || id[0] != '\0') {
-        try_stop(t, node, device, node->instance[0] != '\0' ? node->instance : id);
+    if (is_known && is_named && strcmp(id, node->instance) != 0) {
+        buf_addf(&t->problems, "%sis %s, but %.60s has \"%s\" for it",
+                 finds_it ? HARMLESS : SERIOUS "cannot be fenced, it ", node->instance,
+                 cib_attribute(device, "id"), id);
+        add_correct_map(t, device);
+    } else if (is_known || id[0] != '\0') {
+        try_stop(t, node, device, is_known ? node->instance : id);
     }
+    return is_known || is_named || has_tag || !finds_it;
 }
 
+/* Append the problem of a node, if it has one. */
 static void
 check_node(struct trial *t, const struct cluster_node *node)
 {
     const struct xml_node *unable = NULL;
-    bool is_covered = false;
+    bool has_other_kind = false;
 
-    for (const struct xml_node *d = xml_first(t->cib->resources); d != NULL; d = xml_next(d)) {
-        bool finds_it = strcmp(cib_attribute(d, "type"), "fence_ec2_instance") == 0;
-        char id[AWS_ID_MAX];
+    for (size_t i = 0; t->cib->devices[i] != NULL; i++) {
+        const struct xml_node *device = t->cib->devices[i];
+        struct entry entry = {0};
 
-        if (strcmp(cib_attribute(d, "class"), PCMK_RESOURCE_CLASS_STONITH) != 0 || !fences_node(d, node->name, id)) {
+        if (!fences_node(device, node->name, &entry)) {
             continue;
         }
-        if (!cib_is_for_ec2(d)) {
-            is_covered = true;
-            continue;
+        if (!cib_is_for_ec2(device)) {
+            has_other_kind = true;
+        } else if (try_device(t, node, device, entry.id)) {
+            return; /* one device of several is enough to know what EC2 says */
+        } else {
+            unable = device; /* another device may have the node in its map */
         }
-        if (finds_it && node->instance[0] == '\0' && id[0] == '\0' && option(d, "tag") == NULL) {
-            unable = d; /* another device may have it in its map */
-            continue;
-        }
-        try_device(t, node, d, id, finds_it);
-        return; /* one device of several is enough to know what EC2 says */
     }
-    if (!is_covered && unable != NULL) {
-        if (t->compared == 0) {
-            add_wrong_map(t, node, unable, "has no known instance in this VPC");
-        }
-    } else if (!is_covered) {
+    if (!has_other_kind && unable == NULL) {
         add_missing_device(t, node);
+    } else if (!has_other_kind && t->compared == 0) {
+        buf_adds(&t->problems, SERIOUS "has no known instance in this VPC");
+        add_correct_map(t, unable);
     }
 }
 
 /* --- nodes and their instances -------------------------------------------------------------- */
 
+/* Read the nodes. Some remote nodes are only in the list of resources. */
+static int
+read_nodes(struct trial *t, struct err *e)
+{
+    OCF_FREE const struct xml_node **remote =
+        xml_select_all(t->cib->resources, "*[@provider='pacemaker'][@type='remote']");
+
+    TRY(cluster_nodes_read(deadline_in(&clock_system, NULL, LIMIT_MS, -1), &t->nodes, e));
+    for (size_t i = 0; remote[i] != NULL; i++) {
+        struct cluster_node new = {0};
+
+        (void)snprintf(new.name, sizeof(new.name), "%s", cib_attribute(remote[i], "id"));
+        if (cluster_nodes_find(&t->nodes, new.name) == NULL) {
+            ARRAY_PUSH(&t->nodes.items, &t->nodes.n, &new);
+        }
+    }
+    return 0;
+}
+
 /*
  * Find the instances of the nodes by their addresses in this VPC. A node that is not found keeps
  * the instance that was recorded for it.
  */
-static void
-find_instances(struct trial *t)
+static int
+find_instances(struct trial *t, struct err *e)
 {
-    struct cluster_node *nodes[VALUES_MAX];
-    char addresses[VALUES_MAX][ADDR_TEXT_MAX];
-    const char *values[VALUES_MAX];
-    struct ec2_instance_query query = {.values = values};
-    struct ec2_instance_list list = {0};
-    struct instance_nic nic = {.vpc_id = ""};
+    OCF_NODE_SEARCH struct node_search search = {0};
     struct aws_session *session = NULL;
-    struct err e = {0};
-    int rc = ocf_nic(t->ctx, NULL, &nic, &e);
+    struct instance_nic nic = {0};
 
-    for (size_t i = 0; i < t->nodes.n && query.n_values < VALUES_MAX; i++) {
-        const struct addr *a = &t->nodes.items[i].address;
-        const char *filter = a->family == AF_INET6 ? EC2_FILTER_IPV6 : EC2_FILTER_IPV4;
+    for (size_t i = 0; i < t->nodes.n; i++) {
+        node_search_add(&search, &t->nodes.items[i]);
+    }
+    TRY(ocf_nic(t->ctx, NULL, &nic, e));
+    TRY(ocf_aws(t->ctx, &session, e));
+    TRY(ocf_aws_as(t->ctx, session->region, NULL, &session, e));
+    TRY(node_search_run(&search, session, t->deadline, e));
+    for (size_t i = 0; i < t->nodes.n; i++) {
+        struct cluster_node *node = &t->nodes.items[i];
+        struct node_match match = node_search_match(&search, node, nic.vpc_id);
 
-        if (a->family != 0 && (query.filter == NULL || strcmp(query.filter, filter) == 0)) {
-            query.filter = filter;
-            nodes[query.n_values] = &t->nodes.items[i];
-            values[query.n_values] = addr_text(a, addresses[query.n_values]);
-            query.n_values++;
+        if (match.first != NULL) {
+            (void)snprintf(node->instance, sizeof(node->instance), "%s", match.first->id);
         }
     }
-    rc = rc < 0 ? rc : ocf_aws(t->ctx, &session, &e);
-    rc = rc < 0 ? rc : ocf_aws_as(t->ctx, session->region, NULL, &session, &e);
-    if (rc == 0 && query.filter != NULL) {
-        rc = ec2_describe_instances(session, &query, &list, t->deadline, &e);
-    }
-    for (size_t i = 0; i < list.n; i++) {
-        if (list.items[i].value < query.n_values && strcmp(list.items[i].vpc_id, nic.vpc_id) == 0) {
-            (void)snprintf(nodes[list.items[i].value]->instance, AWS_ID_MAX, "%s",
-                           list.items[i].id);
-        }
-    }
-    free(list.items);
-    t->compared = rc;
-    if (rc < 0) {
-        log_info("the instances of the nodes are not compared: %s", e.text);
-    }
-}
-
-/* Add the remote nodes. Some are only in the list of resources, and not in the list of nodes. */
-static void
-add_remote_nodes(struct trial *t)
-{
-    for (const struct xml_node *r = xml_first(t->cib->resources); r != NULL; r = xml_next(r)) {
-        struct cluster_node new = {.name = ""};
-
-        (void)snprintf(new.name, sizeof(new.name), "%s", cib_attribute(r, "id"));
-        if (strcmp(cib_attribute(r, "provider"), "pacemaker") == 0 &&
-            strcmp(cib_attribute(r, "type"), "remote") == 0 &&
-            cluster_nodes_find(&t->nodes, new.name) == NULL) {
-            (void)!ARRAY_ADD(&t->nodes.items, &t->nodes.n, CLUSTER_NODES_MAX, &new);
-        }
-    }
+    return 0;
 }
 
 /* --- the result ----------------------------------------------------------------------------- */
 
-static void
-add_settings(const struct xml_node *n, struct buf *text)
-{
-    for (; n != NULL; n = xml_next(n)) {
-        buf_addf(text, "%s %s %s\n", cib_attribute(n, "id"), cib_attribute(n, "type"),
-                 cib_attribute(n, "value"));
-        add_settings(xml_first(n), text);
-    }
-}
-
-/*
- * Compute a digest of the fence devices and the nodes. An earlier result is valid only for the same
- * digest.
- */
+/* Compute a digest of the fence devices and the nodes, for which alone a result is valid. */
 static bool
-digest(const struct trial *t, char ret[SHA256_HEX_SIZE])
+digest_of(const struct trial *t, char ret[SHA256_HEX_SIZE])
 {
-    OCF_BUF struct buf text = BUF_INIT_SECRET(FENCING_TRIAL_MAX);
+    OCF_FREE const struct xml_node **all =
+        xml_select_all(t->cib->resources, "*[@class='stonith']/descendant-or-self::*");
+    OCF_BUF struct buf text = BUF_INIT_SECRET(CIB_OUTPUT_MAX);
 
-    for (const struct xml_node *d = xml_first(t->cib->resources); d != NULL; d = xml_next(d)) {
-        if (strcmp(cib_attribute(d, "class"), PCMK_RESOURCE_CLASS_STONITH) == 0) {
-            buf_addf(&text, "%s %s\n", cib_attribute(d, "id"), cib_attribute(d, "type"));
-            add_settings(xml_first(d), &text);
-        }
+    for (size_t i = 0; all[i] != NULL; i++) {
+        buf_addf(&text, "%s %s %s\n", cib_attribute(all[i], "id"), cib_attribute(all[i], "type"),
+                 cib_attribute(all[i], "value"));
     }
     for (size_t i = 0; i < t->nodes.n; i++) {
         buf_addf(&text, "%s %s\n", t->nodes.items[i].name, t->nodes.items[i].instance);
@@ -452,81 +381,110 @@ digest(const struct trial *t, char ret[SHA256_HEX_SIZE])
     return sha256_hex(buf_str(&text), text.len, ret) == 0;
 }
 
-/* Read an earlier result: "TIME DIGEST\n" and the lines. The result is valid until TIME. */
+/* Read an earlier result: a line "TIME DIGEST", and the problems. It is valid until TIME. */
 static bool
-read_result(const struct trial *t, const char *wanted, struct buf *ret)
+read_result(struct trial *t, const char *digest)
 {
-    OCF_BUF struct buf text = BUF_INIT(FENCING_TRIAL_MAX + 256);
-    uint64_t now_ms = deadline_now_ms(t->ctx->deadline);
+    OCF_BUF struct buf text = BUF_INIT(CACHE_ENTRY_MAX);
+    const char *rest = cache_get(&t->ctx->cache, CACHE_KEY, &text) ? buf_str(&text) : "";
+    char fields[FIELDS_MAX][FIELD_MAX];
+    uint64_t now_ms = deadline_now_ms(t->deadline);
     uint64_t until_ms = 0;
-    char *digest_at = NULL;
-    char *lines = NULL;
 
-    if (!cache_get(&t->ctx->cache, CACHE_KEY, &text) ||
-        (digest_at = strchr(text.data, ' ')) == NULL || (lines = strchr(digest_at, '\n')) == NULL) {
-        return false;
-    }
-    *digest_at++ = '\0';
-    *lines++ = '\0';
-    return parse_number(text.data, &until_ms) && now_ms < until_ms && until_ms - now_ms <= DAY_MS &&
-           strcmp(digest_at, wanted) == 0 && buf_adds(ret, lines) == 0;
+    return fields_next_line(&rest, fields) == 2 && parse_number(fields[0], &until_ms) &&
+           now_ms < until_ms && until_ms - now_ms <= DAY_MS && strcmp(fields[1], digest) == 0 &&
+           buf_adds(&t->problems, rest) == 0;
 }
 
+/* Check all nodes, and store the result. One without an answer of EC2 is valid only for an hour. */
 static void
-store_result(const struct trial *t, const char *of)
+make_result(struct trial *t, const char *digest)
 {
-    OCF_BUF struct buf text = BUF_INIT(FENCING_TRIAL_MAX + 256);
-    bool is_complete = t->compared == 0 || err_class(t->compared) == ERR_CLASS_DENIED;
-    unsigned long long until_ms =
-        deadline_now_ms(t->ctx->deadline) + (is_complete ? DAY_MS : HOUR_MS);
+    OCF_BUF struct buf text = BUF_INIT(CACHE_ENTRY_MAX);
+    unsigned long long until_ms = deadline_now_ms(t->deadline);
+    struct err e = {0};
 
-    if (buf_addf(&text, "%llu %s\n%s", until_ms, of, buf_str(t->lines)) == 0) {
+    t->compared = find_instances(t, &e);
+    if (t->compared < 0) {
+        log_info("the instances of the nodes are not compared: %s", e.text);
+    }
+    for (size_t i = 0; i < t->nodes.n; i++) {
+        check_node(t, &t->nodes.items[i]);
+        buf_adds(&t->problems, "\n");
+    }
+    until_ms += t->compared == 0 || err_class(t->compared) == ERR_CLASS_DENIED ? DAY_MS : HOUR_MS;
+    if (buf_addf(&text, "%llu %s\n%s", until_ms, digest, buf_str(&t->problems)) == 0) {
         cache_put(&t->ctx->cache, CACHE_KEY, text.data, text.len);
     }
 }
 
-/* Show the first problem of each node, and delete the attribute of all others. */
+/*
+ * Print the problem of a node. It is an error if this node could not take over from that one, and
+ * else a warning.
+ */
 static void
-set_attributes(const struct trial *t)
+print_problem(struct trial *t, const char *node, const char *problem, const char *command)
 {
-    for (size_t i = 0; i < t->nodes.n; i++) {
-        const char *name = t->nodes.items[i].name;
-        size_t len = strlen(name);
-        const char *line = buf_str(t->lines);
-        char value[MAP_MAX];
-        struct err e = {0};
+    char own[CLUSTER_NODE_NAME_MAX] = "";
+    char text[RESULT_TEXT_MAX];
+    struct err e = {0};
 
-        while (*line != '\0' && (strncmp(line, name, len) != 0 || line[len] != ' ')) {
-            line += strcspn(line, "\n");
-            line += *line == '\n' ? 1 : 0;
-        }
-        (void)snprintf(value, sizeof(value), "%.*s", (int)strcspn(line, "\n"), line);
-        if (cluster_nodes_mark(name, ATTRIBUTE, line[0] == '\0' ? NULL : value + len + 1, &e) < 0) {
-            log_info("%s", e.text);
-        }
+    (void)gethostname(own, sizeof(own) - 1);
+    if (problem[0] == HARMLESS[0] || strcmp(node, own) == 0) {
+        cib_missing(t->cib, "%s %s", node, result_join(problem + 1, command, text, sizeof(text)));
+        return;
+    }
+    (void)err_set(&e, ERR_CONFLICT, "%s %s", node, problem + 1);
+    (void)err_advise(&e, "%s", command);
+    ocf_finding_error(t->ctx, &e);
+    t->cib->missing++;
+}
+
+/* Show a node's line of the result: in its attribute if the result is new, and in a validation. */
+static void
+show_problem(struct trial *t, const char *node, char *line, bool is_new, bool is_validation)
+{
+    const char *problem = strsep(&line, "\t");
+    const char *command = line == NULL ? "" : line;
+    const char *value = NULL;
+    char text[NODE_ATTRIBUTE_MAX];
+    struct err e = {0};
+
+    if (problem[0] != '\0') {
+        value = result_join(problem + 1, command, text, sizeof(text));
+    }
+    if (is_new && node_attribute_set_permanent(node, ATTRIBUTE, value, &e) < 0) {
+        log_info("%s", e.text);
+    }
+    if (is_validation && value != NULL) {
+        print_problem(t, node, problem, command);
     }
 }
 
 void
-fencing_trial(struct ocf_ctx *ctx, const struct cib *c, bool is_fresh, struct buf *ret)
+fencing_trial(struct ocf_ctx *ctx, struct cib *c, bool is_validation)
 {
-    struct trial t = {
-        .ctx = ctx, .cib = c, .deadline = deadline_cap(ctx->deadline, LIMIT_MS), .lines = ret};
-    char of[SHA256_HEX_SIZE] = "";
+    struct trial t = {.ctx = ctx, .cib = c, .problems = BUF_INIT(CACHE_ENTRY_MAX)};
+    /* instance-health sets this variable, because it runs validate-all every few minutes. */
+    bool is_by_operator = is_validation && getenv("OCF_AWS_UNATTENDED") == NULL;
+    char digest[SHA256_HEX_SIZE] = "";
+    bool is_new = false;
+    char *lines = NULL;
     struct err e = {0};
 
-    if (cluster_nodes_read(deadline_in(&clock_system, NULL, LIMIT_MS, -1), &t.nodes, &e) < 0) {
+    t.deadline = deadline_cap(ctx->deadline, LIMIT_MS);
+    if (read_nodes(&t, &e) < 0) {
         log_info("fencing is not tried: %s", e.text);
         return;
     }
-    add_remote_nodes(&t);
-    if (t.nodes.n > 0 && digest(&t, of) && (is_fresh || !read_result(&t, of, ret))) {
-        find_instances(&t);
-        for (size_t i = 0; i < t.nodes.n; i++) {
-            check_node(&t, &t.nodes.items[i]);
-        }
-        store_result(&t, of);
-        set_attributes(&t);
+    is_new = t.nodes.n > 0 && digest_of(&t, digest) && (is_by_operator || !read_result(&t, digest));
+    if (is_new) {
+        make_result(&t, digest);
     }
+    lines = t.problems.data;
+    for (size_t i = 0; i < t.nodes.n && lines != NULL; i++) {
+        show_problem(&t, t.nodes.items[i].name, strsep(&lines, "\n"), is_new, is_validation);
+    }
+    buf_done(&t.problems);
     cluster_nodes_done(&t.nodes);
 }

@@ -10,16 +10,14 @@
  * fault would be noticed only in an emergency.
  */
 
-#define FENCING_TRIAL_MAX 65536
-
 /*!
  * \brief Check all nodes, and show the problem of each node in its attribute `fencing-problem`
  *
- * \param[in]     is_fresh  true: ask EC2. false: a result of this node from the last day is enough,
- *                          unless the devices or the nodes have changed since. Ask seldom, because
- *                          audit logs have an entry for each refused call
- * \param[in,out] ret       a line "NODE PROBLEM: REMEDY" for each problem is appended
+ * Audit logs have an entry for each refused call, so EC2 is asked seldom: once a day, after a
+ * change of the devices or the nodes, and in each validation by an operator.
+ *
+ * \param[in] is_validation  true: also print the problems, as findings of validate-all
  */
-void fencing_trial(struct ocf_ctx *ctx, const struct cib *c, bool is_fresh, struct buf *ret);
+void fencing_trial(struct ocf_ctx *ctx, struct cib *c, bool is_validation);
 
 #endif

@@ -1,8 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/*
- * Set attributes of this node in the cluster, but only if a value has changed. cluster_nodes.c sets
- * those of other nodes.
- */
+/* Set and delete attributes of nodes with Pacemaker's programs. */
 #include "ocf/node_attribute.h"
 
 #include "base/log.h"
@@ -10,71 +7,69 @@
 #include "base/text.h"
 
 #include <stdio.h>
-#include <string.h>
 
-#define UPDATER "attrd_updater"
 /* A node whose daemons hang must not hold up the action. */
-#define LIMIT_MS     5000
-#define CIB_LIMIT_MS 2000
+#define LIMIT_MS 5000
+#define QUERY_MS 2000
 
-/*
- * Read the value from the CIB, which is what the scheduler and crm_mon use. Returns false if the
- * CIB does not have the attribute.
- */
-static bool
-read_cib(char *name_option, struct deadline d, struct buf *ret)
+/* A change of an attribute, as arguments of attrd_updater and crm_attribute. */
+struct change {
+    char node[NODE_ATTRIBUTE_MAX + 8];
+    char name[NODE_ATTRIBUTE_MAX + 8];
+    char action[NODE_ATTRIBUTE_MAX + 16];
+    char value[NODE_ATTRIBUTE_MAX];
+    struct deadline deadline;
+};
+
+static struct change
+change_of(const char *node, const char *name, const char *value)
 {
-    char program[] = "crm_attribute";
-    char query[] = "--query";
-    char lifetime[] = "--lifetime=reboot";
-    char quiet[] = "--quiet";
-    char *const argv[] = {program, query, lifetime, quiet, name_option, NULL};
-    struct err ignored = {0};
+    struct change c = {.action = "--delete",
+                       .deadline = deadline_in(&clock_system, NULL, LIMIT_MS, -1)};
 
-    return program_run(argv, NULL, deadline_cap(d, CIB_LIMIT_MS), ret, &ignored) == 0;
-}
-
-static int
-run_updater(char *name_option, char *action, struct deadline d, struct err *e)
-{
-    char program[] = UPDATER;
-    char *const argv[] = {program, name_option, action, NULL};
-    int rc = program_run(argv, NULL, d, NULL, e);
-
-    return rc <= 0
-               ? rc
-               : err_set(e, ERR_SYSTEM, UPDATER " cannot set the node attribute %s (exit code %d)",
-                         strchr(name_option, '=') + 1, rc);
+    (void)snprintf(c.node, sizeof(c.node), "--node=%s", node);
+    (void)snprintf(c.name, sizeof(c.name), "--name=%s", name);
+    if (value != NULL) {
+        text_one_line(value, c.value, sizeof(c.value));
+        (void)snprintf(c.action, sizeof(c.action), "--update=%s", c.value);
+    }
+    return c;
 }
 
 int
 node_attribute_set(const char *name, const char *value, struct err *e)
 {
-    struct deadline d = deadline_in(&clock_system, NULL, LIMIT_MS, -1);
+    const struct change c = change_of("", name, value);
+    const char *const query[] = {"crm_attribute", "--query", "--lifetime=reboot",
+                                 "--quiet",       c.name,    NULL};
+    const char *const update[] = {"attrd_updater", c.name, c.action, NULL};
+    const char *const refresh[] = {"attrd_updater", c.name, "--refresh", NULL};
     OCF_BUF struct buf shown = BUF_INIT(2 * NODE_ATTRIBUTE_MAX);
-    char name_option[NODE_ATTRIBUTE_MAX + 8];
-    char action[NODE_ATTRIBUTE_MAX + 16] = "--delete";
-    char line[NODE_ATTRIBUTE_MAX];
-    char refresh[] = "--refresh";
     bool is_absent = false;
     int rc = 0;
 
-    (void)snprintf(name_option, sizeof(name_option), "--name=%s", name);
+    /* The scheduler and crm_mon use the value in the CIB. */
     if (value != NULL) {
-        text_one_line(value, line, sizeof(line));
-        (void)snprintf(action, sizeof(action), "--update=%s", line);
-        is_absent = !read_cib(name_option, d, &shown);
-        if (!is_absent && strcspn(buf_str(&shown), "\n") == strlen(line) &&
-            strncmp(buf_str(&shown), line, strlen(line)) == 0) {
+        is_absent = program_run((char *const *)query, NULL, deadline_cap(c.deadline, QUERY_MS),
+                                &shown, NULL) != 0;
+        if (!is_absent && strcspn(buf_str(&shown), "\n") == strlen(c.value) &&
+            strncmp(buf_str(&shown), c.value, strlen(c.value)) == 0) {
             return 0;
         }
     }
-    rc = run_updater(name_option, action, d, e);
+    rc = program_run((char *const *)update, NULL, c.deadline, NULL, e);
     /*
      * When pacemaker-controld crashes, the attributes of the node are removed from the CIB, but
      * pacemaker-attrd still has them. It would ignore an update with the value that it has.
      */
-    return rc == 0 && is_absent ? run_updater(name_option, refresh, d, e) : rc;
+    if (rc == 0 && is_absent) {
+        rc = program_run((char *const *)refresh, NULL, c.deadline, NULL, e);
+    }
+    if (rc > 0) {
+        return err_set(e, ERR_SYSTEM,
+                       "attrd_updater cannot set the node attribute %s (exit code %d)", name, rc);
+    }
+    return rc;
 }
 
 void
@@ -85,4 +80,34 @@ node_attribute_try(const char *name, const char *value)
     if (node_attribute_set(name, value, &e) < 0) {
         log_warning("%s", e.text);
     }
+}
+
+void
+node_attribute_delete(const char *node, const char *name)
+{
+    const struct change c = change_of(node, name, NULL);
+    const char *const argv[] = {"attrd_updater", c.node, c.name, c.action, NULL};
+    struct err e = {0};
+    int rc = program_run((char *const *)argv, NULL, c.deadline, NULL, &e);
+
+    if (rc > 0) {
+        log_info("attrd_updater cannot delete %s of %s (exit code %d)", name, node, rc);
+    } else if (rc < 0) {
+        log_info("%s", e.text);
+    }
+}
+
+int
+node_attribute_set_permanent(const char *node, const char *name, const char *value, struct err *e)
+{
+    const struct change c = change_of(node, name, value);
+    const char *const argv[] = {"crm_attribute", c.node,   "--lifetime=forever",
+                                c.name,          c.action, NULL};
+    int rc = program_run((char *const *)argv, NULL, c.deadline, NULL, e);
+
+    if (rc > 0) {
+        return err_set(e, ERR_SYSTEM, "crm_attribute cannot set %s of %s (exit code %d)", name,
+                       node, rc);
+    }
+    return rc;
 }

@@ -4,15 +4,14 @@
 
 #include "base/error.h"
 
-/*
- * Attributes of this node in the cluster, which last until the node leaves the cluster.
- * `crm_mon -A` shows them, and location rules can use them.
- */
+/* Attributes of the cluster's nodes. `crm_mon -A` shows them, and location rules can use them. */
 
 #define NODE_ATTRIBUTE_MAX 512 /* size of a name and of a value */
 
 /*!
  * \brief Set an attribute of this node, unless the cluster shows it with this value
+ *
+ * The attribute lasts until the node leaves the cluster.
  *
  * \param[in] value  is converted to one line of printable ASCII, see text_one_line(); NULL: delete
  *                   the attribute
@@ -23,5 +22,16 @@ int node_attribute_set(const char *name, const char *value, struct err *e) OCF_M
 
 /*! \brief As node_attribute_set(), but log a failure as a warning. */
 void node_attribute_try(const char *name, const char *value);
+
+/*! \brief Delete an attribute that node_attribute_set() has set on any node. Logs a failure. */
+void node_attribute_delete(const char *node, const char *name);
+
+/*!
+ * \brief Set an attribute of any node that outlives the node and Pacemaker's daemons
+ *
+ * \param[in] value  see node_attribute_set()
+ */
+int node_attribute_set_permanent(const char *node, const char *name, const char *value,
+                                 struct err *e) OCF_MUST_CHECK;
 
 #endif

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 #include "tests/fake_http.h"
 
-#include "../metadata.h"
-#include "../option_table.h"
 #include "../options.h"
 
 #define ID  "i-0123456789abcdef0"
@@ -81,7 +79,8 @@ options_of_fence_aws_are_known(void **state)
     OCF_BUF struct buf metadata = BUF_INIT(262144);
 
     (void)state;
-    assert_int_equal(fence_metadata_xml(&metadata), 0);
+    fence_metadata_xml(&metadata);
+    assert_false(metadata.overflowed);
     for (size_t i = 0; i < ARRAY_LEN(names); i++) {
         char element[64];
 
@@ -96,13 +95,13 @@ options_of_fence_aws_are_known(void **state)
 static void
 options_have_texts(void **state)
 {
-    struct fence_option o;
+    const struct fence_option *all = fence_option_table();
     size_t n = 0;
 
     (void)state;
-    for (; fence_option_at(n, &o); n++) {
-        if (o.param.longdesc.en == NULL || o.param.longdesc.ja == NULL) {
-            fail_msg("%s has no text", o.param.name);
+    for (; all[n].param.name != NULL; n++) {
+        if (all[n].param.longdesc.en == NULL || all[n].param.longdesc.ja == NULL) {
+            fail_msg("%s has no text", all[n].param.name);
         }
     }
     assert_true(n > 30); /* the shared parameters are found, too */

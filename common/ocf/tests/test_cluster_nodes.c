@@ -107,30 +107,12 @@ cluster_nodes_read_needs_only_one_of_both(void **state)
     assert_null(all.items);
 }
 
-static void
-cluster_nodes_record_sets_a_permanent_attribute(void **state)
-{
-    struct err e = {0};
-
-    (void)state;
-    fake_program("crm_attribute", "exit 0");
-    (void)fake_program_arguments();
-    assert_int_equal(cluster_nodes_record("n1", "i-0123456789abcdef1", &e), 0);
-    assert_string_equal(fake_program_arguments(), "--node=n1\n--lifetime=forever\n"
-                                                  "--name=ec2-instance\n"
-                                                  "--update=i-0123456789abcdef1\n");
-    fake_program("crm_attribute", "exit 6");
-    assert_true(cluster_nodes_record("n9", "i-0123456789abcdef1", &e) < 0);
-    assert_string_equal(e.text, "crm_attribute cannot set ec2-instance of n9 (exit code 6)");
-}
-
 int
 main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(cluster_nodes_read_joins_corosync_and_the_configuration),
         cmocka_unit_test(cluster_nodes_read_needs_only_one_of_both),
-        cmocka_unit_test(cluster_nodes_record_sets_a_permanent_attribute),
     };
 
     return cmocka_run_group_tests(tests, fake_program_setup, fake_program_teardown);

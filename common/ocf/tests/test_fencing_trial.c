@@ -8,6 +8,8 @@
 #define I2  "i-0123456789abcdef2"
 #define OLD "i-0123456789abcdef9"
 
+#define UNATTENDED "OCF_AWS_UNATTENDED"
+
 #define CMAP                                                                                       \
     "printf '%s\\n' 'nodelist.node.0.nodeid (u32) = 1' "                                           \
     "'nodelist.node.0.ring0_addr (str) = 10.0.2.10' 'nodelist.node.1.nodeid (u32) = 2' "           \
@@ -20,10 +22,11 @@
 
 #define REMOTE(id) "<primitive id='" id "' class='ocf' provider='pacemaker' type='remote'/>"
 
-#define INSTANCE(id, address)                                                                      \
+#define INSTANCE(id, address, name)                                                                \
     "<item><instanceId>" id "</instanceId><instanceState><name>running</name></instanceState>"     \
     "<vpcId>" FAKE_VPC "</vpcId><networkInterfaceSet><item><privateIpAddress>" address             \
-    "</privateIpAddress></item></networkInterfaceSet></item>"
+    "</privateIpAddress></item></networkInterfaceSet>"                                             \
+    "<tagSet><item><key>Name</key><value>" name "</value></item></tagSet></item>"
 #define DESCRIBED(instances)                                                                       \
     "<DescribeInstancesResponse><reservationSet><item><instancesSet>" instances                    \
     "</instancesSet></item></reservationSet></DescribeInstancesResponse>"
@@ -40,15 +43,17 @@
                 FAKE_EC2_ERROR("UnauthorizedOperation", "m"))
 #define BOTH_INSTANCES                                                                             \
     ANSWERS("private-ip-address", 200,                                                             \
-            DESCRIBED(INSTANCE(I1, "10.0.2.10") INSTANCE(I2, "10.0.4.10"))),                       \
+            DESCRIBED(INSTANCE(I1, "10.0.2.10", "n1") INSTANCE(I2, "10.0.4.10", "n2"))),           \
         ANSWERS("Action=DescribeInstances", 200, DESCRIBED(""))
 
-/* Let the programs of the cluster answer, and try fencing. Returns the problems. */
+static char exit_reason[RESULT_TEXT_MAX];
+
+/* Let the programs of the cluster answer, and try fencing. Returns what a validation prints. */
 static const char *
 try_devices(struct fake *f, const char *devices, bool is_fresh)
 {
     static char text[8192];
-    OCF_BUF struct buf lines = BUF_INIT(FENCING_TRIAL_MAX);
+    struct fake_instance_stderr capture;
     OCF_CLEANUP(cib_done) struct cib c;
     FAKE_INSTANCE ctx;
     struct err e = {0};
@@ -62,15 +67,17 @@ try_devices(struct fake *f, const char *devices, bool is_fresh)
                    devices);
     fake_program("cibadmin", script);
     fake_program("corosync-cmapctl", CMAP);
-    fake_program("corosync-quorumtool", "exit 0");
     fake_program("crm_attribute", "exit 0");
     fake_instance_init(f, &ctx, NULL);
     ctx.deadline = deadline_in(&clock_system, NULL, 30000, -1);
-    assert_int_equal(cib_read(ctx.deadline, "vip", &c, &e), 0);
+    assert_int_equal(cib_read(ctx.deadline, &c, &e), 0);
     ctx.deadline = fake_deadline(f, 30000);
     (void)fake_program_arguments();
-    fencing_trial(&ctx, &c, is_fresh, &lines);
-    (void)snprintf(text, sizeof(text), "%s", buf_str(&lines));
+    assert_int_equal(is_fresh ? unsetenv(UNATTENDED) : setenv(UNATTENDED, "1", 1), 0);
+    fake_instance_stderr_begin(&capture);
+    fencing_trial(&ctx, &c, true);
+    fake_instance_stderr_end(&capture, text, sizeof(text));
+    (void)snprintf(exit_reason, sizeof(exit_reason), "%s", ctx.worst.text);
     return text;
 }
 
@@ -88,35 +95,37 @@ wrong_maps_are_named_with_the_right_one(void **state)
         {DEVICE("fence", "fence_aws", PAIR("pcmk_host_map", "n1:" I1 ";n2:" I2)), ""},
         {DEVICE("ipmi", "fence_ipmilan", ""), ""},
         {DEVICE("a", "fence_aws", PAIR("pcmk_host_map", "n1:" OLD)) N2_IS_FINE,
-         "n1 cannot be fenced, it is " I1 ", but a has \"" OLD
+         "ERROR: n1 cannot be fenced, it is " I1 ", but a has \"" OLD
          "\" for it: pcs stonith update a pcmk_host_map=\"n1:" I1 "\"\n"},
         {DEVICE("a", "fence_ec2_instance", PAIR("pcmk_host_map", "n1:" OLD)) N2_IS_FINE,
-         "n1 is " I1 ", but a has \"" OLD "\" for it: pcs stonith update a pcmk_host_map=\"n1:" I1
-         "\"\n"},
+         "WARNING: n1 is " I1 ", but a has \"" OLD
+         "\" for it: pcs stonith update a pcmk_host_map=\"n1:" I1 "\"\n"},
         {DEVICE("a", "fence_aws", PAIR("pcmk_host_map", "n1:")) N2_IS_FINE,
-         "n1 cannot be fenced, it is " I1
+         "ERROR: n1 cannot be fenced, it is " I1
          ", but a has \"\" for it: pcs stonith update a pcmk_host_map=\"n1:" I1 "\"\n"},
         {DEVICE("a", "fence_aws", PAIR("pcmk_host_map", "n1:" I2 " n2:" I1)),
-         "n1 cannot be fenced, it is " I1 ", but a has \"" I2
+         "ERROR: n1 cannot be fenced, it is " I1 ", but a has \"" I2
          "\" for it: pcs stonith update a pcmk_host_map=\"n1:" I1 ";n2:" I2 "\"\n"
-         "n2 cannot be fenced, it is " I2 ", but a has \"" I1
+         "ERROR: n2 cannot be fenced, it is " I2 ", but a has \"" I1
          "\" for it: pcs stonith update a pcmk_host_map=\"n1:" I1 ";n2:" I2 "\"\n"},
         {DEVICE("a", "fence_ec2_instance", PAIR("pcmk_host_map", "n1.corp.example:" I1)) N2_IS_FINE,
-         "n1 has no fence device; a is for n1.corp.example, which is no node: pcs stonith update a "
+         "ERROR: n1 has no fence device; a is for n1.corp.example, which is no node: pcs stonith "
+         "update a "
          "pcmk_host_map=\"n1:" I1 "\"\n"},
-        {N2_IS_FINE, "n1 has no fence device: pcs stonith create fence fence_ec2_instance\n"},
+        {N2_IS_FINE,
+         "ERROR: n1 has no fence device: pcs stonith create fence fence_ec2_instance\n"},
         {DEVICE("fence", "fence_ec2_instance", PAIR("pcmk_host_map", "n2:" I2)),
-         "n1 has no fence device: pcs stonith create fence-n1 fence_ec2_instance\n"},
+         "ERROR: n1 has no fence device: pcs stonith create fence-n1 fence_ec2_instance\n"},
         {DEVICE("a", "fence_ec2_instance", PAIR("pcmk_host_list", "n1")) N2_IS_FINE, ""},
         {DEVICE("fence", "fence_ec2_instance", "") REMOTE("r1"),
-         "r1 has no known instance in this VPC: pcs stonith update fence pcmk_host_map=\"n1:" I1
-         ";n2:" I2 ";r1:i-...\"\n"},
+         "ERROR: r1 has no known instance in this VPC: pcs stonith update fence "
+         "pcmk_host_map=\"n1:" I1 ";n2:" I2 ";r1:i-...\"\n"},
         {DEVICE("a", "fence_ec2_instance", "")
              DEVICE("fence", "fence_ec2_instance", PAIR("pcmk_host_map", "r1:" OLD)) REMOTE("r1"),
          ""},
         {DEVICE("fence", "fence_ec2_instance", PAIR("pcmk_host_map", "r1:" OLD)) REMOTE("r1"),
-         "n1 has no fence device: pcs stonith create fence-n1 fence_ec2_instance\n"
-         "n2 has no fence device: pcs stonith create fence-n2 fence_ec2_instance\n"},
+         "ERROR: n1 has no fence device: pcs stonith create fence-n1 fence_ec2_instance\n"
+         "ERROR: n2 has no fence device: pcs stonith create fence-n2 fence_ec2_instance\n"},
     };
     struct fake *f = *state;
 
@@ -142,14 +151,14 @@ instances_that_ec2_would_not_stop_are_named(void **state)
         {DRY_RUN_SUCCEEDS, "<R><disableApiStop><value>false</value></disableApiStop></R>",
          on_demand, NULL},
         {ANSWERS("DryRun=true", 403, FAKE_EC2_ERROR("UnauthorizedOperation", "m")), "<R/>",
-         on_demand, "n1 cannot be fenced, IAM denies it: allow ec2:StopInstances for " I1},
+         on_demand, "ERROR: n1 cannot be fenced, IAM denies it: allow ec2:StopInstances for " I1},
         {DRY_RUN_SUCCEEDS, "<R><disableApiStop><value>true</value></disableApiStop></R>", on_demand,
-         "n1 cannot be fenced, its instance has stop protection: aws ec2 "
+         "ERROR: n1 cannot be fenced, its instance has stop protection: aws ec2 "
          "modify-instance-attribute --instance-id " I1 " --no-disable-api-stop"},
         {DRY_RUN_SUCCEEDS, "<R/>",
          "<R><spotInstanceRequestSet><item><type>one-time</type></item></spotInstanceRequestSet>"
          "</R>",
-         "n1 cannot be fenced, its Spot Instance cannot be stopped"},
+         "ERROR: n1 cannot be fenced, its Spot Instance cannot be stopped"},
         {DRY_RUN_SUCCEEDS, "<R/>",
          "<R><spotInstanceRequestSet><item><type>persistent</type></item></spotInstanceRequestSet>"
          "</R>",
@@ -174,6 +183,7 @@ instances_that_ec2_would_not_stop_are_named(void **state)
             assert_non_null(strstr(attributes, NODE_ATTRIBUTE "--delete\n"));
         } else {
             assert_ptr_equal(strstr(found, cases[i].problem), found);
+            assert_null(strstr(exit_reason, "aws ec2")); /* only a part of the command would fit */
             assert_non_null(strstr(attributes, NODE_ATTRIBUTE "--update=cannot be fenced, "));
         }
         assert_int_equal(fake_teardown(&fixture), 0);
@@ -186,13 +196,15 @@ tag_of_two_instances_is_reported(void **state)
 {
     struct fake *f = *state;
 
-    FAKE_SCRIPT(f, VPC_IS_KNOWN, DRY_RUN_SUCCEEDS, MAY_NOT_READ,
-                ANSWERS("tag%3AName&Filter.1.Value.1=n2", 200,
-                        DESCRIBED(INSTANCE(I2, "10.0.4.10") INSTANCE(OLD, "10.0.4.11"))),
-                BOTH_INSTANCES);
+    FAKE_SCRIPT(
+        f, VPC_IS_KNOWN, DRY_RUN_SUCCEEDS, MAY_NOT_READ,
+        ANSWERS("tag%3AName&Filter.1.Value.1=n2", 200,
+                DESCRIBED(INSTANCE(I2, "10.0.4.10", "n2") INSTANCE(OLD, "10.0.4.11", "n2"))),
+        BOTH_INSTANCES);
     assert_string_equal(
         try_devices(f, DEVICE("fence", "fence_ec2_instance", PAIR("tag", "Name")), true),
-        "n2 cannot be fenced, " I2 " and " OLD " both have the tag Name=n2: remove it from the "
+        "ERROR: n2 cannot be fenced, " I2 " and " OLD
+        " both have the tag Name=n2: remove it from the "
         "instance that is not the node\n");
 }
 
@@ -202,7 +214,7 @@ result_is_kept_for_a_day(void **state)
 {
     static const char one[] = DEVICE("fence", "fence_ec2_instance", "");
     static const char other[] = DEVICE("fence", "fence_ec2_instance", PAIR("tag", "Name"));
-    static const char problem[] = "n1 cannot be fenced, IAM denies it";
+    static const char problem[] = "ERROR: n1 cannot be fenced, IAM denies it";
     struct fake *f = *state;
 
     FAKE_SCRIPT(f, VPC_IS_KNOWN,

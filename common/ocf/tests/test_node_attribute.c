@@ -55,6 +55,21 @@ node_attribute_set_converts_the_value_to_ascii(void **state)
 }
 
 static void
+node_attribute_set_permanent_names_the_node(void **state)
+{
+    struct err e = {0};
+
+    (void)state;
+    fake_program("crm_attribute", "exit 0");
+    assert_int_equal(node_attribute_set_permanent("n1", "ec2-instance", "i-1", &e), 0);
+    assert_string_equal(fake_program_arguments(),
+                        "--node=n1\n--lifetime=forever\n--name=ec2-instance\n--update=i-1\n");
+    fake_program("crm_attribute", "exit 6");
+    assert_true(node_attribute_set_permanent("n9", "ec2-instance", "i-1", &e) < 0);
+    assert_string_equal(e.text, "crm_attribute cannot set ec2-instance of n9 (exit code 6)");
+}
+
+static void
 node_attribute_set_reports_what_failed(void **state)
 {
     struct err e = {0};
@@ -80,6 +95,7 @@ main(void)
         cmocka_unit_test(node_attribute_set_passes_name_and_value),
         cmocka_unit_test(node_attribute_set_writes_a_lost_value_again),
         cmocka_unit_test(node_attribute_set_converts_the_value_to_ascii),
+        cmocka_unit_test(node_attribute_set_permanent_names_the_node),
         cmocka_unit_test(node_attribute_set_reports_what_failed),
     };
 

@@ -1,0 +1,171 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * Fence a node: stop its instance, and wait until EC2 reports it as stopped or terminated. Nothing
+ * else makes the actions off and reboot succeed.
+ */
+#include "fence.h"
+
+#include <stdio.h>
+
+/* Time until StopInstances is sent again if the instance is still running. */
+#define STOP_AGAIN_MS 1000
+
+/*
+ * Times after which crm_mon asks the operator to confirm. Each change of a node attribute starts
+ * the scheduler again, which delays the recovery by a second. A stop may take more than a minute.
+ */
+#define PATIENCE_TROUBLE_MS  30000
+#define PATIENCE_STOPPING_MS 120000
+
+/* The requests to stop the instance. */
+struct stop {
+    bool skip_os_shutdown;
+    bool accepted;     /* EC2 has accepted StopInstances */
+    uint64_t again_ms; /* when StopInstances may be sent again */
+    struct err error;  /* of the last request */
+};
+
+static bool
+is_going_off(const struct fence *f)
+{
+    return f->target.state == EC2_INSTANCE_STOPPING ||
+           f->target.state == EC2_INSTANCE_SHUTTING_DOWN;
+}
+
+/*
+ * While the instance is stopping, StopInstances is not repeated after EC2 has accepted it or IAM
+ * has denied it. It is repeated if the instance runs again, because somebody may have started it.
+ */
+static bool
+is_stop_due(const struct fence *f, const struct stop *s)
+{
+    bool has_ended = s->accepted || fence_is_final(s->error.code);
+
+    return deadline_now_ms(f->deadline) >= s->again_ms && !(has_ended && is_going_off(f));
+}
+
+static int
+send_stop(struct fence *f, struct stop *s, struct err *e)
+{
+    struct aws_session *session = NULL;
+    struct err refused = {0};
+
+    TRY(fence_session(f, &session, e));
+    if (ec2_stop_instance(session, f->target.id, s->skip_os_shutdown, fence_limit_request(f), e) ==
+        0) {
+        return 0;
+    }
+    /*
+     * Endpoints that are compatible with EC2 may not know SkipOsShutdown, and a policy may forbid
+     * it. Without it the stop takes longer, but a slow stop is better than none.
+     */
+    if (!s->skip_os_shutdown ||
+        (err_class(e->code) != ERR_CLASS_DENIED && strstr(e->aws_code, "Parameter") == NULL)) {
+        return e->code;
+    }
+    refused = *e;
+    TRY(ec2_stop_instance(session, f->target.id, false, fence_limit_request(f), e));
+    s->skip_os_shutdown = false;
+    fence_print(f, LOG_WARNING,
+                "%s: EC2 refuses to skip the shutdown of the operating system, so the stop may "
+                "take minutes: %s",
+                f->target.label, refused.text);
+    return 0;
+}
+
+/*
+ * Ask EC2 to stop the instance, and store the result in `s`. This also makes sense if somebody else
+ * is stopping the instance already: with SkipOsShutdown, EC2 no longer waits for its operating
+ * system. Fails only if this node must not stop the instance.
+ */
+static int
+request_stop(struct fence *f, struct stop *s, struct err *e)
+{
+    /* Check the target before each stop, because this node may have been fenced since. */
+    int rc = fence_find_target(f, e);
+
+    if (rc == -ERR_CONFLICT || rc == -ERR_PARAM) {
+        return rc;
+    }
+    if (rc == 0) {
+        rc = send_stop(f, s, e);
+    }
+    s->again_ms = deadline_now_ms(f->deadline) + STOP_AGAIN_MS;
+    s->error = (struct err){0};
+    if (rc == 0 && !s->accepted) {
+        s->accepted = true;
+        (void)!deadline_sleep(f->deadline, f->options->power_wait_ms);
+    }
+    /* An instance that is starting or terminated is no error: the next read tells which it is. */
+    if (rc < 0 && strcmp(e->aws_code, "IncorrectInstanceState") != 0) {
+        s->error = *e;
+    }
+    return 0;
+}
+
+/*
+ * Read the state of the instance, even if EC2 has refused the stop: somebody may have stopped it by
+ * hand. Returns 1 if the node is off; 0 if not yet, with the error of the stop in `e`; or an error.
+ */
+static int
+read_whether_stopped(struct fence *f, const struct stop *s, struct err *e)
+{
+    if (f->target.id[0] == '\0') {
+        *e = s->error;
+        return e->code;
+    }
+    TRY(fence_read_state(f, e));
+    if (!fence_is_off(f->target.state)) {
+        *e = s->error;
+        return 0;
+    }
+    TRY(fence_prove_target(f, e));
+    return 1;
+}
+
+static void
+ask_operator(struct fence *f, const struct err *e)
+{
+    char problem[ERR_TEXT_MAX];
+
+    if (e->code < 0) {
+        operator_ask_to_confirm(f, e->text, PATIENCE_TROUBLE_MS);
+    } else {
+        (void)snprintf(problem, sizeof(problem), "%s is still %s", f->target.label,
+                       ec2_instance_state_name(f->target.state));
+        operator_ask_to_confirm(f, problem, PATIENCE_STOPPING_MS);
+    }
+}
+
+int
+fence_stop_and_wait(struct fence *f, struct err *e)
+{
+    struct stop s = {.skip_os_shutdown = f->options->skip_os_shutdown};
+
+    for (;;) {
+        uint64_t read_ms = 0;
+        int rc = 0;
+
+        if (is_stop_due(f, &s)) {
+            TRY(request_stop(f, &s, e));
+        }
+        /* The cluster recovers the resources of the node only when the agent has ended. */
+        if (operator_has_confirmed(f)) {
+            return err_set(e, ERR_CANCELLED, "the cluster already knows that %s is down",
+                           f->options->nodename);
+        }
+        read_ms = deadline_now_ms(f->deadline);
+        rc = read_whether_stopped(f, &s, e);
+        if (rc > 0) {
+            return 0;
+        }
+        /* A refused stop does no harm while somebody else's stop is under way. */
+        if (fence_is_final(e->code) && (rc < 0 || !is_going_off(f))) {
+            return e->code;
+        }
+        if (fence_report_waiting(f, e)) {
+            ask_operator(f, e);
+        }
+        TRY(fence_pause(f, read_ms, rc < 0, e));
+    }
+}

@@ -1,0 +1,62 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Start an instance: for the action on, and as the second half of a reboot. */
+#include "fence.h"
+
+/*
+ * Time limit for the start after a stop. The cluster recovers the resources of the fenced node only
+ * when the agent has ended.
+ */
+#define START_MS 10000
+
+static int
+send_start(struct fence *f, struct err *e)
+{
+    struct aws_session *session = NULL;
+
+    TRY(fence_session(f, &session, e));
+    return ec2_start_instance(session, f->target.id, fence_limit_request(f), e);
+}
+
+int
+fence_start_after_stop(struct fence *f, struct err *e)
+{
+    /* The stop may have used all the time of the action. */
+    f->deadline = deadline_in(f->deadline.ops, f->deadline.arg, START_MS, f->deadline.cancel_fd);
+    for (uint64_t retries = f->options->retry_on; send_start(f, e) < 0; retries--) {
+        if (retries == 0 || deadline_sleep(f->deadline, FENCE_PAUSE_AFTER_ERROR_MS) < 0) {
+            return e->code;
+        }
+    }
+    return 0;
+}
+
+int
+fence_start_and_wait(struct fence *f, struct err *e)
+{
+    uint64_t n_refused = 0;
+
+    for (;;) {
+        uint64_t read_ms = deadline_now_ms(f->deadline);
+        int rc = fence_read_state(f, e);
+        enum ec2_instance_state state = f->target.state;
+
+        if (fence_is_final(rc) || (rc == 0 && state == EC2_INSTANCE_RUNNING)) {
+            return rc;
+        }
+        if (rc == 0 && (state == EC2_INSTANCE_TERMINATED || state == EC2_INSTANCE_SHUTTING_DOWN)) {
+            return err_set(e, ERR_NOT_FOUND, "%s is %s and cannot be started again",
+                           f->target.label, ec2_instance_state_name(state));
+        }
+        if (rc == 0 && state == EC2_INSTANCE_STOPPED) {
+            rc = send_start(f, e);
+            if (rc == 0) {
+                (void)!deadline_sleep(f->deadline, f->options->power_wait_ms);
+            } else if (fence_is_final(rc) && ++n_refused > f->options->retry_on) {
+                return rc;
+            }
+        }
+        e->code = rc; /* an error of an earlier round has passed */
+        (void)fence_report_waiting(f, e);
+        TRY(fence_pause(f, read_ms, rc < 0, e));
+    }
+}

@@ -1,0 +1,216 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * Call for the help of an operator. Pacemaker shows no messages of fence agents, so this node gets
+ * attributes, which `crm_mon -A` shows:
+ *
+ *   fencing-NODE  EC2 does not say that the node is off; an operator can do so with `pcs stonith
+ *                 confirm`. Deleted when the cluster knows that the node is down, or it is back
+ *   restart-NODE  the fenced node does not start. Deleted when the node is back
+ */
+#include "fence.h"
+
+#include "ocf/cib.h"
+#include "ocf/node_attribute.h"
+
+#include <stdio.h>
+#include <sys/param.h>
+#include <time.h>
+
+#define REQUEST                                                                                    \
+    "fencing-" /* an entry of the same name in the state directory says that it is set */
+#define RESTART "restart-"
+#define FIRST   "first attempt to fence " /* the entry with the time of this attempt */
+
+/* Attempts to fence a node count as one fencing if the first began at most this long ago. */
+#define ATTEMPTS_MS  600000
+#define ASK_EVERY_MS 2000
+/*
+ * A confirmation counts if it came at most this many seconds before the action. The operator may
+ * have confirmed during the fencing delay, and Pacemaker runs a failed agent a second time.
+ */
+#define BEFORE_S 60
+
+/* The name of an attribute, or of an entry in the state directory. */
+struct name {
+    char text[NODE_ATTRIBUTE_MAX];
+};
+
+static struct name
+name_of(const char *prefix, const char *node)
+{
+    struct name ret;
+
+    (void)snprintf(ret.text, sizeof(ret.text), "%s%s", prefix, node);
+    return ret;
+}
+
+/* --- a confirmation by hand ------------------------------------------------------------------ */
+
+static bool
+is_for_cluster(const struct fence *f)
+{
+    return f->options->by_pacemaker && f->options->nodename != NULL;
+}
+
+void
+operator_begin_attempt(struct fence *f)
+{
+    const struct name first = name_of(FIRST, f->target.node.name);
+
+    if (is_for_cluster(f) &&
+        (!ocf_time_since(&f->ctx, first.text, &f->earlier_ms) || f->earlier_ms > ATTEMPTS_MS)) {
+        ocf_time_note(&f->ctx, first.text);
+        f->earlier_ms = 0;
+    }
+}
+
+void
+operator_ask_to_confirm(struct fence *f, const char *problem, uint64_t patience_ms)
+{
+    const char *node = f->options->nodename == NULL ? "NODE" : f->options->nodename;
+    const struct name request = name_of(REQUEST, node);
+    uint64_t took_ms = f->earlier_ms + deadline_now_ms(f->deadline) - f->begun_ms;
+    char value[NODE_ATTRIBUTE_MAX];
+
+    fence_print(f, LOG_ERR,
+                "if %s is certainly down, tell the cluster by: pcs stonith confirm %s (or: "
+                "stonith_admin --confirm %s)",
+                node, node, node);
+    if (is_for_cluster(f) && took_ms >= patience_ms) {
+        (void)snprintf(value, sizeof(value),
+                       "if %s is certainly down: pcs stonith confirm %s (%.200s)", node, node,
+                       problem);
+        ocf_time_note(&f->ctx, request.text);
+        node_attribute_try(request.text, value);
+    }
+}
+
+void
+operator_end_attempts(struct fence *f)
+{
+    const struct name request = name_of(REQUEST, f->target.node.name);
+    uint64_t ago_ms = 0;
+
+    if (!is_for_cluster(f)) {
+        return;
+    }
+    ocf_entry_drop(&f->ctx, name_of(FIRST, f->target.node.name).text);
+    if (ocf_time_since(&f->ctx, request.text, &ago_ms)) {
+        node_attribute_try(request.text, NULL);
+        ocf_entry_drop(&f->ctx, request.text);
+    }
+}
+
+/*
+ * Parse a time as Pacemaker prints it: "2026-12-31 23:59:59Z", also with a fraction of a second or
+ * with " +09:00". Returns 0 for any other text.
+ */
+static int64_t
+time_of(const char *text)
+{
+    struct tm tm = {0};
+    const char *rest = strptime(text, "%Y-%m-%d %H:%M:%S", &tm);
+    long east_s = 0;
+
+    if (rest == NULL || strptime(rest + strspn(rest, ".0123456789"), " %z", &tm) == NULL) {
+        return 0;
+    }
+    east_s = tm.tm_gmtoff; /* timegm() clears it */
+    return timegm(&tm) - east_s;
+}
+
+/* When an operator has last confirmed that a node is down, in seconds since 1970; 0: not known. */
+static int64_t
+last_confirmed_s(const char *node)
+{
+    /* Without --verbose, only the last action of each kind is shown. */
+    const char *const argv[] = {"stonith_admin", "--history",       node,
+                                "--verbose",     "--output-as=xml", NULL};
+    OCF_XML struct xml_document *x = NULL;
+    OCF_FREE const struct xml_node **events = NULL;
+    int64_t last_s = 0;
+
+    if (cib_ask_xml(argv, deadline_in(&clock_system, NULL, CIB_LIMIT_MS, -1), &x, NULL) < 0) {
+        return 0;
+    }
+    events = xml_select_all(xml_root(x, NULL), "list/*[@delegate='a human']");
+    for (size_t i = 0; events[i] != NULL; i++) {
+        last_s = MAX(last_s, time_of(cib_attribute(events[i], "completed")));
+    }
+    return last_s;
+}
+
+bool
+operator_has_confirmed(struct fence *f)
+{
+    uint64_t now_ms = deadline_now_ms(f->deadline);
+
+    if (!is_for_cluster(f) || now_ms - f->asked_ms < ASK_EVERY_MS) {
+        return false;
+    }
+    f->asked_ms = now_ms;
+    if (last_confirmed_s(f->options->nodename) + BEFORE_S < f->begun_s) {
+        return false;
+    }
+    operator_end_attempts(f);
+    return true;
+}
+
+/* --- after a fencing ------------------------------------------------------------------------- */
+
+void
+operator_show_stopped(const struct fence *f, const char *node, const char *instance,
+                      const char *reason)
+{
+    /* If the role may not use the key of the volumes, EC2 accepts a start and then stops again. */
+    bool is_key = strcmp(reason, "Client.InternalError") == 0;
+    char value[NODE_ATTRIBUTE_MAX];
+
+    (void)snprintf(value, sizeof(value),
+                   "%.100s does not start (%.200s): %saws ec2 start-instances --instance-ids %s",
+                   node, reason,
+                   is_key ? "allow kms:CreateGrant for the key of its disks, then " : "", instance);
+    if (f->options->by_pacemaker && node[0] != '\0') {
+        node_attribute_try(name_of(RESTART, node).text, value);
+    }
+}
+
+/*
+ * Conditions for <node_state> in XPath. In "in_ccm", Pacemaker 2.1 writes "true" or "false", and
+ * later versions write a time or "0". Pacemaker expects a node to be down after a fencing, a
+ * confirmation or a shutdown.
+ */
+#define IS_BACK "(@join = 'member' and (@in_ccm = 'true' or @in_ccm > 0))"
+#define IS_DOWN "@expected = 'down'"
+
+/* Delete the attributes PREFIX-NODE of all nodes, for each NODE that meets a condition. */
+static void
+delete_if(const struct xml_node *status, const char *prefix, const char *condition)
+{
+    OCF_FREE const struct xml_node **pairs =
+        xml_select_all(status,
+                       "*/transient_attributes/*/nvpair[starts-with(@name, '%s')]"
+                       "[substring-after(@name, '%s') = //node_state[%s]/@uname]",
+                       prefix, prefix, condition);
+
+    for (size_t i = 0; pairs[i] != NULL; i++) {
+        const struct xml_node *owner = xml_select(pairs[i], "ancestor::node_state");
+
+        node_attribute_delete(cib_attribute(owner, "uname"), cib_attribute(pairs[i], "name"));
+    }
+}
+
+void
+operator_tidy(struct deadline d)
+{
+    static const char *const argv[] = {"cibadmin", "--query", "--scope=status", NULL};
+    OCF_XML struct xml_document *x = NULL;
+    struct err e = {0};
+
+    if (cib_ask_xml(argv, d, &x, &e) < 0) {
+        log_info("the state of the cluster is not known: %s", e.text);
+        return;
+    }
+    delete_if(xml_root(x, "status"), REQUEST, IS_BACK " or " IS_DOWN);
+    delete_if(xml_root(x, "status"), RESTART, IS_BACK);
+}
