@@ -150,14 +150,6 @@ buf_clear(struct buf *b)
     b->overflowed = false;
 }
 
-char *
-buf_steal(struct buf *b)
-{
-    b->len = 0;
-    b->cap = 0;
-    return OCF_STEAL(b->data);
-}
-
 void
 buf_done(struct buf *b)
 {

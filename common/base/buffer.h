@@ -66,9 +66,6 @@ const char *buf_str(const struct buf *b);
 /*! \brief Empty the buffer but keep its memory. The content of a secret buffer is wiped. */
 void buf_clear(struct buf *b);
 
-/*! \brief Empty the buffer and return its memory, which the caller frees. NULL: no memory. */
-char *buf_steal(struct buf *b);
-
 /*!
  * \brief Free the memory of a buffer. The memory of a secret buffer is wiped first. The buffer can
  *        be used again.

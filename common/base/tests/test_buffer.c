@@ -189,23 +189,6 @@ buf_clear_keeps_memory(void **state)
 }
 
 static void
-buf_steal_hands_over_once(void **state)
-{
-    struct buf b = BUF_INIT(100);
-    char *text = NULL;
-
-    (void)state;
-    assert_null(buf_steal(&b));
-    assert_int_equal(buf_adds(&b, "text"), 0);
-    text = buf_steal(&b);
-    assert_string_equal(text, "text");
-    assert_string_equal(buf_str(&b), "");
-    assert_null(buf_steal(&b));
-    free(text);
-    buf_done(&b);
-}
-
-static void
 buf_done_buffer_is_usable_again(void **state)
 {
     struct buf b = BUF_INIT(4);
@@ -274,7 +257,6 @@ main(void)
         cmocka_unit_test(buf_add_uri_encodes_by_rfc3986),
         cmocka_unit_test(buf_add_xml_escapes_for_elements_and_attributes),
         cmocka_unit_test(buf_clear_keeps_memory),
-        cmocka_unit_test(buf_steal_hands_over_once),
         cmocka_unit_test(buf_done_buffer_is_usable_again),
         cmocka_unit_test(buf_secret_every_copy_is_wiped),
         cmocka_unit_test(buf_plain_is_not_wiped),
