@@ -5,14 +5,14 @@
  */
 #include "region_cache.h"
 
+#include "base/array.h"
 #include "base/fields.h"
 
 #include <stdio.h>
-#include <string.h>
 
 /*
  * Never change these formats, see base/state.h. The entry "tgw-regions" has one region name on each
- * line. The entry "tgw-inventory" has lines of these kinds:
+ * line. The entry "tgw-inventory REGION" has lines of these kinds:
  *
  *   at MS                              first line: time of the read, in ms of the monotonic clock
  *   table ID TGW                       a TGW route table
@@ -20,228 +20,149 @@
  *                                      TGW; TABLE is "-" if the attachment has no route table
  *   peering TGW REGION TGW REGION      a peering: its two TGWs, each with its region
  */
-#define REGIONS_KEY   "tgw-regions"
-#define INVENTORY_KEY "tgw-inventory"
+#define REGIONS_KEY "tgw-regions"
 
-static bool
-copy(char *out, size_t size, const char *field)
+struct key {
+    char text[sizeof("tgw-inventory ") + AWS_REGION_MAX];
+};
+
+static struct key
+inventory_key(const struct tgw_region *r)
 {
-    return (size_t)snprintf(out, size, "%s", field) < size;
+    struct key key;
+
+    (void)snprintf(key.text, sizeof(key.text), "tgw-inventory %s", r->name);
+    return key;
 }
 
 static bool
-read_table(struct tgw_region *r, char f[FIELDS_MAX][FIELD_MAX])
+copy_id(const char *word, const char *prefix, char ret[AWS_ID_MAX])
 {
-    struct tgw_table *t = &r->tables[r->n_tables++];
-
-    return copy(t->id, sizeof(t->id), f[1]) && copy(t->tgw_id, sizeof(t->tgw_id), f[2]) &&
-           resource_id_is(t->id, "tgw-rtb") && resource_id_is(t->tgw_id, "tgw");
+    return resource_id_is(word, prefix) && snprintf(ret, AWS_ID_MAX, "%s", word) > 0;
 }
 
 static bool
-read_attachment(struct tgw_region *r, char f[FIELDS_MAX][FIELD_MAX])
+copy_region(const char *word, char ret[AWS_REGION_MAX])
 {
-    struct tgw_attachment *a = &r->attachments[r->n_attachments++];
-
-    a->kind = resource_id_is(f[3], "vpc")   ? TGW_VPC
-              : resource_id_is(f[3], "tgw") ? TGW_PEERING
-                                            : TGW_OTHER;
-    return copy(a->id, sizeof(a->id), f[1]) && copy(a->tgw_id, sizeof(a->tgw_id), f[2]) &&
-           copy(a->resource_id, sizeof(a->resource_id), f[3]) &&
-           copy(a->table_id, sizeof(a->table_id), f[4]) && resource_id_is(a->id, "tgw-attach") &&
-           resource_id_is(a->tgw_id, "tgw") &&
-           (a->kind != TGW_OTHER || a->resource_id[0] == '\0') &&
-           (a->table_id[0] == '\0' || resource_id_is(a->table_id, "tgw-rtb"));
+    return region_name_is_valid(word) && snprintf(ret, AWS_REGION_MAX, "%s", word) > 0;
 }
 
 static bool
-read_peering(struct tgw_region *r, char f[FIELDS_MAX][FIELD_MAX])
+parse_attachment(char f[FIELDS_MAX][FIELD_MAX], struct tgw_attachment *ret)
 {
-    struct tgw_peering *p = &r->peerings[r->n_peerings++];
+    if (copy_id(f[3], "vpc", ret->resource_id)) {
+        ret->kind = TGW_VPC;
+    } else if (copy_id(f[3], "tgw", ret->resource_id)) {
+        ret->kind = TGW_PEERING;
+    } else if (f[3][0] != '\0') {
+        return false;
+    }
+    return copy_id(f[1], "tgw-attach", ret->id) && copy_id(f[2], "tgw", ret->tgw_id) &&
+           (f[4][0] == '\0' || copy_id(f[4], "tgw-rtb", ret->table_id));
+}
 
-    for (size_t i = 0; i < 2; i++) {
-        if (!copy(p->tgw_id[i], AWS_ID_MAX, f[1 + 2 * i]) ||
-            !copy(p->region[i], TGW_REGION_MAX, f[2 + 2 * i]) ||
-            !resource_id_is(p->tgw_id[i], "tgw") || !region_name_is_valid(p->region[i])) {
-            return false;
-        }
+/* Add the next line of an inventory to a region. Returns false if the line is malformed. */
+static bool
+parse_line(const char **rest, struct tgw_region *r)
+{
+    char f[FIELDS_MAX][FIELD_MAX];
+    size_t n = fields_next_line(rest, f);
+    struct ec2_route_table t = {0};
+    struct tgw_attachment a = {.kind = TGW_OTHER};
+    struct tgw_peering p = {0};
+
+    if (n == 3 && strcmp(f[0], "table") == 0 && copy_id(f[1], "tgw-rtb", t.id) &&
+        copy_id(f[2], "tgw", t.tgw_id)) {
+        ARRAY_PUSH(&r->tgw_tables.tables, &r->tgw_tables.n, &t);
+    } else if (n == 5 && strcmp(f[0], "attachment") == 0 && parse_attachment(f, &a)) {
+        ARRAY_PUSH(&r->attachments, &r->n_attachments, &a);
+    } else if (n == 5 && strcmp(f[0], "peering") == 0 && copy_id(f[1], "tgw", p.tgw_id[0]) &&
+               copy_region(f[2], p.region[0]) && copy_id(f[3], "tgw", p.tgw_id[1]) &&
+               copy_region(f[4], p.region[1])) {
+        ARRAY_PUSH(&r->peerings, &r->n_peerings, &p);
+    } else {
+        return false;
     }
     return true;
 }
 
-static bool
-read_line(struct tgw_region *r, char f[FIELDS_MAX][FIELD_MAX], size_t n)
+void
+region_cache_get(const struct ocf_ctx *ctx, struct tgw_region *r)
 {
-    static const struct {
-        const char *word;
-        size_t n;
-        bool (*read)(struct tgw_region *r, char f[FIELDS_MAX][FIELD_MAX]);
-    } kinds[] = {
-        {"table", 3, read_table}, {"attachment", 5, read_attachment}, {"peering", 5, read_peering}};
-
-    for (size_t i = 0; i < ARRAY_LEN(kinds); i++) {
-        if (strcmp(f[0], kinds[i].word) == 0 && n == kinds[i].n) {
-            return kinds[i].read(r, f);
-        }
-    }
-    return false;
-}
-
-/*
- * Check that a cached entry "tgw-inventory" is not too old. Its first line contains the time of the
- * read. Moves *rest to the second line.
- */
-static bool
-is_fresh(const struct ocf_ctx *ctx, const char **rest)
-{
+    OCF_BUF struct buf text = BUF_INIT(CACHE_ENTRY_MAX);
+    const char *rest = ocf_entry_get(ctx, inventory_key(r).text, &text) ? buf_str(&text) : "";
     uint64_t now_ms = deadline_now_ms(ctx->deadline);
-    char f[FIELDS_MAX][FIELD_MAX];
     uint64_t at_ms = 0;
-
-    return fields_next_line(rest, f) == 2 && strcmp(f[0], "at") == 0 &&
-           parse_number(f[1], &at_ms) && at_ms <= now_ms &&
-           now_ms - at_ms < REGION_CACHE_MAX_AGE_MS;
-}
-
-/*
- * Parse an entry "tgw-inventory" from the second line on. The array for each kind of line has room
- * for all lines, because all lines may be of the same kind.
- */
-static bool
-read_inventory(const char *text, struct tgw_region *ret)
-{
     char f[FIELDS_MAX][FIELD_MAX];
-    size_t n_lines = 1;
 
-    for (const char *c = text; *c != '\0'; c++) {
-        n_lines += *c == '\n';
-    }
-    ret->tables = calloc(n_lines, sizeof(*ret->tables));
-    ret->attachments = calloc(n_lines, sizeof(*ret->attachments));
-    ret->peerings = calloc(n_lines, sizeof(*ret->peerings));
-    if (ret->tables == NULL || ret->attachments == NULL || ret->peerings == NULL) {
-        return false;
-    }
-    while (*text != '\0') {
-        size_t n = fields_next_line(&text, f);
-
-        if (n == 0 || !read_line(ret, f, n)) {
-            return false;
-        }
-    }
-    return true;
-}
-
-static int
-inventory_key(const struct ocf_ctx *ctx, const char *region, struct buf *ret)
-{
-    char what[sizeof(INVENTORY_KEY) + TGW_REGION_MAX];
-
-    (void)snprintf(what, sizeof(what), INVENTORY_KEY " %s", region);
-    return ocf_key(ctx, what, ret, NULL);
-}
-
-bool
-region_cache_get(const struct ocf_ctx *ctx, const char *region, struct tgw_region *ret)
-{
-    OCF_BUF struct buf key = BUF_INIT(OCF_KEY_MAX);
-    OCF_BUF struct buf text = BUF_INIT(CACHE_ENTRY_MAX);
-    struct tgw_region found = {0};
-    const char *rest = NULL;
-
-    if (inventory_key(ctx, region, &key) < 0 || !cache_get(&ctx->cache, buf_str(&key), &text)) {
-        return false;
-    }
-    rest = buf_str(&text);
-    if (!is_fresh(ctx, &rest) || !read_inventory(rest, &found)) {
-        tgw_region_done(&found);
-        return false;
-    }
-    (void)snprintf(found.name, sizeof(found.name), "%s", region);
-    *ret = found;
-    return true;
-}
-
-static int
-write_inventory(const struct tgw_region *r, uint64_t at_ms, struct buf *ret)
-{
-    int rc = buf_addf(ret, "at %llu\n", (unsigned long long)at_ms);
-
-    for (size_t i = 0; rc == 0 && i < r->n_tables; i++) {
-        rc = buf_addf(ret, "table %s %s\n", r->tables[i].id, r->tables[i].tgw_id);
-    }
-    for (size_t i = 0; rc == 0 && i < r->n_attachments; i++) {
-        const struct tgw_attachment *a = &r->attachments[i];
-
-        rc = buf_addf(ret, "attachment %s %s %s %s\n", a->id, a->tgw_id,
-                      fields_word(a->resource_id), fields_word(a->table_id));
-    }
-    for (size_t i = 0; rc == 0 && i < r->n_peerings; i++) {
-        const struct tgw_peering *p = &r->peerings[i];
-
-        rc = buf_addf(ret, "peering %s %s %s %s\n", p->tgw_id[0], p->region[0], p->tgw_id[1],
-                      p->region[1]);
-    }
-    return rc;
-}
-
-void
-region_cache_put(const struct ocf_ctx *ctx, const struct tgw_region *region)
-{
-    OCF_BUF struct buf key = BUF_INIT(OCF_KEY_MAX);
-    OCF_BUF struct buf text = BUF_INIT(CACHE_ENTRY_MAX);
-
-    if (inventory_key(ctx, region->name, &key) == 0 &&
-        write_inventory(region, deadline_now_ms(ctx->deadline), &text) == 0) {
-        cache_put(&ctx->cache, buf_str(&key), text.data, text.len);
-    }
-}
-
-void
-region_cache_drop(const struct ocf_ctx *ctx, const char *region)
-{
-    OCF_BUF struct buf key = BUF_INIT(OCF_KEY_MAX);
-
-    if (inventory_key(ctx, region, &key) == 0) {
-        cache_drop(&ctx->cache, buf_str(&key));
-    }
-}
-
-void
-region_cache_get_regions(const struct ocf_ctx *ctx, struct region_names *ret)
-{
-    OCF_BUF struct buf key = BUF_INIT(OCF_KEY_MAX);
-    OCF_BUF struct buf text = BUF_INIT(CACHE_ENTRY_MAX);
-    struct region_names found = {.n = 0};
-    const char *rest = NULL;
-
-    *ret = found;
-    if (ocf_key(ctx, REGIONS_KEY, &key, NULL) < 0 ||
-        !cache_get(&ctx->cache, buf_str(&key), &text)) {
+    if (fields_next_line(&rest, f) != 2 || strcmp(f[0], "at") != 0 || !parse_number(f[1], &at_ms) ||
+        at_ms > now_ms || now_ms - at_ms >= REGION_CACHE_MAX_AGE_MS) {
         return;
     }
-    for (rest = buf_str(&text); *rest != '\0' && found.n < REGION_CACHE_REGIONS_MAX; found.n++) {
-        char f[FIELDS_MAX][FIELD_MAX];
-
-        if (fields_next_line(&rest, f) != 1 || !region_name_is_valid(f[0])) {
+    while (*rest != '\0') {
+        if (!parse_line(&rest, r)) {
+            tgw_region_clear(r);
             return;
         }
-        (void)snprintf(found.names[found.n], TGW_REGION_MAX, "%s", f[0]);
     }
-    *ret = found;
+    r->inventory = TGW_INVENTORY_CACHED;
 }
 
 void
-region_cache_put_regions(const struct ocf_ctx *ctx, const struct region_names *regions)
+region_cache_put(const struct ocf_ctx *ctx, const struct tgw_region *r)
 {
-    OCF_BUF struct buf key = BUF_INIT(OCF_KEY_MAX);
     OCF_BUF struct buf text = BUF_INIT(CACHE_ENTRY_MAX);
-    int rc = ocf_key(ctx, REGIONS_KEY, &key, NULL);
 
-    for (size_t i = 0; rc == 0 && i < regions->n; i++) {
-        rc = buf_addf(&text, "%s\n", regions->names[i]);
+    buf_addf(&text, "at %llu\n", (unsigned long long)deadline_now_ms(ctx->deadline));
+    for (size_t i = 0; i < r->tgw_tables.n; i++) {
+        const struct ec2_route_table *t = &r->tgw_tables.tables[i];
+
+        buf_addf(&text, "table %s %s\n", t->id, t->tgw_id);
     }
-    if (rc == 0) {
-        cache_put(&ctx->cache, buf_str(&key), text.data, text.len);
+    for (size_t i = 0; i < r->n_attachments; i++) {
+        const struct tgw_attachment *a = &r->attachments[i];
+
+        buf_addf(&text, "attachment %s %s %s %s\n", a->id, a->tgw_id, fields_word(a->resource_id),
+                 fields_word(a->table_id));
     }
+    for (size_t i = 0; i < r->n_peerings; i++) {
+        const struct tgw_peering *p = &r->peerings[i];
+
+        buf_addf(&text, "peering %s %s %s %s\n", p->tgw_id[0], p->region[0], p->tgw_id[1],
+                 p->region[1]);
+    }
+    ocf_entry_put(ctx, inventory_key(r).text, &text);
+}
+
+void
+region_cache_drop(const struct ocf_ctx *ctx, const struct tgw_region *r)
+{
+    ocf_entry_drop(ctx, inventory_key(r).text);
+}
+
+struct region_names
+region_cache_get_names(const struct ocf_ctx *ctx)
+{
+    OCF_BUF struct buf text = BUF_INIT(CACHE_ENTRY_MAX);
+    const char *rest = ocf_entry_get(ctx, REGIONS_KEY, &text) ? buf_str(&text) : "";
+    struct region_names found = {.n = 0};
+    char f[FIELDS_MAX][FIELD_MAX];
+
+    while (*rest != '\0' && found.n < REGIONS_MAX) {
+        if (fields_next_line(&rest, f) != 1 || !copy_region(f[0], found.names[found.n++])) {
+            return (struct region_names){.n = 0};
+        }
+    }
+    return found;
+}
+
+void
+region_cache_put_names(const struct ocf_ctx *ctx, const struct region_names *regions)
+{
+    OCF_BUF struct buf text = BUF_INIT(CACHE_ENTRY_MAX);
+
+    for (size_t i = 0; i < regions->n; i++) {
+        buf_addf(&text, "%s\n", regions->names[i]);
+    }
+    ocf_entry_put(ctx, REGIONS_KEY, &text);
 }

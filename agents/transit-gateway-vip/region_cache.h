@@ -16,37 +16,27 @@
  *    With a cached inventory, a monitor needs only one round trip to read the routes.
  */
 
-#define REGION_CACHE_MAX_AGE_MS  UINT64_C(300000) /* maximum age of a cached entry */
-#define REGION_CACHE_REGIONS_MAX 40 /* maximum number of regions; no AWS partition has so many */
+#define REGION_CACHE_MAX_AGE_MS UINT64_C(300000) /* maximum age of a cached inventory */
+#define REGIONS_MAX             40               /* no AWS partition has so many regions */
 
 struct region_names {
-    char names[REGION_CACHE_REGIONS_MAX][TGW_REGION_MAX];
+    char names[REGIONS_MAX][AWS_REGION_MAX];
     size_t n;
 };
 
-/*! \brief Read the cached names of the regions. \p ret is empty if no names are cached. */
-void region_cache_get_regions(const struct ocf_ctx *ctx, struct region_names *ret);
+/*! \brief Return the cached names of the regions; none if the entry is missing or malformed. */
+struct region_names region_cache_get_names(const struct ocf_ctx *ctx);
 
-/*! \brief Replace the cached names of the regions. */
-void region_cache_put_regions(const struct ocf_ctx *ctx, const struct region_names *regions);
+void region_cache_put_names(const struct ocf_ctx *ctx, const struct region_names *regions);
 
-/*!
- * \brief Read what region_cache_put() has cached, unless it is older than REGION_CACHE_MAX_AGE_MS
- *
- * \param[out] ret  the region's name, attachments, peerings and TGW route tables, but no routes;
- *                  unchanged if false is returned; free with tgw_region_done()
- *
- * \return whether the cache has such an entry
+/*! \brief Fill in the inventory of an empty region, unless the entry is missing, old or malformed.
  */
-bool region_cache_get(const struct ocf_ctx *ctx, const char *region,
-                      struct tgw_region *ret) OCF_MUST_CHECK;
+void region_cache_get(const struct ocf_ctx *ctx, struct tgw_region *r);
 
-/*! \brief Cache the TGW route tables, attachments and peerings that were read from AWS just now. */
-void region_cache_put(const struct ocf_ctx *ctx, const struct tgw_region *region);
+/*! \brief Cache an inventory that was read from AWS just now. */
+void region_cache_put(const struct ocf_ctx *ctx, const struct tgw_region *r);
 
-/*!
- * \brief Remove what region_cache_put() has cached for a region. The next action asks AWS again.
- */
-void region_cache_drop(const struct ocf_ctx *ctx, const char *region);
+/*! \brief Remove the cached inventory, so that the next action asks AWS again. */
+void region_cache_drop(const struct ocf_ctx *ctx, const struct tgw_region *r);
 
 #endif

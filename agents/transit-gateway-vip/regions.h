@@ -3,95 +3,68 @@
 #define OCF_AWS_REGIONS_H
 
 #include "deferred.h"
-#include "plan.h"
 #include "region_cache.h"
+#include "vip/routes.h"
 #include "vip/vip.h"
 
-/*
- * Finds the regions of a resource, and reads their Transit Gateways (TGWs) and routes.
- *
- * If a region does not answer, the functions that read regions still return 0. The error is in the
- * region's struct tgw_region. Each read of a region replaces the result of an earlier read.
- */
+/* A write outside this node's region that has failed. */
+struct failed_write {
+    struct deferred_item route;
+    struct err error;
+};
 
-#define TAKEOVER_REGIONS_MAX REGION_CACHE_REGIONS_MAX
-
-/*
- * The parameters and the data of transit-gateway-vip. A region has the same index in all arrays.
- * Index 0 is this node's region.
- */
+/* The parameters of transit-gateway-vip, and what one action has read and written. */
 struct takeover {
-    /* Parameters of the resource. */
+    struct aws_params aws;
     struct vip_params vip;
     struct param_ids named_regions; /* regions that the user named; none: all connected regions */
     struct param_roles tgw_roles;   /* IAM roles for TGWs; none: the same credentials as for VPCs */
     struct route_params routes;
 
-    /* Data that this action has read. */
     struct instance_nic nic;
-    struct tgw_region regions[TAKEOVER_REGIONS_MAX];
-    bool asked[TAKEOVER_REGIONS_MAX]; /* true: this action has tried to read the region */
-    /* true: the TGW route tables, attachments and peerings are not from the cache. */
-    bool inventory_is_fresh[TAKEOVER_REGIONS_MAX];
-    /* true: do not use cached TGW route tables, attachments and peerings. */
-    bool refresh_inventory;
-    /* The memory of the sessions belongs to struct ocf_client. */
-    struct aws_session *sessions[TAKEOVER_REGIONS_MAX];     /* sessions for VPC calls */
-    struct aws_session *tgw_sessions[TAKEOVER_REGIONS_MAX]; /* sessions for TGW calls */
+    struct tgw_region regions[REGIONS_MAX]; /* the first one is this node's region */
     size_t n_regions;
+    size_t n_known;       /* the first n_known regions were known before this action read any */
+    size_t n_asked;       /* this action has tried to read the first n_asked regions */
+    bool distrusts_cache; /* cached inventories are not used */
     struct region_names cached_regions;
     struct deferred_writes deferred;
 
-    /* Route changes of this action. */
-    struct takeover_plan plan;
-    /* true: also write the routes that are right already, see acquire() in ocf/agent.h */
-    bool rewrite;
-    bool has_rewritten; /* true: `rewrite` is done, and the next plans ignore it */
-    bool all_written;   /* true: takeover_acquire() has written the routes of all regions */
+    bool has_undecided_routes[REGIONS_MAX]; /* their targets depend on a lost region */
+    struct failed_write *failed;            /* of the last call of route_writes_send() */
+    size_t n_failed;
+    bool has_written; /* AWS has accepted a write of the last call of route_writes_send() */
+    bool all_written; /* takeover_acquire() has written the routes of all regions */
 };
 
 /*!
- * \brief Find this node's network interface (ENI) and, in the first call, the known regions
+ * \brief Find this node's ENI. The first call also lists the regions that are known without AWS
  *
- * If the user named regions, the known regions are these regions and this node's region. Otherwise
- * the known regions are this node's region, the cached regions and the regions with deferred
- * writes.
+ * These are this node's region and the regions that the user named. If the user named none, they
+ * are the cached regions and the regions with deferred writes.
  *
- * \return 0; errors as for ocf_nic() and ocf_aws()
+ * \return 0; errors as ocf_nic() and ocf_aws()
  */
 int regions_begin(struct ocf_ctx *ctx, struct takeover *t, struct err *e) OCF_MUST_CHECK;
 
-/*!
- * \brief Read this node's region, even if this action has read the region before
- *
- * \return 0, also if the region does not answer; -ERR_CANCELLED; -ERR_NOMEM
+/*
+ * The next three functions read the routes and Transit Gateways (TGWs) of regions, and return 0 or
+ * -ERR_CANCELLED. A region that does not answer is empty and has its own error. This action does
+ * not ask it again, unless it is this node's region.
  */
+
+/*! \brief Read this node's region. */
 int regions_read_own(struct ocf_ctx *ctx, struct takeover *t, struct err *e) OCF_MUST_CHECK;
 
-/*!
- * \brief Read all regions except this node's region
- *
- * A region is skipped if this action has already tried to read it.
- *
- * If peerings lead to further regions, these regions are read, too.
- *
- * The names of the regions are cached. A name is removed from the cache when all regions have
- * answered and no peering leads to the region.
- *
- * \return 0, also if a region does not answer; -ERR_CANCELLED; -ERR_NOMEM
- */
-int regions_read_others(struct ocf_ctx *ctx, struct takeover *t, struct err *e) OCF_MUST_CHECK;
+/*! \brief Read the regions that were not asked yet, and those to which their peerings lead. */
+int regions_read_rest(struct ocf_ctx *ctx, struct takeover *t, struct err *e) OCF_MUST_CHECK;
 
-/*!
- * \brief Read all regions again
- *
- * A region that did not answer earlier in this action is skipped, unless it is this node's region.
- *
- * \return 0, also if a region does not answer; -ERR_CANCELLED; -ERR_NOMEM
- */
+/*! \brief Read all regions, and those to which their peerings lead. */
 int regions_read_all(struct ocf_ctx *ctx, struct takeover *t, struct err *e) OCF_MUST_CHECK;
 
-/*! \brief Whether all known regions have answered in this action. */
+/*! \brief Return the index of a region, or n_regions if the resource has no such region. */
+size_t regions_find(const struct takeover *t, const char *name);
+
 bool regions_have_all_answered(const struct takeover *t);
 
 #endif

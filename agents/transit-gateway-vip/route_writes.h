@@ -4,47 +4,23 @@
 
 #include "regions.h"
 
-/* Plans the route changes of a resource, and sends them to AWS. */
+/*! \brief settle() of struct link_ops: note the result of a write. */
+void route_writes_settle(struct ocf_ctx *ctx, const struct link *l, enum link_change change,
+                         struct aws_call *c);
 
 /*!
- * \brief Plan the route changes again, from the latest reads and writes
+ * \brief Write the links of the plan at the same time
  *
- * \return 0; -ERR_NOMEM; -ERR_BUG as for takeover_plan_make()
+ * The next plan assumes that the accepted writes are in effect, so the routes need not be read
+ * again. The writes that have failed outside this node's region are listed in t->failed.
+ *
+ * \return the result in this node's region, as link_take()
  */
-int route_writes_plan(const struct ocf_ctx *ctx, struct takeover *t, struct err *e) OCF_MUST_CHECK;
+enum ocf_acquired route_writes_send(struct ocf_ctx *ctx, struct takeover *t, bool rewrite,
+                                    struct err *e);
 
-/*!
- * \brief Return the number of routes in a region that lead elsewhere or do not exist, and that the
- *        plan changes
- *
- * \param[in] region  index of the region; 0 is this node's region
- */
-size_t route_writes_n_changes(const struct takeover *t, size_t region);
-
-/*! \brief Remove from the plan all changes outside this node's region. */
-void route_writes_keep_own(struct takeover *t);
-
-/*!
- * \brief Send all planned changes to AWS in parallel
- *
- * The next plan assumes that the accepted changes are in effect, so the routes need not be read
- * again.
- *
- * \return 0 if all changes were sent, with the result of each change in its `error`;
- *         -ERR_CANCELLED; -ERR_NOMEM
- */
-int route_writes_write(struct ocf_ctx *ctx, struct takeover *t, struct err *e) OCF_MUST_CHECK;
-
-/*! \brief For preflight(): print whether AWS allows the planned changes, without making them. */
-void route_writes_preflight(struct ocf_ctx *ctx, const struct takeover *t);
-
-/*!
- * \brief Return the combined result of all changes in this node's region
- *
- * \param[out] e  as for route_write_results_sum()
- */
-enum ocf_acquired route_writes_own_result(struct ocf_ctx *ctx, const struct takeover *t,
-                                          struct err *e);
+/*! \brief Return the route of a link, with the target that AWS has shown. */
+struct deferred_item route_writes_item(const struct takeover *t, const struct link *l);
 
 /*! \brief Whether AWS may still show the routes as they were before this node's last write. */
 bool route_writes_reads_may_lag(const struct ocf_ctx *ctx);

@@ -1,19 +1,16 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* Moves an IP address between regions by changing routes of VPCs and Transit Gateways. */
-#include "preflight.h"
+#include "lost_regions.h"
+#include "plan.h"
+#include "return_path.h"
 #include "takeover.h"
-
-struct params {
-    struct aws_params aws;
-    struct takeover vip;
-};
 
 static const struct param rows[] = {
     {.name = "ip",
      .type = PARAM_ADDRESSES,
      .flags = PARAM_REQUIRED,
      .unique_group = "address",
-     .offset = offsetof(struct params, vip.vip.addresses),
+     .offset = offsetof(struct takeover, vip.addresses),
      .shortdesc = {"Virtual IP addresses", "仮想 IP アドレス"},
      .longdesc = {"One or more IPv4 or IPv6 addresses outside the networks of all VPCs. Each VPC "
                   "whose route table has a route for the address is a client, in any region.",
@@ -23,7 +20,7 @@ static const struct param rows[] = {
     {.name = "regions",
      .type = PARAM_REGIONS,
      .flags = PARAM_RELOADABLE,
-     .offset = offsetof(struct params, vip.named_regions),
+     .offset = offsetof(struct takeover, named_regions),
      .shortdesc = {"Regions whose routes are changed", "ルートを変更するリージョン"},
      .longdesc =
          {"Names of the regions where the agent changes routes. The node's own region is "
@@ -33,7 +30,7 @@ static const struct param rows[] = {
     {.name = "transit_gateway_role_arn",
      .type = PARAM_ROLES,
      .flags = PARAM_RELOADABLE,
-     .offset = offsetof(struct params, vip.tgw_roles),
+     .offset = offsetof(struct takeover, tgw_roles),
      .shortdesc = {"IAM role for the Transit Gateways", "Transit Gateway 用の IAM ロール"},
      .longdesc =
          {"ARN of an IAM role in the account that owns the Transit Gateways. It is needed for "
@@ -48,7 +45,7 @@ static const struct param rows[] = {
      .type = PARAM_BOOLEAN,
      .flags = PARAM_RELOADABLE,
      .default_text = "false",
-     .offset = offsetof(struct params, vip.routes.create_routes),
+     .offset = offsetof(struct takeover, routes.create_routes),
      .shortdesc = {"Create missing Transit Gateway routes",
                    "不足している Transit Gateway のルートを作成する"},
      .longdesc = {"Create routes that are missing in the Transit Gateway route tables between a "
@@ -63,25 +60,19 @@ static const struct param rows[] = {
 static int
 check(struct ocf_ctx *ctx, struct err *e)
 {
-    return ocf_check_interface(ctx, ((const struct params *)ctx->params)->vip.vip.interface, e);
-}
+    const struct takeover *t = ctx->params;
 
-static enum ocf_state
-look_at_routes(struct ocf_ctx *ctx, enum ocf_state local, struct err *why)
-{
-    struct takeover *t = &((struct params *)ctx->params)->vip;
-    enum ocf_state routes = takeover_probe(ctx, t, why);
-
-    if (routes == OCF_ACTIVE && local == OCF_ACTIVE && ctx->depth >= 10) {
-        return route_check_eni(ctx, t->nic.eni_id, why);
-    }
-    return routes;
+    return ocf_check_interface(ctx, t->vip.interface, e);
 }
 
 static void
 probe(struct ocf_ctx *ctx, struct ocf_probe *ret)
 {
-    vip_probe(ctx, &((struct params *)ctx->params)->vip.vip, look_at_routes, ret);
+    const struct takeover *t = ctx->params;
+
+    ret->local = vip_look(ctx, &t->vip, &ret->why);
+    takeover_probe(ctx, ret);
+    vip_conclude(ctx, &t->vip, ret);
 }
 
 /*
@@ -91,45 +82,74 @@ probe(struct ocf_ctx *ctx, struct ocf_probe *ret)
 static enum ocf_acquired
 acquire(struct ocf_ctx *ctx, bool rewrite, struct err *e)
 {
-    struct takeover *t = &((struct params *)ctx->params)->vip;
+    struct takeover *t = ctx->params;
 
-    if (takeover_check(t, e) < 0 || vip_assign(ctx, &t->vip, &t->nic.link, e) < 0) {
+    if (takeover_check(ctx, e) < 0 || vip_assign(ctx, &t->vip, &t->nic.link, e) < 0) {
         return OCF_ACQUIRE_FAILED;
     }
-    return takeover_acquire(ctx, t, rewrite, e);
-}
-
-static void
-write_deferred(struct ocf_ctx *ctx, struct ocf_probe *p)
-{
-    p->state =
-        takeover_write_deferred(ctx, &((struct params *)ctx->params)->vip, p->state, &p->why);
+    return takeover_acquire(ctx, rewrite, e);
 }
 
 /* A stop needs no AWS call: the routes stay as they are, and the next active node changes them. */
 static int
 release_local(struct ocf_ctx *ctx, struct err *e)
 {
-    const struct vip_params *v = &((struct params *)ctx->params)->vip.vip;
+    const struct takeover *t = ctx->params;
     int rc = 0;
 
     deferred_drop(ctx);
     route_history_drop(ctx);
-    rc = vip_remove(ctx, v, e);
-    vip_warn_of_left(ctx, v);
+    rc = vip_remove(ctx, &t->vip, e);
+    vip_warn_of_left(ctx, &t->vip);
     return rc;
+}
+
+/* Print what each region shows, and the problems that no write solves. */
+static void
+report_plan(struct ocf_ctx *ctx, const struct takeover *t)
+{
+    for (const struct tgw_region *r = t->regions; r < t->regions + t->n_regions; r++) {
+        const struct plan_count n = plan_count(ctx, r);
+
+        if (r->answered) {
+            ocf_finding(ctx, 0, "%s: %zu correct routes, %zu to change", r->name, n.right,
+                        n.to_write);
+        } else {
+            ocf_finding_of(ctx, r->name, &r->error);
+        }
+    }
+    for (size_t i = 0; i < ctx->links.n; i++) {
+        struct err problem = plan_problem(&ctx->links.items[i]);
+
+        if (problem.code < 0) {
+            (void)err_prefix(&problem, "%s", ctx->links.items[i].region);
+            ocf_finding_error(ctx, &problem);
+        }
+    }
 }
 
 static void
 preflight(struct ocf_ctx *ctx)
 {
-    preflight_takeover(ctx, &((struct params *)ctx->params)->vip);
-}
+    struct takeover *t = ctx->params;
+    struct err e = {0};
+    int rc = regions_begin(ctx, t, &e);
 
-static void
-done(struct ocf_ctx *ctx)
-{
-    takeover_done(&((struct params *)ctx->params)->vip);
+    if (t->nic.eni_id[0] != '\0') {
+        vip_preflight_outside_vpc(ctx, &t->vip, &t->nic);
+        vip_preflight_replies(ctx, t->vip.addresses.items, t->vip.addresses.n, &t->nic);
+    }
+    if (rc < 0 || regions_read_all(ctx, t, &e) < 0) {
+        ocf_finding_of(ctx, "regions", &e);
+        return;
+    }
+    if (t->regions[0].answered) {
+        plan_make(ctx, t);
+    }
+    report_plan(ctx, t);
+    return_path_check(ctx, t);
+    link_try(ctx, LINK_TAKE);
+    route_preflight_eni(ctx, &t->routes, t->nic.eni_id);
 }
 
 int
@@ -137,11 +157,11 @@ main(int argc, char **argv)
 {
     static const struct param_table tables[] = {
         {rows, 0},
-        {aws_params_interface_rows, offsetof(struct params, vip.vip.interface)},
-        {vip_rows, offsetof(struct params, vip.vip)},
-        {route_rows, offsetof(struct params, vip.routes)},
-        {aws_params_rows, offsetof(struct params, aws)},
-        {aws_params_drift_rows, offsetof(struct params, aws)},
+        {aws_params_interface_rows, offsetof(struct takeover, vip.interface)},
+        {vip_rows, offsetof(struct takeover, vip)},
+        {route_rows, offsetof(struct takeover, routes)},
+        {aws_params_rows, offsetof(struct takeover, aws)},
+        {aws_params_drift_rows, offsetof(struct takeover, aws)},
         {0}};
     static const struct ocf_agent agent = {
         .metadata =
@@ -155,15 +175,16 @@ main(int argc, char **argv)
                  "later.",
              .tables = tables,
              .actions = ocf_standard_actions},
-        .params_size = sizeof(struct params),
-        .aws_offset = offsetof(struct params, aws),
+        .params_size = sizeof(struct takeover),
+        .aws_offset = offsetof(struct takeover, aws),
+        .links = &takeover_links,
         .check = check,
         .probe = probe,
         .acquire = acquire,
         .release_local = release_local,
-        .write_deferred = write_deferred,
+        .write_deferred = lost_regions_write_deferred,
         .preflight = preflight,
-        .done = done};
+        .done = takeover_done};
 
     return ocf_main(&agent, argc, argv);
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Read and change the routes of VPCs, and read network interfaces. The other lists of EC2 also use
+ * Read the routes of VPCs, and read and change network interfaces. The other lists of EC2 also use
  * the functions for pages here.
  */
 #include "aws/ec2.h"
@@ -371,77 +371,6 @@ ec2_settle_dry_run(struct err *e)
     if (strcmp(e->aws_code, "DryRunOperation") == 0) {
         *e = (struct err){0};
     }
-}
-
-/*
- * Set up the call that writes a route. For a transit gateway the parameter DestinationCidrBlock has
- * an IPv4 or IPv6 destination. For a VPC, this parameter has only IPv4 destinations.
- */
-static void
-init_route_change(struct aws_call *c, const struct ec2_route_change *change, bool dry_run)
-{
-    bool transit = resource_id_is(change->table_id, "tgw-rtb");
-    const char *to_vpc = change->create ? "CreateRoute" : "ReplaceRoute";
-    const char *to_tgw =
-        change->create ? "CreateTransitGatewayRoute" : "ReplaceTransitGatewayRoute";
-    char text[ADDR_TEXT_MAX];
-
-    aws_call_init(c, &ec2_service, transit ? to_tgw : to_vpc);
-    c->session = change->session;
-    c->timeout_ms = change->timeout_ms;
-    c->write = !dry_run;
-    aws_call_param(c, change->table_id, transit ? "TransitGatewayRouteTableId" : "RouteTableId");
-    aws_call_param(c, addr_cidr_text(&change->destination, text),
-                   transit || change->destination.family == AF_INET ? "DestinationCidrBlock"
-                                                                    : "DestinationIpv6CidrBlock");
-    aws_call_param(c, change->target,
-                   transit                                 ? "TransitGatewayAttachmentId"
-                   : resource_id_is(change->target, "tgw") ? "TransitGatewayId"
-                                                           : "NetworkInterfaceId");
-    if (dry_run) {
-        aws_call_param(c, "true", "DryRun");
-    }
-}
-
-/*
- * Change the error to ERR_NOT_FOUND when the route to replace does not exist in a VPC's table. EC2
- * answers with the general code InvalidParameterValue, so only the message identifies this error.
- * For a transit gateway the code is InvalidRoute.NotFound, which aws_classify() recognizes.
- */
-static void
-settle_missing_route(struct err *e)
-{
-    if (strcmp(e->aws_code, "InvalidParameterValue") == 0 &&
-        strstr(e->text, "There is no route defined") != NULL) {
-        e->code = -ERR_NOT_FOUND;
-    }
-}
-
-int
-ec2_change_routes(struct aws_session *s, struct ec2_route_change *changes, size_t n, bool dry_run,
-                  struct deadline d)
-{
-    OCF_FREE struct aws_call *calls = calloc(n, sizeof(*calls));
-    int first = 0;
-
-    if (calls == NULL) {
-        return -ERR_NOMEM;
-    }
-    for (size_t i = 0; i < n; i++) {
-        init_route_change(&calls[i], &changes[i], dry_run);
-    }
-    first = aws_call_all(s, calls, n, d);
-    if (first != -ERR_CANCELLED) {
-        first = 0;
-    }
-    for (size_t i = 0; i < n; i++) {
-        changes[i].error = calls[i].error;
-        ec2_settle_dry_run(&changes[i].error);
-        settle_missing_route(&changes[i].error);
-        first = first == 0 ? changes[i].error.code : first;
-        aws_call_done(&calls[i]);
-    }
-    return first;
 }
 
 int

@@ -39,7 +39,10 @@ struct ec2_route {
  */
 struct ec2_route_table {
     char id[AWS_ID_MAX];
-    char vpc_id[AWS_ID_MAX];
+    union {
+        char vpc_id[AWS_ID_MAX];
+        char tgw_id[AWS_ID_MAX]; /* if the table belongs to a transit gateway */
+    };
     struct ec2_route *routes;
     size_t n_routes;
     /*
@@ -179,39 +182,6 @@ void ec2_init_describe_route_tables(struct aws_call *c, const struct ec2_table_q
 int ec2_read_route_tables(const struct aws_call *c, const struct ec2_table_query *query,
                           struct ec2_route_tables *all, struct ec2_pages *pages,
                           struct err *e) OCF_MUST_CHECK;
-
-/* A route to write to a table of a VPC ("rtb-...") or of a transit gateway ("tgw-rtb-..."). */
-struct ec2_route_change {
-    char table_id[AWS_ID_MAX];
-    struct addr destination;
-    /*
-     * New target of the route: "eni-..." or "tgw-..." in a VPC's table, "tgw-attach-..." in a
-     * transit gateway's table. Points to memory of the caller.
-     */
-    const char *target;
-    bool create;                 /* create the route; false: replace an existing route */
-    bool rewrite;                /* the route has this target already; for callers only */
-    struct aws_session *session; /* session for the table's region and account; NULL: the session
-                                    passed to ec2_change_routes() */
-    uint64_t timeout_ms;         /* time limit for the write; 0: only the deadline counts */
-    struct err error;            /* out: code 0 when AWS has accepted the write */
-};
-
-/*!
- * \brief Write \p n routes of VPCs and transit gateways at the same time
- *
- * The error of a change is -ERR_NOT_FOUND when the route to replace, the table or the target does
- * not exist, and -ERR_CONFLICT when the route to create exists already.
- *
- * \param[in] dry_run  only check the permission, and write nothing
- *
- * \return 0 when AWS has accepted all writes, else the first error; see also changes[i].error
- *
- * Source: EC2 API Reference, ReplaceRoute, CreateRoute, ReplaceTransitGatewayRoute and
- * CreateTransitGatewayRoute; "DryRunOperation" in "Error codes".
- */
-int ec2_change_routes(struct aws_session *s, struct ec2_route_change *changes, size_t n,
-                      bool dry_run, struct deadline d) OCF_MUST_CHECK;
 
 /*!
  * \brief Read whether the source/destination check of an ENI is on (DescribeNetworkInterfaces)

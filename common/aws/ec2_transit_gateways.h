@@ -15,8 +15,6 @@
  * TransitGatewayRoute; VPC Transit Gateways guide, "How Transit Gateways work".
  */
 
-#define TGW_REGION_MAX AWS_REGION_MAX
-
 enum tgw_resource {
     TGW_VPC,
     TGW_PEERING,
@@ -42,102 +40,75 @@ struct tgw_attachment {
 /* A peering in state "available". Index 0 is the requester's side, index 1 the accepter's. */
 struct tgw_peering {
     char tgw_id[2][AWS_ID_MAX];
-    char region[2][TGW_REGION_MAX];
+    char region[2][AWS_REGION_MAX];
 };
 
-struct tgw_route {
-    struct addr destination;
-    char attachment_id[AWS_ID_MAX]; /* target attachment; "": the route was created as blackhole */
-    bool propagated; /* propagated, or from a prefix list, so it cannot be replaced */
-    bool blackhole;  /* state is "blackhole": packets are dropped */
+/* The inventory of a region is its TGW route tables (without routes), attachments and peerings. */
+enum tgw_inventory {
+    TGW_INVENTORY_NONE,
+    TGW_INVENTORY_CACHED,  /* the caller has filled it in */
+    TGW_INVENTORY_EARLIER, /* an earlier call of tgw_read_regions() has read it */
+    TGW_INVENTORY_NEW,     /* the last call of tgw_read_regions() has read it */
 };
 
-/* A route table of a TGW. `routes` has only the routes to the destinations of the query. */
-struct tgw_table {
-    char id[AWS_ID_MAX];
-    char tgw_id[AWS_ID_MAX];
-    struct tgw_route *routes;
-    size_t n_routes;
-};
-
-/*
- * What was read from a region: its routes to a set of destinations, and all its TGW route tables,
- * attachments and peerings.
- */
+/* A region: how to ask it, its inventory, and its routes to a set of destinations. */
 struct tgw_region {
-    char name[TGW_REGION_MAX];
-    bool answered;    /* the region was read; false: only `name` and `error` are valid */
-    struct err error; /* why the region could not be read */
+    char name[AWS_REGION_MAX];
+    struct aws_session *session;     /* for VPC calls; memory of the caller */
+    struct aws_session *tgw_session; /* for TGW calls: only a TGW's owner sees its route tables */
+    uint64_t timeout_ms;             /* time limit for each call; 0: only the deadline counts */
+
+    bool answered;    /* the last read has succeeded */
+    struct err error; /* why the last read has failed */
+    enum tgw_inventory inventory;
     struct ec2_route_tables vpc_tables; /* VPC route tables that have a route to a destination */
-    struct tgw_table *tables; /* all TGW route tables; some may have no route to a destination */
-    size_t n_tables;
+    struct ec2_route_tables tgw_tables; /* all TGW route tables, with routes to the destinations */
     struct tgw_attachment *attachments;
     size_t n_attachments;
     struct tgw_peering *peerings;
     size_t n_peerings;
 };
 
-/*! \brief Free what \p r holds, and clear \p r. */
-void tgw_region_done(struct tgw_region *r);
+/*! \brief Free the routes and the inventory. The region can then be read again. */
+void tgw_region_clear(struct tgw_region *r);
 
-/* A region to read. All pointers point to memory of the caller. */
-struct tgw_query {
-    const char *region;
-    struct aws_session *session; /* session for the region; NULL: no session, see `error` */
-    /*
-     * Session of the account that owns the region's TGWs: other accounts cannot see the route
-     * tables of these TGWs. NULL: `session` is used for the TGWs too.
-     */
-    struct aws_session *tgw_session;
-    struct err error;    /* in: why `session` is NULL */
-    uint64_t timeout_ms; /* time limit for each call to the region; 0: only the deadline counts */
-    /*
-     * Inventory of the region from an earlier read: ids of TGW route tables, attachments and
-     * peerings. NULL: no inventory is known.
-     */
-    const struct tgw_region *known;
-    bool inventory_is_fresh; /* out: everything was read now, nothing comes from `known` */
-};
+/*! \brief Find a route table of a VPC or of a TGW by its id; NULL: the region shows no such table.
+ */
+struct ec2_route_table *tgw_find_table(const struct tgw_region *r, const char *id);
 
 /*!
- * \brief Read \p n regions at the same time: their TGW inventory and their routes to destinations
+ * \brief Read the routes of \p n regions at the same time, and each inventory that is not known
  *
- * The inventory is the region's TGW route tables, attachments and peerings. Reading a region takes
- * two round trips, or one when the inventory is known. Each further page of an answer takes one
- * more. If a table of the known inventory no longer exists, the inventory is read again.
+ * Reading a region takes two round trips, or one when the inventory is known. Each further page of
+ * an answer takes one more. If a table of a known inventory no longer exists, the inventory is read
+ * again.
  *
- * When a call to a region fails, the region gets the error of that call, and no further calls are
- * made to this region. The other regions are still read, with a delay of at most the timeout of the
- * failed region.
+ * When a call to a region fails, the region gets the error of that call and keeps what was read so
+ * far: clear it before the next read. The other regions are still read, with a delay of at most the
+ * timeout of the failed region.
  *
- * \param[in]     s        session whose transport is used for all calls
- * \param[in,out] queries  the regions to read
- * \param[out]    ret      ret[i] is the result of queries[i], set even after a failure; free each
- *                         with tgw_region_done()
+ * \param[in] s               session whose transport is used for all calls
+ * \param[in] n_destinations  at most ADDR_LIST_MAX
  *
- * \return 0 when each region has a result or an error; -ERR_CANCELLED; -ERR_NOMEM
+ * \return 0 when each region has a result or an error; -ERR_CANCELLED
  *
  * Source: EC2 API Reference, DescribeRouteTables, DescribeTransitGatewayRouteTables,
  * DescribeTransitGatewayAttachments, DescribeTransitGatewayPeeringAttachments and
  * SearchTransitGatewayRoutes.
  */
-int tgw_read_regions(struct aws_session *s, struct tgw_query *queries, size_t n,
-                     const struct addr *destinations, size_t n_destinations, struct tgw_region *ret,
+int tgw_read_regions(struct aws_session *s, struct tgw_region *const *regions, size_t n,
+                     const struct addr *destinations, size_t n_destinations,
                      struct deadline d) OCF_MUST_CHECK;
 
 /*!
- * \brief Find the route that packets to an address take in a TGW route table
+ * \brief Ask AWS which route of a TGW route table has the longest prefix for an address
  *
- * This is the route with the longest prefix (SearchTransitGatewayRoutes).
- *
- * \param[in]  timeout_ms  time limit for the call; 0: only the deadline counts
- * \param[out] ret         untouched on failure
+ * \param[out] ret  untouched on failure
  *
  * \return 0; -ERR_NOT_FOUND when the table does not exist or has no route for the address;
  *         -ERR_MALFORMED; other errors as aws_call_all()
  */
-int tgw_lookup_route(struct aws_session *s, const char *table_id, const struct addr *address,
-                     uint64_t timeout_ms, struct tgw_route *ret, struct deadline d,
-                     struct err *e) OCF_MUST_CHECK;
+int tgw_lookup_route(const struct tgw_region *r, const char *table_id, const struct addr *address,
+                     struct ec2_route *ret, struct deadline d, struct err *e) OCF_MUST_CHECK;
 
 #endif

@@ -16,7 +16,8 @@
  *
  * When a write is repeated:
  *   5. A start on a node that did not have the resource also writes the links that are shown as
- *      right: the read may be older than the last takeover. This is a rewrite. is_due()
+ *      right: the read may be older than the last takeover. This is a rewrite. Indirect links
+ *      need none: they are the same for all nodes of a VPC. send_changes()
  *   6. A write that AWS has accepted is repeated only if reads do not show it after
  *      OCF_READ_LAG_MS. acquire_if_due() in start.c
  *   7. After a write without an answer, the next read decides whether to repeat it. result_of()
@@ -62,6 +63,7 @@ link_clear(struct ocf_ctx *ctx)
 {
     for (size_t i = 0; i < ctx->links.n; i++) {
         free(ctx->links.items[i].text);
+        free(ctx->links.items[i].remedy);
     }
     free(ctx->links.items);
     ctx->links = (struct links){0};
@@ -96,9 +98,9 @@ link_state(const struct ocf_ctx *ctx, struct err *why)
     for (size_t i = 0; i < ctx->links.n; i++) {
         const struct link *l = &ctx->links.items[i];
 
-        if (leads_here(l)) {
+        if (leads_here(l) && !l->indirect) {
             state = OCF_DEGRADED;
-        } else if (l->fit == LINK_ELSEWHERE && state == OCF_INACTIVE) {
+        } else if (l->fit == LINK_ELSEWHERE && !l->indirect && state == OCF_INACTIVE) {
             state = OCF_ELSEWHERE;
         }
         if (l->fit != LINK_RIGHT && first != NULL) {
@@ -116,9 +118,14 @@ link_state(const struct ocf_ctx *ctx, struct err *why)
         (void)err_set(why, ERR_NOT_FOUND, "%s (and %zu more problem%s)", first->text, n_more,
                       n_more > 1 ? "s" : "");
     }
+    if (first->region != NULL) {
+        (void)err_prefix(why, "%s", first->region);
+    }
     /* If another node has taken over, there is nothing to correct. */
     if (first->advice != NULL && (state == OCF_DEGRADED || first->fit != LINK_ELSEWHERE)) {
         (void)err_advise(why, "%s", first->advice);
+    } else if (first->remedy != NULL) {
+        (void)err_advise(why, "%s", first->remedy);
     }
     why->effect = state == OCF_DEGRADED ? ctx->agent->links->effect : NULL;
     return state;
@@ -242,16 +249,16 @@ send_changes(struct ocf_ctx *ctx, enum link_change change, bool all, bool dry_ru
     for (size_t i = 0; i < ctx->links.n; i++) {
         const struct link *l = &ctx->links.items[i];
         struct aws_call *c = &b.calls[b.n];
+        bool is_rewrite = change == LINK_TAKE && l->fit == LINK_RIGHT && !dry_run;
 
-        if (l->manual || !is_due(l, change, all)) {
+        if (l->manual || !is_due(l, change, all) || (is_rewrite && l->indirect)) {
             continue;
         }
         ctx->agent->links->call(ctx, l, change, dry_run, c);
         c->write = !dry_run;
         c->session = l->session;
-        if (change == LINK_TAKE && l->fit == LINK_RIGHT && !dry_run) {
-            c->timeout_ms =
-                ctx->aws_params->api_timeout_ms; /* a rewrite is not worth a long wait */
+        if (is_rewrite || l->deferrable) {
+            c->timeout_ms = ctx->aws_params->api_timeout_ms; /* not worth a long wait */
         }
         b.links[b.n++] = l;
     }
@@ -304,7 +311,7 @@ error_of(const struct ocf_ctx *ctx, const struct batch *b, size_t i)
     size_t n_failed = 0;
 
     for (size_t k = 0; k < b->n; k++) {
-        if (strcmp(b->calls[k].action, b->calls[i].action) == 0) {
+        if (strcmp(b->calls[k].action, b->calls[i].action) == 0 && !b->links[k]->deferrable) {
             n++;
             n_failed += ocf_write_result(b->calls[k].error.code) == OCF_ACQUIRE_FAILED;
         }
@@ -343,6 +350,9 @@ link_take(struct ocf_ctx *ctx, bool rewrite, struct err *e)
     for (size_t i = 0; i < b.n; i++) {
         enum ocf_acquired result = result_of(b.links[i], b.calls[i].error.code);
 
+        if (b.links[i]->deferrable && b.calls[i].error.code != -ERR_CANCELLED) {
+            continue; /* the agent's settle() has seen the result */
+        }
         if (result == OCF_ACQUIRE_NOTHING && refused == SIZE_MAX) {
             refused = i;
         }

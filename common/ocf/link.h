@@ -26,10 +26,14 @@ struct link {
     enum link_fit fit;
     char *text;         /* what AWS shows; NULL if the link is right. link_add() sets it */
     const char *advice; /* what the operator can do about it; static storage; NULL: nothing */
+    char *remedy;       /* advice that names objects, if `advice` is NULL; link_clear() frees it */
     bool manual;        /* no call changes it: that is up to the operator */
     bool evict_first;   /* AWS does not move it by one call: the other node must lose it first */
+    bool indirect;      /* leads to a VPC, so it does not show which node there is active */
+    bool deferrable;    /* in another region: a write has one attempt, and fails no start */
 
     /* For messages, and for the agent's call(). Each may be empty. */
+    const char *region;          /* only if the links are in several regions */
     char container[AWS_ID_MAX];  /* the route table or hosted zone that has the link */
     struct addr address;         /* the destination of a route */
     char target[AWS_ID_MAX];     /* the next hop on the way to this node */

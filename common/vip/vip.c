@@ -187,27 +187,6 @@ vip_conclude(const struct ocf_ctx *ctx, const struct vip_params *v, struct ocf_p
     p->local = p->state = OCF_INACTIVE;
 }
 
-void
-vip_probe(struct ocf_ctx *ctx, const struct vip_params *v,
-          enum ocf_state (*look_at_routes)(struct ocf_ctx *ctx, enum ocf_state local,
-                                           struct err *why),
-          struct ocf_probe *ret)
-{
-    struct err local_why = {0};
-
-    ret->local = vip_look(ctx, v, &local_why);
-    if (ret->local != OCF_INACTIVE || ocf_must_query_aws(ctx)) {
-        ret->state = look_at_routes(ctx, ret->local, &ret->why);
-        ret->state = ocf_resolve_by_aws(ret->local, &local_why, ret->state, &ret->why);
-        if (ret->state != OCF_ACTIVE || ret->local == OCF_ACTIVE) {
-            vip_conclude(ctx, v, ret);
-            return;
-        }
-    }
-    ret->why = local_why;
-    ret->state = ret->local;
-}
-
 /*
  * Whether the address is the primary address of the interface, according to AWS. Returns false if
  * the primary address cannot be read.

@@ -54,19 +54,6 @@ extern const struct param vip_rows[];
 enum ocf_state vip_look(const struct ocf_ctx *ctx, const struct vip_params *v, struct err *why);
 
 /*!
- * \brief Probe a resource whose addresses are reached through routes at AWS
- *
- * A stop leaves these routes unchanged, so they do not show whether the resource is active.
- *
- * \param[in] look_at_routes  reads the routes at AWS; called only if the addresses are on this
- *                            node, or if ocf_must_query_aws() is true
- */
-void vip_probe(struct ocf_ctx *ctx, const struct vip_params *v,
-               enum ocf_state (*look_at_routes)(struct ocf_ctx *ctx, enum ocf_state local,
-                                                struct err *why),
-               struct ocf_probe *ret);
-
-/*!
  * \brief Finish a probe with the records of started addresses, see the beginning of this file
  *
  * In a probe, this function may change the result to "not running". In a recurring monitor, this

@@ -19,11 +19,11 @@ put(const struct ocf_ctx *ctx, const char *what, const char *text, size_t len)
 static void
 say(const struct tgw_region *r, struct buf *trace)
 {
-    for (size_t i = 0; i < r->n_tables; i++) {
-        fuzz_id(r->tables[i].id, "tgw-rtb", false);
-        fuzz_id(r->tables[i].tgw_id, "tgw", false);
-        FUZZ_CHECK(r->tables[i].n_routes == 0);
-        fuzz_say(trace, "%s %s\n", r->tables[i].id, r->tables[i].tgw_id);
+    for (size_t i = 0; i < r->tgw_tables.n; i++) {
+        fuzz_id(r->tgw_tables.tables[i].id, "tgw-rtb", false);
+        fuzz_id(r->tgw_tables.tables[i].tgw_id, "tgw", false);
+        FUZZ_CHECK(r->tgw_tables.tables[i].n_routes == 0);
+        fuzz_say(trace, "%s %s\n", r->tgw_tables.tables[i].id, r->tgw_tables.tables[i].tgw_id);
     }
     for (size_t i = 0; i < r->n_attachments; i++) {
         const struct tgw_attachment *a = &r->attachments[i];
@@ -50,39 +50,37 @@ read_inventory(const struct ocf_ctx *ctx, struct buf *trace)
 {
     OCF_BUF struct buf first = BUF_INIT(FUZZ_TRACE_MAX);
     OCF_BUF struct buf second = BUF_INIT(FUZZ_TRACE_MAX);
-    struct tgw_region r = {.name = "untouched"};
-    struct tgw_region again = {.answered = false};
+    struct tgw_region r = {.name = REGION};
+    struct tgw_region again = {.name = REGION};
 
-    if (!region_cache_get(ctx, REGION, &r)) {
-        FUZZ_CHECK(strcmp(r.name, "untouched") == 0);
+    region_cache_get(ctx, &r);
+    if (r.inventory == TGW_INVENTORY_NONE) {
+        FUZZ_CHECK(r.tgw_tables.n + r.n_attachments + r.n_peerings == 0);
         return;
     }
-    FUZZ_CHECK(strcmp(r.name, REGION) == 0);
     say(&r, &first);
     region_cache_put(ctx, &r);
-    FUZZ_CHECK(region_cache_get(ctx, REGION, &again));
+    region_cache_get(ctx, &again);
+    FUZZ_CHECK(again.inventory == TGW_INVENTORY_CACHED);
     say(&again, &second);
     FUZZ_CHECK(strcmp(buf_str(&first), buf_str(&second)) == 0);
     FUZZ_CHECK(buf_adds(trace, buf_str(&first)) == 0);
-    tgw_region_done(&r);
-    tgw_region_done(&again);
+    tgw_region_clear(&r);
+    tgw_region_clear(&again);
 }
 
 static void
 read_regions(const struct ocf_ctx *ctx, struct buf *trace)
 {
-    struct region_names regions;
-    struct region_names again;
+    struct region_names regions = region_cache_get_names(ctx);
 
-    region_cache_get_regions(ctx, &regions);
-    FUZZ_CHECK(regions.n <= REGION_CACHE_REGIONS_MAX);
+    FUZZ_CHECK(regions.n <= REGIONS_MAX);
     for (size_t i = 0; i < regions.n; i++) {
         FUZZ_CHECK(region_name_is_valid(regions.names[i]));
         fuzz_say(trace, "%s\n", regions.names[i]);
     }
-    region_cache_put_regions(ctx, &regions);
-    region_cache_get_regions(ctx, &again);
-    FUZZ_CHECK(regions.n == again.n);
+    region_cache_put_names(ctx, &regions);
+    FUZZ_CHECK(region_cache_get_names(ctx).n == regions.n);
 }
 
 void

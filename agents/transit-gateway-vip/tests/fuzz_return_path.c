@@ -6,8 +6,7 @@
  */
 #include "tests/fuzz.h"
 
-#include "../preflight.h"
-#include "../takeover.h"
+#include "../return_path.h"
 
 FUZZ_XML_MUTATOR
 
@@ -40,7 +39,7 @@ preflight(struct ocf_ctx *ctx, const struct takeover *t, struct buf *trace)
 
     FUZZ_CHECK(file != NULL);
     stderr = file;
-    preflight_return_paths(ctx, t);
+    return_path_check(ctx, t);
     stderr = before;
     FUZZ_CHECK(fclose(file) == 0);
     check_findings(output, trace);
@@ -52,7 +51,7 @@ fuzz_run(const char *text, size_t len, struct buf *trace)
 {
     struct aws_session *s = fuzz_answers(text, len);
     struct aws_session sessions[REGIONS] = {*s, *s};
-    struct tgw_query queries[REGIONS];
+    struct tgw_region *regions[REGIONS];
     struct takeover t = {.nic = {.vpc_id = FAKE_VPC, .subnet_id = FAKE_SUBNET},
                          .vip = {.addresses = {.n = 2}},
                          .n_regions = REGIONS};
@@ -65,12 +64,19 @@ fuzz_run(const char *text, size_t len, struct buf *trace)
     FUZZ_CHECK(addr_parse("2001:db8:200::10", &addresses->items[1]));
     for (size_t i = 0; i < REGIONS; i++) {
         sessions[i].region = names[i];
-        t.sessions[i] = t.tgw_sessions[i] = &sessions[i];
-        queries[i] = (struct tgw_query){.region = names[i], .session = &sessions[i]};
+        regions[i] = &t.regions[i];
+        regions[i]->session = regions[i]->tgw_session = &sessions[i];
+        (void)snprintf(regions[i]->name, AWS_REGION_MAX, "%s", names[i]);
     }
-    FUZZ_CHECK(tgw_read_regions(s, queries, REGIONS, addresses->items, addresses->n, t.regions,
-                                ctx.deadline) == 0);
+    FUZZ_CHECK(
+        tgw_read_regions(s, regions, REGIONS, addresses->items, addresses->n, ctx.deadline) == 0);
+    for (size_t i = 0; i < REGIONS; i++) {
+        if (!regions[i]->answered) {
+            tgw_region_clear(regions[i]);
+        }
+    }
     preflight(&ctx, &t, trace);
     fuzz_say(trace, "%d\n", ctx.worst.exit_code);
-    takeover_done(&t);
+    tgw_region_clear(regions[0]);
+    tgw_region_clear(regions[1]);
 }

@@ -4,7 +4,7 @@
 
 #include "tests/harness.h"
 
-#include "aws/ec2_transit_gateways.h"
+#include "../plan.h"
 
 /* Regions with Transit Gateways (TGWs) for tests, in arrays of a fixed size. */
 
@@ -18,8 +18,8 @@ struct network {
     size_t n;
     struct tgw_attachment attachments[NETWORK_REGIONS][NETWORK_ATTACHMENTS];
     struct tgw_peering peerings[NETWORK_REGIONS][NETWORK_ATTACHMENTS];
-    struct tgw_table tables[NETWORK_REGIONS][NETWORK_TABLES];
-    struct tgw_route routes[NETWORK_REGIONS][NETWORK_TABLES][NETWORK_ROUTES];
+    struct ec2_route_table tables[NETWORK_REGIONS][NETWORK_TABLES];
+    struct ec2_route routes[NETWORK_REGIONS][NETWORK_TABLES][NETWORK_ROUTES];
     struct ec2_route_table vpc_tables[NETWORK_REGIONS][NETWORK_TABLES];
     struct ec2_route vpc_routes[NETWORK_REGIONS][NETWORK_TABLES][NETWORK_ROUTES];
 };
@@ -33,16 +33,26 @@ struct tgw_attachment *network_add_attachment(struct network *w, size_t region, 
 
 void network_add_peering(struct network *w, size_t region, const struct tgw_peering *peering);
 
-struct tgw_table *network_add_table(struct network *w, size_t region, const char *id,
-                                    const char *tgw_id);
+struct ec2_route_table *network_add_table(struct network *w, size_t region, const char *id,
+                                          const char *tgw_id);
 
 struct ec2_route_table *network_add_vpc_table(struct network *w, size_t region, const char *id,
                                               const char *vpc_id);
 
-/*! \brief Add a route to a table that network_add_table() has returned. */
-struct tgw_route *network_add_route(struct tgw_table *t, const struct addr *destination,
-                                    const char *attachment_id);
-struct ec2_route *network_add_vpc_route(struct ec2_route_table *t, const struct addr *destination,
-                                        const char *target);
+struct ec2_route *network_add_route(struct ec2_route_table *t, const struct addr *destination,
+                                    const char *target);
+
+/* The plan of a resource in a network. The caller sets the addresses, the ENI and its VPC in `t`.
+ */
+struct network_plan {
+    struct ocf_ctx ctx;
+    struct takeover t;
+};
+
+/*! \brief Make the plan for a node in the first region. Free it with link_clear(). */
+void network_make_plan(const struct network *w, struct network_plan *p);
+
+/*! \brief Find a table of a VPC or of a TGW in a region; NULL: there is none. */
+struct ec2_route_table *network_table(const struct tgw_region *r, const char *id);
 
 #endif

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 #include "network.h"
 
-#include "../plan.h"
-
 #define D4 "10.1.0.10/32"
 #define D6 "2001:db8::10/128"
 
@@ -12,7 +10,7 @@
  * "!" after the target marks a blackhole, a "~" a propagated route.
  *
  *   region NAME                    the region of the lines below
- *   unreachable NAME                    a region that did not answer
+ *   unreachable NAME               a region that did not answer
  *   vpc TABLE VPC [ROUTE]...
  *   table TABLE TGW [ROUTE]...
  *   inside ID TGW VPC TABLE        an attachment; "-" for no table
@@ -32,7 +30,7 @@ destination_of(char c)
 
 /* Add the routes of a line to the table of the same line. */
 static void
-read_routes(const char *p, struct ec2_route_table *vpc_table, struct tgw_table *table)
+read_routes(const char *p, struct ec2_route_table *table)
 {
     char word[64];
     int used = 0;
@@ -42,16 +40,13 @@ read_routes(const char *p, struct ec2_route_table *vpc_table, struct tgw_table *
         size_t len = strcspn(word + 2, "!~");
         bool blackhole = strchr(word + 2, '!') != NULL;
         bool propagated = strchr(word + 2, '~') != NULL;
+        struct ec2_route *route = NULL;
 
         word[2 + len] = '\0';
-        if (table != NULL) {
-            struct tgw_route *r = network_add_route(table, &destination, word + 2);
-
-            r->blackhole = blackhole;
-            r->propagated = propagated;
-        } else {
-            network_add_vpc_route(vpc_table, &destination, word + 2)->blackhole = blackhole;
-        }
+        route = network_add_route(table, &destination, word + 2);
+        route->blackhole = blackhole;
+        route->propagated = propagated;
+        table->uses_tgw |= strncmp(route->target, "tgw-", 4) == 0;
     }
 }
 
@@ -69,9 +64,9 @@ read_line(struct network *w, const char *line)
     if (strcmp(kind, "region") == 0 || strcmp(kind, "unreachable") == 0) {
         w->regions[network_add_region(w, words[0])].answered = kind[0] == 'r';
     } else if (strcmp(kind, "vpc") == 0) {
-        read_routes(line + used, network_add_vpc_table(w, w->n - 1, words[0], words[1]), NULL);
+        read_routes(line + used, network_add_vpc_table(w, w->n - 1, words[0], words[1]));
     } else if (strcmp(kind, "table") == 0) {
-        read_routes(line + used, NULL, network_add_table(w, w->n - 1, words[0], words[1]));
+        read_routes(line + used, network_add_table(w, w->n - 1, words[0], words[1]));
     } else if (strcmp(kind, "peering") == 0) {
         assert_int_equal(sscanf(line, "%*s %39s %31s %39s %31s", peering.tgw_id[0],
                                 peering.region[0], peering.tgw_id[1], peering.region[1]),
@@ -100,28 +95,30 @@ read_network(struct network *w, const char *text)
     assert_int_equal(text[0], '\0');
 }
 
-/* Format a plan: its changes, its problems, and the state of the own region and of the others. */
+/* Format a plan: its writes with the old targets, its problems, and the state with its reason. */
 static void
-write_plan(const struct takeover_plan *p, char *out, size_t size)
+write_plan(const struct network_plan *p, struct buf *ret)
 {
-    FILE *f = fmemopen(out, size, "w");
-    char text[ERR_TEXT_MAX];
+    struct err why = {0};
+    enum ocf_state state = link_state(&p->ctx, &why);
 
-    assert_non_null(f);
-    for (size_t i = 0; i < p->n_changes; i++) {
-        const struct takeover_plan_change *c = &p->changes[i];
+    for (size_t i = 0; i < p->ctx.links.n; i++) {
+        const struct link *l = &p->ctx.links.items[i];
+        const struct err problem = plan_problem(l);
 
-        (void)fprintf(f, "%s: %s%s %s %s %s (%s)\n", c->region, c->create ? "new " : "",
-                      c->transit ? "table" : "vpc", c->table_id,
-                      c->destination.family == AF_INET ? "4" : "6", c->target, c->seen);
+        if (problem.code < 0) {
+            buf_addf(ret, "! %s: %s\n", l->region, RESULT_TEXT(&problem));
+        } else if (l->fit != LINK_RIGHT && !l->manual) {
+            const struct tgw_region *r = &p->t.regions[regions_find(&p->t, l->region)];
+            const struct ec2_route *seen =
+                ec2_find_route(network_table(r, l->container), &l->address);
+
+            buf_addf(ret, "%s: %s%s %s %s (%s)\n", l->region, l->fit == LINK_MISSING ? "new " : "",
+                     l->container, l->address.family == AF_INET ? "4" : "6", l->target,
+                     seen == NULL ? "" : seen->target);
+        }
     }
-    for (size_t i = 0; i < p->n_problems; i++) {
-        (void)fprintf(f, "! %s: %s\n", p->problems[i].region, p->problems[i].text);
-    }
-    (void)fprintf(f, "%s %s\n", result_state_name(takeover_plan_state(p)), p->regions[p->own].text);
-    (void)fprintf(f, "%s", result_state_name(takeover_plan_others_state(p, text)));
-    (void)fprintf(f, " %s\n", text);
-    (void)fclose(f);
+    buf_addf(ret, "%s %s\n", result_state_name(state), why.text);
 }
 
 /* The ENI of the node is eni-1 in the VPC vpc-t in Tokyo. The arguments of each macro are the
@@ -144,120 +141,115 @@ write_plan(const struct takeover_plan *p, char *out, size_t size)
     "peering tgw-t tokyo tgw-o osaka\n"
 #define TOKYO_HERE TOKYO("eni-1", "att-t", "att-t")
 #define OSAKA_HERE OSAKA("tgw-o", "p-to", "p-to")
-#define FINE       "ACTIVE \nACTIVE \n"
+#define FINE       "ACTIVE "
 
-#define TGW_ROUTE(region, table, destination, target)                                              \
-    "aws ec2 create-transit-gateway-route --region " region                                        \
+/* The problems, with their remedies. */
+#define CREATE(region, table, destination, target)                                                 \
+    ": aws ec2 create-transit-gateway-route --region " region                                      \
     " --transit-gateway-route-table-id " table " --destination-cidr-block " destination            \
     " --transit-gateway-attachment-id " target
-
-/* What a plan is made from. */
-static struct network network;
-static struct addr destinations[2];
-
-/* Read the regions, and the destinations that letters stand for. */
-static struct takeover_plan_input
-read_input(const char *regions, const char *letters)
-{
-    struct takeover_plan_input in = {.regions = network.regions,
-                                     .region = "tokyo",
-                                     .vpc_id = "vpc-t",
-                                     .eni_id = "eni-1",
-                                     .destinations = destinations};
-
-    read_network(&network, regions);
-    in.n_regions = network.n;
-    for (; letters[in.n_destinations] != '\0'; in.n_destinations++) {
-        destinations[in.n_destinations] = destination_of(letters[in.n_destinations]);
-    }
-    return in;
-}
+#define NO_ROUTE(region, table, destination, target)                                               \
+    "! " region ": " table " has no route to " destination CREATE(region, table, destination,      \
+                                                                  target)
+#define PROPAGATED(region, table, target)                                                          \
+    "! " region ": " table " has a wrong propagated route to " D4 CREATE(region, table, D4, target)
+#define NOT_ATTACHED(region, vpc)                                                                  \
+    "! " region ": " vpc " is attached to no transit gateway: aws ec2 "                            \
+                         "create-transit-gateway-vpc-attachment --region " region " --vpc-id " vpc \
+    " --transit-gateway-id TGW --subnet-ids SUBNET"
+#define NOT_ASSOCIATED(attachment)                                                                 \
+    "! tokyo: " attachment                                                                         \
+    " is associated with no route table: aws ec2 associate-transit-gateway-route-table --region "  \
+    "tokyo --transit-gateway-attachment-id " attachment                                            \
+    " --transit-gateway-route-table-id TGW-RTB"
+#define NO_PEERING                                                                                 \
+    "! osaka: no peering path from tgw-o to tgw-t: aws ec2 "                                       \
+    "create-transit-gateway-peering-attachment --region osaka --transit-gateway-id tgw-o "         \
+    "--peer-transit-gateway-id tgw-t --peer-region tokyo --peer-account-id ACCOUNT"
+#define HIDDEN(region, object)                                                                     \
+    "! " region ": " object                                                                        \
+    " needs transit_gateway_role_arn; set transit_gateway_role_arn=" region                        \
+    "=ARN, a role of the account that owns the transit gateway"
 
 struct plan_case {
     const char *name;
     const char *network;
     const char *destinations; /* NULL: "4" */
     bool create;
-    const char *plan;
+    const char *plan[8]; /* the lines of write_plan() */
 };
 
 static void
 run_cases(const struct plan_case *cases, size_t n)
 {
-    char got[4096];
+    static struct network network;
+    static struct network_plan p = {.t = {.nic = {.vpc_id = "vpc-t", .eni_id = "eni-1"}}};
+    struct param_addresses *addresses = &p.t.vip.addresses;
 
     for (size_t i = 0; i < n; i++) {
-        struct takeover_plan_input in = read_input(
-            cases[i].network, cases[i].destinations != NULL ? cases[i].destinations : "4");
-        struct takeover_plan p = {0};
+        const char *letters = cases[i].destinations != NULL ? cases[i].destinations : "4";
+        OCF_BUF struct buf got = BUF_INIT(4096);
+        OCF_BUF struct buf wanted = BUF_INIT(4096);
 
         print_message("%s\n", cases[i].name);
-        in.create = cases[i].create;
-        assert_int_equal(takeover_plan_make(&in, &p), 0);
-        write_plan(&p, got, sizeof(got));
-        assert_string_equal(got, cases[i].plan);
-        takeover_plan_done(&p);
+        read_network(&network, cases[i].network);
+        for (addresses->n = 0; letters[addresses->n] != '\0'; addresses->n++) {
+            addresses->items[addresses->n] = destination_of(letters[addresses->n]);
+        }
+        p.t.routes.create_routes = cases[i].create;
+        network_make_plan(&network, &p);
+        write_plan(&p, &got);
+        link_clear(&p.ctx);
+        for (size_t k = 0; cases[i].plan[k] != NULL; k++) {
+            buf_addf(&wanted, "%s\n", cases[i].plan[k]);
+        }
+        assert_string_equal(buf_str(&got), buf_str(&wanted));
     }
 }
 
 static void
-takeover_plan_make_changes_wrong_routes(void **state)
+plan_make_changes_wrong_routes(void **state)
 {
     static const struct plan_case cases[] = {
-        {.name = "all routes are right", .network = TOKYO_HERE OSAKA_HERE, .plan = FINE},
+        {.name = "all routes are right", .network = TOKYO_HERE OSAKA_HERE, .plan = {FINE}},
         {.name = "one region, no transit gateway",
          .network = "region tokyo\nvpc rtb-t vpc-t 4=eni-1\nvpc rtb-u vpc-t 4=eni-1\n",
-         .plan = FINE},
+         .plan = {FINE}},
         {.name = "another node of the same VPC: only the routes of the VPC differ",
          .network = TOKYO("eni-2", "att-t", "att-t") OSAKA_HERE,
-         .plan = "tokyo: vpc rtb-t 4 eni-1 (eni-2)\n"
-                 "ELSEWHERE rtb-t routes " D4 " to eni-2\n"
-                 "ACTIVE \n"},
+         .plan = {"tokyo: rtb-t 4 eni-1 (eni-2)", "ELSEWHERE tokyo: rtb-t routes " D4 " to eni-2"}},
         {.name = "another node in the other region",
          .network = TOKYO("tgw-t", "p-to", "p-to") OSAKA("eni-9", "att-o", "att-o"),
-         .plan = "tokyo: vpc rtb-t 4 eni-1 (tgw-t)\n"
-                 "tokyo: table vpcs-t 4 att-t (p-to)\n"
-                 "tokyo: table peers-t 4 att-t (p-to)\n"
-                 "osaka: vpc rtb-o 4 tgw-o (eni-9)\n"
-                 "osaka: table vpcs-o 4 p-to (att-o)\n"
-                 "osaka: table peers-o 4 p-to (att-o)\n"
-                 "ELSEWHERE rtb-t routes " D4 " to tgw-t (and 2 more problems)\n"
-                 "DEGRADED osaka: rtb-o routes " D4 " to eni-9 (and 2 more problems)\n"},
+         .plan = {"tokyo: rtb-t 4 eni-1 (tgw-t)", "tokyo: vpcs-t 4 att-t (p-to)",
+                  "tokyo: peers-t 4 att-t (p-to)", "osaka: rtb-o 4 tgw-o (eni-9)",
+                  "osaka: vpcs-o 4 p-to (att-o)", "osaka: peers-o 4 p-to (att-o)",
+                  "ELSEWHERE tokyo: rtb-t routes " D4 " to tgw-t (and 5 more problems)"}},
         {.name = "blackholes, also static blackhole routes",
          .network = TOKYO("eni-1!", "att-t!", "!") OSAKA("tgw-o!", "p-to", "p-to"),
-         .plan = "tokyo: vpc rtb-t 4 eni-1 (eni-1)\n"
-                 "tokyo: table vpcs-t 4 att-t (att-t)\n"
-                 "tokyo: table peers-t 4 att-t ()\n"
-                 "osaka: vpc rtb-o 4 tgw-o (tgw-o)\n"
-                 "DEGRADED rtb-t routes " D4 " to eni-1 (blackhole) (and 2 more problems)\n"
-                 "DEGRADED osaka: rtb-o routes " D4 " to tgw-o (blackhole)\n"},
+         .plan = {"tokyo: rtb-t 4 eni-1 (eni-1)", "tokyo: vpcs-t 4 att-t (att-t)",
+                  "tokyo: peers-t 4 att-t ()", "osaka: rtb-o 4 tgw-o (tgw-o)",
+                  "DEGRADED tokyo: rtb-t routes " D4
+                  " to eni-1 (blackhole) (and 3 more problems)"}},
         {.name = "a blackhole of another node",
          .network = "region tokyo\nvpc rtb-t vpc-t 4=eni-2!\n",
-         .plan = "tokyo: vpc rtb-t 4 eni-1 (eni-2)\n"
-                 "ELSEWHERE rtb-t routes " D4 " to eni-2 (blackhole)\n"
-                 "ACTIVE \n"},
+         .plan = {"tokyo: rtb-t 4 eni-1 (eni-2)",
+                  "ELSEWHERE tokyo: rtb-t routes " D4 " to eni-2 (blackhole)"}},
         {.name = "a wrong route only in a transit gateway",
          .network = TOKYO("eni-1", "p-to", "att-t") OSAKA_HERE,
-         .plan = "tokyo: table vpcs-t 4 att-t (p-to)\n"
-                 "DEGRADED vpcs-t routes " D4 " to p-to\n"
-                 "ACTIVE \n"},
+         .plan = {"tokyo: vpcs-t 4 att-t (p-to)", "DEGRADED tokyo: vpcs-t routes " D4 " to p-to"}},
         {.name = "a client in another VPC of the region",
          .network = TOKYO_HERE "vpc rtb-c vpc-c 4=eni-1\ninside att-c tgw-t vpc-c vpcs-t\n",
-         .plan = "tokyo: vpc rtb-c 4 tgw-t (eni-1)\n"
-                 "DEGRADED rtb-c routes " D4 " to eni-1\n"
-                 "ACTIVE \n"},
+         .plan = {"tokyo: rtb-c 4 tgw-t (eni-1)", "DEGRADED tokyo: rtb-c routes " D4 " to eni-1"}},
         {.name = "routes to other destinations are ignored",
          .network = "region tokyo\nvpc rtb-t vpc-t 4=eni-1 x=eni-2\n"
                     "table vpcs-t tgw-t x=p-to\ninside att-t tgw-t vpc-t vpcs-t\n",
-         .plan = FINE},
+         .plan = {FINE}},
         {.name = "IPv4 and IPv6",
          .network = "region tokyo\nvpc rtb-t vpc-t 4=eni-1 6=eni-2\n"
                     "table vpcs-t tgw-t 4=att-t 6=!\ninside att-t tgw-t vpc-t vpcs-t\n",
          .destinations = "46",
-         .plan = "tokyo: vpc rtb-t 6 eni-1 (eni-2)\n"
-                 "tokyo: table vpcs-t 6 att-t ()\n"
-                 "DEGRADED rtb-t routes " D6 " to eni-2 (and 1 more problem)\n"
-                 "ACTIVE \n"},
+         .plan = {"tokyo: rtb-t 6 eni-1 (eni-2)", "tokyo: vpcs-t 6 att-t ()",
+                  "DEGRADED tokyo: rtb-t routes " D6 " to eni-2 (and 1 more problem)"}},
     };
 
     (void)state;
@@ -295,29 +287,21 @@ takeover_plan_make_changes_wrong_routes(void **state)
     "peer p-op tgw-p tgw-o all-p\n"
 
 static void
-takeover_plan_make_paths(void **state)
+plan_make_paths(void **state)
 {
     static const struct plan_case cases[] = {
         {.name = "two peerings: the current one of two paths stays",
          .network = FAR_TOKYO FAR_OSAKA("4=p-os") FAR_SEOUL("4=p-os") FAR_TAIPEI(""),
-         .plan = "seoul: table all-s 4 p-st (p-os)\n"
-                 "ACTIVE \n"
-                 "DEGRADED seoul: all-s routes " D4 " to p-os\n"},
+         .plan = {"seoul: all-s 4 p-st (p-os)", "DEGRADED seoul: all-s routes " D4 " to p-os"}},
         {.name = "two peerings: of two new paths the one with the lowest id",
          .network = FAR_TOKYO FAR_OSAKA("4=") FAR_SEOUL("4=p-st") FAR_TAIPEI("4=p-tt"),
-         .plan = "osaka: table all-o 4 p-op ()\n"
-                 "ACTIVE \n"
-                 "DEGRADED osaka: all-o routes " D4 " to nothing\n"},
+         .plan = {"osaka: all-o 4 p-op ()", "DEGRADED osaka: all-o routes " D4 " to nothing"}},
         {.name = "of two paths the one through a region that answers",
          .network = FAR_TOKYO FAR_OSAKA("4=") FAR_SEOUL("4=p-st") "unreachable taipei\n",
-         .plan = "osaka: table all-o 4 p-os ()\n"
-                 "ACTIVE \n"
-                 "DEGRADED osaka (and 1 more region): all-o routes " D4 " to nothing\n"},
+         .plan = {"osaka: all-o 4 p-os ()", "DEGRADED osaka: all-o routes " D4 " to nothing"}},
         {.name = "a path through a region that does not answer: its peers show both peerings",
          .network = FAR_TOKYO FAR_OSAKA("4=") "unreachable seoul\nunreachable taipei\n",
-         .plan = "osaka: table all-o 4 p-op ()\n"
-                 "ACTIVE \n"
-                 "DEGRADED osaka (and 2 more regions): all-o routes " D4 " to nothing\n"},
+         .plan = {"osaka: all-o 4 p-op ()", "DEGRADED osaka: all-o routes " D4 " to nothing"}},
         {.name = "a peering within a region has two ids",
          .network = "region tokyo\n"
                     "vpc rtb-t vpc-t 4=eni-1\n"
@@ -328,9 +312,8 @@ takeover_plan_make_paths(void **state)
                     "inside att-c tgw-c vpc-c all-c\n"
                     "peer p-near tgw-t tgw-c all-t\n"
                     "peer p-away tgw-c tgw-t all-c\n",
-         .plan = "tokyo: table all-c 4 p-away (p-near)\n"
-                 "DEGRADED all-c routes " D4 " to p-near\n"
-                 "ACTIVE \n"},
+         .plan = {"tokyo: all-c 4 p-away (p-near)",
+                  "DEGRADED tokyo: all-c routes " D4 " to p-near"}},
         {.name = "a VPC on two transit gateways uses the nearer one",
          .network = FAR_TOKYO FAR_SEOUL("4=p-st") FAR_OSAKA("4=p-os")
              FAR_TAIPEI("4=p-tt") "vpc rtb-d vpc-d 4=tgw-f\n"
@@ -339,9 +322,8 @@ takeover_plan_make_paths(void **state)
                                   "table all-f tgw-f 4=p-fp\n"
                                   "peer p-fp tgw-f tgw-p all-f\n"
                                   "peer p-pf tgw-p tgw-f all-p\n",
-         .plan = "taipei: vpc rtb-d 4 tgw-p (tgw-f)\n"
-                 "ACTIVE \n"
-                 "DEGRADED taipei: rtb-d routes " D4 " to tgw-f\n"},
+         .plan = {"taipei: rtb-d 4 tgw-p (tgw-f)",
+                  "DEGRADED taipei: rtb-d routes " D4 " to tgw-f"}},
         {.name = "the node's VPC on two transit gateways: paths end at either",
          .network = "region tokyo\n"
                     "vpc rtb-t vpc-t 4=eni-1\n"
@@ -353,11 +335,9 @@ takeover_plan_make_paths(void **state)
                     "inside att-2 tgw-2 vpc-t all-2\n"
                     "inside att-4 tgw-2 vpc-c all-2\n"
                     "inside att-3 tgw-1 vpc-c all-1\n",
-         .plan = "tokyo: vpc rtb-d 4 tgw-1 (igw-1)\n"
-                 "tokyo: table all-1 4 att-1 (att-2)\n"
-                 "tokyo: table all-2 4 att-2 (att-1)\n"
-                 "DEGRADED rtb-d routes " D4 " to igw-1 (and 2 more problems)\n"
-                 "ACTIVE \n"},
+         .plan = {"tokyo: rtb-d 4 tgw-1 (igw-1)", "tokyo: all-1 4 att-1 (att-2)",
+                  "tokyo: all-2 4 att-2 (att-1)",
+                  "DEGRADED tokyo: rtb-d routes " D4 " to igw-1 (and 2 more problems)"}},
         {.name = "a transit gateway with clients only",
          .network = TOKYO_HERE OSAKA_HERE "peer p-os tgw-o tgw-s peers-o\n"
                                           "region singapore\n"
@@ -365,9 +345,8 @@ takeover_plan_make_paths(void **state)
                                           "table vpcs-s tgw-s 4=att-s\n"
                                           "inside att-s tgw-s vpc-s vpcs-s\n"
                                           "peer p-os tgw-s tgw-o vpcs-s\n",
-         .plan = "singapore: table vpcs-s 4 p-os (att-s)\n"
-                 "ACTIVE \n"
-                 "DEGRADED singapore: vpcs-s routes " D4 " to att-s\n"},
+         .plan = {"singapore: vpcs-s 4 p-os (att-s)",
+                  "DEGRADED singapore: vpcs-s routes " D4 " to att-s"}},
     };
 
     (void)state;
@@ -375,27 +354,18 @@ takeover_plan_make_paths(void **state)
 }
 
 static void
-takeover_plan_make_missing_routes(void **state)
+plan_make_missing_routes(void **state)
 {
     static const struct plan_case cases[] = {
         {.name = "missing in the table of a client and in that of a peering",
          .network = FAR_TOKYO FAR_OSAKA("x=p-os") FAR_SEOUL("4=p-st") FAR_TAIPEI(""),
-         .plan = "! osaka: all-o has no route to " D4 ": " TGW_ROUTE(
-             "osaka", "all-o", D4,
-             "p-op") "\n"
-                     "! taipei: all-p has no route to " D4 ": " TGW_ROUTE(
-                         "taipei", "all-p", D4,
-                         "p-tt") "\n"
-                                 "ACTIVE \n"
-                                 "DEGRADED osaka (and 1 more region): all-o has no route to " D4
-                                 "\n"},
+         .plan = {NO_ROUTE("osaka", "all-o", D4, "p-op"), NO_ROUTE("taipei", "all-p", D4, "p-tt"),
+                  "DEGRADED osaka: all-o has no route to " D4 " (and 1 more problem)"}},
         {.name = "the missing routes are created",
          .network = FAR_TOKYO FAR_OSAKA("x=p-os") FAR_SEOUL("4=p-st") FAR_TAIPEI(""),
          .create = true,
-         .plan = "osaka: new table all-o 4 p-op ()\n"
-                 "taipei: new table all-p 4 p-tt ()\n"
-                 "ACTIVE \n"
-                 "DEGRADED osaka (and 1 more region): all-o has no route to " D4 "\n"},
+         .plan = {"osaka: new all-o 4 p-op ()", "taipei: new all-p 4 p-tt ()",
+                  "DEGRADED osaka: all-o has no route to " D4 " (and 1 more problem)"}},
         {.name = "missing in the last transit gateway, reported once for two clients, IPv6",
          .network = "region tokyo\n"
                     "vpc rtb-t vpc-t 6=eni-1\n"
@@ -406,10 +376,8 @@ takeover_plan_make_missing_routes(void **state)
                     "inside att-c tgw-t vpc-c all-t\n"
                     "inside att-d tgw-t vpc-d all-t\n",
          .destinations = "6",
-         .plan = "! tokyo: all-t has no route to " D6 ": " TGW_ROUTE(
-             "tokyo", "all-t", D6, "att-t") "\n"
-                                            "DEGRADED all-t has no route to " D6 "\n"
-                                            "ACTIVE \n"},
+         .plan = {NO_ROUTE("tokyo", "all-t", D6, "att-t"),
+                  "DEGRADED tokyo: all-t has no route to " D6}},
         {.name = "created once for two clients, for each address",
          .network = "region tokyo\n"
                     "vpc rtb-t vpc-t 4=eni-1 6=eni-1\n"
@@ -421,15 +389,13 @@ takeover_plan_make_missing_routes(void **state)
                     "inside att-d tgw-t vpc-d all-t\n",
          .destinations = "46",
          .create = true,
-         .plan = "tokyo: new table all-t 4 att-t ()\n"
-                 "tokyo: new table all-t 6 att-t ()\n"
-                 "DEGRADED all-t has no route to " D4 " (and 1 more problem)\n"
-                 "ACTIVE \n"},
+         .plan = {"tokyo: new all-t 4 att-t ()", "tokyo: new all-t 6 att-t ()",
+                  "DEGRADED tokyo: all-t has no route to " D4 " (and 1 more problem)"}},
         {.name = "missing in a table that no client uses",
          .network = "region tokyo\nvpc rtb-t vpc-t 4=eni-1\nvpc rtb-c vpc-c x=tgw-t\n"
                     "table all-t tgw-t\ninside att-t tgw-t vpc-t all-t\n"
                     "inside att-c tgw-t vpc-c all-t\n",
-         .plan = FINE},
+         .plan = {FINE}},
         {.name = "a VPN is a client only if its table has the route",
          .network = TOKYO("eni-1", "att-t", "att-t") "region osaka\n"
                                                      "table vpn-o tgw-o 4=p-to\n"
@@ -438,311 +404,163 @@ takeover_plan_make_missing_routes(void **state)
                                                      "other v-o tgw-o vpn-1 vpn-o\n"
                                                      "other w-o tgw-o vpn-2 wan-o\n"
                                                      "peer p-to tgw-o tgw-t peers-o\n",
-         .plan = FINE},
+         .plan = {FINE}},
         {.name = "missing on the path of a VPN",
          .network = "region tokyo\nvpc rtb-t vpc-t 4=eni-1\n"
                     "table all-t tgw-t\ninside att-t tgw-t vpc-t -\n"
                     "peer p-to tgw-t tgw-o all-t\n"
                     "region osaka\ntable vpn-o tgw-o 4=p-to\nother v-o tgw-o vpn-1 vpn-o\n"
                     "peer p-to tgw-o tgw-t -\n",
-         .plan = "! tokyo: all-t has no route to " D4 ": " TGW_ROUTE(
-             "tokyo", "all-t", D4, "att-t") "\n"
-                                            "DEGRADED all-t has no route to " D4 "\n"
-                                            "ACTIVE \n"},
+         .plan = {NO_ROUTE("tokyo", "all-t", D4, "att-t"),
+                  "DEGRADED tokyo: all-t has no route to " D4}},
         {.name = "unknown in a region that does not answer",
          .network = TOKYO_HERE OSAKA("tgw-o", "p-to", "p-to") "unreachable seoul\n",
-         .plan = "ACTIVE \n"
-                 "DEGRADED seoul: no answer\n"},
+         .plan = {FINE}},
         {.name = "missing in the node's VPC, where it is never created",
          .network = "region tokyo\nvpc rtb-c vpc-c 4=tgw-t\ntable all-t tgw-t 4=att-t\n"
                     "inside att-t tgw-t vpc-t all-t\ninside att-c tgw-t vpc-c all-t\n",
          .create = true,
-         .plan =
-             "! tokyo: vpc-t has no route to " D4 ": aws ec2 create-route --region tokyo "
-             "--route-table-id RTB --destination-cidr-block " D4 " --network-interface-id eni-1\n"
-             "INACTIVE vpc-t has no route to " D4 "\n"
-             "ACTIVE \n"},
+         .plan = {"! tokyo: vpc-t has no route to " D4
+                  ": aws ec2 create-route --region tokyo --route-table-id RTB "
+                  "--destination-cidr-block " D4 " --network-interface-id eni-1",
+                  "INACTIVE tokyo: vpc-t has no route to " D4}},
         {.name = "only the IPv6 route is missing in the node's VPC",
          .network = "region tokyo\nvpc rtb-t vpc-t 4=eni-1\n",
          .destinations = "46",
-         .plan = "! tokyo: vpc-t has no route to " D6 ": aws ec2 create-route --region tokyo "
-                 "--route-table-id RTB --destination-ipv6-cidr-block " D6
-                 " --network-interface-id eni-1\n"
-                 "DEGRADED vpc-t has no route to " D6 "\n"
-                 "ACTIVE \n"},
+         .plan = {"! tokyo: vpc-t has no route to " D6
+                  ": aws ec2 create-route --region tokyo --route-table-id RTB "
+                  "--destination-ipv6-cidr-block " D6 " --network-interface-id eni-1",
+                  "DEGRADED tokyo: vpc-t has no route to " D6}},
         {.name = "a VPC with the same id in another region",
          .network = "region tokyo\nvpc rtb-t vpc-t 4=eni-1\n"
                     "region osaka\nvpc rtb-o vpc-t 4=tgw-o\ntable all-o tgw-o 4=p-to\n",
-         .plan = "! osaka: vpc-t is attached to no transit gateway: "
-                 "aws ec2 create-transit-gateway-vpc-attachment --region osaka --vpc-id vpc-t "
-                 "--transit-gateway-id TGW --subnet-ids SUBNET\n"
-                 "! tokyo: vpc-t is attached to no transit gateway: "
-                 "aws ec2 create-transit-gateway-vpc-attachment --region tokyo --vpc-id vpc-t "
-                 "--transit-gateway-id TGW --subnet-ids SUBNET\n"
-                 "DEGRADED vpc-t is attached to no transit gateway\n"
-                 "DEGRADED osaka: vpc-t is attached to no transit gateway (and 2 more problems)\n"},
+         .plan = {NOT_ATTACHED("osaka", "vpc-t"), NOT_ATTACHED("tokyo", "vpc-t"),
+                  "DEGRADED osaka: vpc-t is attached to no transit gateway (and 3 more problems)"}},
     };
 
     (void)state;
     run_cases(cases, ARRAY_LEN(cases));
 }
 
-#define NO_PEERING                                                                                 \
-    "! osaka: no peering path from tgw-o to tgw-t: aws ec2 "                                       \
-    "create-transit-gateway-peering-attachment --region osaka --transit-gateway-id tgw-o "         \
-    "--peer-transit-gateway-id tgw-t --peer-region tokyo --peer-account-id ACCOUNT\n"
-
 static void
-takeover_plan_make_problems(void **state)
+plan_make_problems(void **state)
 {
     static const struct plan_case cases[] = {
         {.name = "a propagated route to a wrong target is never changed",
          .network = TOKYO_HERE OSAKA("tgw-o", "att-o~", "p-to~"),
          .create = true,
-         .plan = "! osaka: vpcs-o has a wrong propagated route to " D4 ": " TGW_ROUTE(
-             "osaka", "vpcs-o", D4,
-             "p-to") "\n"
-                     "ACTIVE \n"
-                     "DEGRADED osaka: vpcs-o has a wrong propagated route to " D4 "\n"},
+         .plan = {PROPAGATED("osaka", "vpcs-o", "p-to"),
+                  "DEGRADED osaka: vpcs-o has a wrong propagated route to " D4}},
         {.name = "a propagated blackhole",
          .network = TOKYO("eni-1", "att-t!~", "att-t~"),
-         .plan = "! tokyo: vpcs-t has a wrong propagated route to " D4
-                 ": " TGW_ROUTE("tokyo", "vpcs-t", D4,
-                                "att-t") "\n"
-                                         "DEGRADED vpcs-t has a wrong propagated route to " D4 "\n"
-                                         "ACTIVE \n"},
+         .plan = {PROPAGATED("tokyo", "vpcs-t", "att-t"),
+                  "DEGRADED tokyo: vpcs-t has a wrong propagated route to " D4}},
         {.name = "a client's attachment without a table",
          .network = TOKYO_HERE "vpc rtb-c vpc-c 4=tgw-t\ninside att-c tgw-t vpc-c -\n",
-         .plan = "! tokyo: att-c is associated with no route table: "
-                 "aws ec2 associate-transit-gateway-route-table --region tokyo "
-                 "--transit-gateway-attachment-id att-c --transit-gateway-route-table-id TGW-RTB\n"
-                 "DEGRADED att-c is associated with no route table\n"
-                 "ACTIVE \n"},
+         .plan = {NOT_ASSOCIATED("att-c"),
+                  "DEGRADED tokyo: att-c is associated with no route table"}},
         {.name = "a peering's attachment without a table, reported once for two clients",
          .network = "region tokyo\nvpc rtb-t vpc-t 4=eni-1\n"
                     "inside att-t tgw-t vpc-t -\npeer p-to tgw-t tgw-o -\n" OSAKA_HERE
                     "vpc rtb-p vpc-o 4=tgw-o\n",
-         .plan = "! tokyo: p-to is associated with no route table: "
-                 "aws ec2 associate-transit-gateway-route-table --region tokyo "
-                 "--transit-gateway-attachment-id p-to --transit-gateway-route-table-id TGW-RTB\n"
-                 "DEGRADED p-to is associated with no route table\n"
-                 "ACTIVE \n"},
-        {.name = "a table of another account",
-         .network = TOKYO_HERE "vpc rtb-c vpc-c 4=tgw-t\ninside att-c tgw-t vpc-c shared-t\n",
-         .plan = "! tokyo: shared-t needs transit_gateway_role_arn: "
-                 "set transit_gateway_role_arn to a role of the account that owns tgw-t\n"
-                 "DEGRADED shared-t needs transit_gateway_role_arn\n"
-                 "ACTIVE \n"},
+         .plan = {NOT_ASSOCIATED("p-to"),
+                  "DEGRADED tokyo: p-to is associated with no route table"}},
         {.name = "a client's VPC on no transit gateway",
          .network = TOKYO_HERE "vpc rtb-c vpc-c 4=igw-1\nvpc rtb-d vpc-c 4=igw-1\n",
-         .plan = "! tokyo: vpc-c is attached to no transit gateway: "
-                 "aws ec2 create-transit-gateway-vpc-attachment --region tokyo --vpc-id vpc-c "
-                 "--transit-gateway-id TGW --subnet-ids SUBNET\n"
-                 "DEGRADED vpc-c is attached to no transit gateway (and 2 more problems)\n"
-                 "ACTIVE \n"},
+         .plan = {NOT_ATTACHED("tokyo", "vpc-c"),
+                  "DEGRADED tokyo: vpc-c is attached to no transit gateway (and 2 more problems)"}},
         {.name = "the node's VPC on no transit gateway, with clients elsewhere",
          .network = "region tokyo\nvpc rtb-t vpc-t 4=eni-1\npeer p-to tgw-t tgw-o -\n" OSAKA_HERE,
-         .plan = "! tokyo: vpc-t is attached to no transit gateway: "
-                 "aws ec2 create-transit-gateway-vpc-attachment --region tokyo --vpc-id vpc-t "
-                 "--transit-gateway-id TGW --subnet-ids SUBNET\n"
-                 "DEGRADED vpc-t is attached to no transit gateway\n"
-                 "DEGRADED osaka: rtb-o routes " D4 " to tgw-o (and 2 more problems)\n"},
+         .plan = {NOT_ATTACHED("tokyo", "vpc-t"),
+                  "DEGRADED tokyo: vpc-t is attached to no transit gateway (and 3 more problems)"}},
         {.name = "two regions without a peering",
          .network = "region tokyo\nvpc rtb-t vpc-t 4=eni-1\ninside att-t tgw-t vpc-t -\n"
                     "region osaka\nvpc rtb-o vpc-o 4=tgw-o\ntable all-o tgw-o 4=att-o\n"
                     "inside att-o tgw-o vpc-o all-o\n",
-         .plan = NO_PEERING "ACTIVE \n"
-                            "DEGRADED osaka: no peering path from tgw-o to tgw-t "
-                            "(and 2 more problems)\n"},
+         .plan = {NO_PEERING,
+                  "DEGRADED osaka: no peering path from tgw-o to tgw-t (and 2 more problems)"}},
         {.name = "one missing peering for two regions is reported once",
          .network = "region tokyo\nvpc rtb-t vpc-t 4=eni-1\ninside att-t tgw-t vpc-t -\n" OSAKA_HERE
                     "peer p-os tgw-o tgw-s peers-o\n"
                     "region seoul\ntable all-s tgw-s 4=p-os\npeer p-os tgw-s tgw-o all-s\n",
-         .plan = NO_PEERING "ACTIVE \n"
-                            "DEGRADED osaka (and 1 more region): no peering "
-                            "path from tgw-o to tgw-t (and 3 more problems)\n"},
+         .plan = {NO_PEERING,
+                  "DEGRADED osaka: no peering path from tgw-o to tgw-t (and 4 more problems)"}},
         {.name = "a peering that only one of its two regions shows",
          .network = "region tokyo\nvpc rtb-t vpc-t 4=eni-1\ninside att-t tgw-t vpc-t -\n"
                     "region osaka\ntable all-o tgw-o 4=p-to\npeer p-to tgw-o tgw-t all-o\n",
-         .plan = NO_PEERING "ACTIVE \n"
-                            "DEGRADED osaka: no peering path from tgw-o to tgw-t "
-                            "(and 1 more problem)\n"},
+         .plan = {NO_PEERING,
+                  "DEGRADED osaka: no peering path from tgw-o to tgw-t (and 1 more problem)"}},
         {.name = "two unreachable regions may have a peering, so none is reported as missing",
          .network = "region tokyo\nvpc rtb-t vpc-t 4=eni-1\ninside att-t tgw-t vpc-t -\n"
                     "peer p-ts tgw-t tgw-s -\npeering tgw-t tokyo tgw-s seoul\n"
                     "region osaka\ntable all-o tgw-o 4=igw-1\npeer p-op tgw-o tgw-p all-o\n"
                     "peering tgw-o osaka tgw-p taipei\nunreachable seoul\nunreachable taipei\n",
-         .plan = "ACTIVE \n"
-                 "DEGRADED seoul (and 1 more region): no answer\n"},
+         .plan = {FINE}},
         {.name = "one of them answers without such a peering",
          .network = "region tokyo\nvpc rtb-t vpc-t 4=eni-1\ninside att-t tgw-t vpc-t -\n"
                     "peer p-ts tgw-t tgw-s -\npeering tgw-t tokyo tgw-s seoul\n"
                     "region osaka\ntable all-o tgw-o 4=igw-1\npeer p-op tgw-o tgw-p all-o\n"
                     "peering tgw-o osaka tgw-p taipei\nunreachable taipei\n"
                     "region seoul\npeer p-ts tgw-s tgw-t -\n",
-         .plan = NO_PEERING "ACTIVE \n"
-                            "DEGRADED osaka (and 1 more region): no peering "
-                            "path from tgw-o to tgw-t (and 1 more problem)\n"},
+         .plan = {NO_PEERING, HIDDEN("seoul", "a transit gateway"),
+                  "DEGRADED osaka: no peering path from tgw-o to tgw-t (and 2 more problems)"}},
         {.name = "regions that are not in use have no effect",
          .network = "region tokyo\nvpc rtb-t vpc-t 4=eni-1\ninside att-t tgw-t vpc-t -\n"
                     "peer p-ts tgw-t tgw-s -\npeering tgw-t tokyo tgw-s seoul\n"
                     "region osaka\ntable all-o tgw-o 4=igw-1\npeer p-op tgw-o tgw-p all-o\n"
                     "peering tgw-o osaka tgw-p taipei\n",
-         .plan = NO_PEERING "ACTIVE \n"
-                            "DEGRADED osaka: no peering path from tgw-o to tgw-t "
-                            "(and 1 more problem)\n"},
+         .plan = {NO_PEERING,
+                  "DEGRADED osaka: no peering path from tgw-o to tgw-t (and 1 more problem)"}},
         {.name = "peers of another account in regions that answer have no effect",
          .network = "region tokyo\nvpc rtb-t vpc-t 4=eni-1\ninside att-t tgw-t vpc-t -\n"
                     "peer p-ts tgw-t tgw-s -\npeering tgw-t tokyo tgw-s seoul\n"
                     "region osaka\ntable all-o tgw-o 4=igw-1\npeer p-op tgw-o tgw-p all-o\n"
                     "peering tgw-o osaka tgw-p seoul\nregion seoul\nunreachable taipei\n",
-         .plan = NO_PEERING "ACTIVE \n"
-                            "DEGRADED osaka (and 1 more region): no peering "
-                            "path from tgw-o to tgw-t (and 1 more problem)\n"},
-        {.name = "the node's own region does not answer",
-         .network = "unreachable tokyo\n" OSAKA("eni-1", "igw-1", ""),
-         .plan = "UNKNOWN no answer\n"
-                 "ACTIVE \n"},
+         .plan = {NO_PEERING, HIDDEN("seoul", "a transit gateway"),
+                  "DEGRADED osaka: no peering path from tgw-o to tgw-t (and 2 more problems)"}},
     };
 
     (void)state;
     run_cases(cases, ARRAY_LEN(cases));
 }
 
-/*
- * All other routes are the same for each node of the VPC, so they need no re-write. A validation
- * asks for the permission to write them, too.
- */
-static void
-takeover_plan_make_rewrites_routes_of_the_nodes_vpc(void **state)
-{
-    struct takeover_plan_input in =
-        read_input(TOKYO_HERE "vpc rtb-u vpc-t 4=eni-2\nvpc rtb-v vpc-t 4=eni-1!\n", "4");
-    struct takeover_plan p = {0};
-
-    (void)state;
-    in.rewrite = true;
-    assert_int_equal(takeover_plan_make(&in, &p), 0);
-    assert_int_equal(p.n_ours, 1);
-    assert_int_equal(p.regions[0].n_wrong, 2);
-    assert_int_equal(p.n_changes, 3);
-    for (size_t i = 0; i < p.n_changes; i++) {
-        assert_false(p.changes[i].transit);
-        assert_string_equal(p.changes[i].target, "eni-1");
-        assert_int_equal(p.changes[i].rewrite, strcmp(p.changes[i].table_id, "rtb-t") == 0);
-    }
-    takeover_plan_done(&p);
-    in.rewrite = false;
-    in.rewrite_all = true;
-    assert_int_equal(takeover_plan_make(&in, &p), 0);
-    assert_int_equal(p.n_changes, p.regions[0].n_right + 2);
-    assert_true(p.regions[0].n_right > 1);
-    takeover_plan_done(&p);
-}
-
-static void
-takeover_plan_make_fails_without_the_enis_region(void **state)
-{
-    struct takeover_plan_input in = read_input(TOKYO_HERE, "4");
-    struct takeover_plan p = {.n_ours = 7};
-
-    (void)state;
-    in.region = "paris";
-    assert_int_equal(takeover_plan_make(&in, &p), -ERR_BUG);
-    assert_int_equal(p.n_ours, 7);
-}
-
-static void
-takeover_plan_make_reports_the_error_of_an_unreachable_region(void **state)
-{
-    struct takeover_plan_input in = read_input(TOKYO_HERE "unreachable osaka\n", "4");
-    struct takeover_plan p = {0};
-    char text[ERR_TEXT_MAX];
-
-    (void)state;
-    (void)err_set(&network.regions[1].error, ERR_TIMEOUT,
-                  "ec2:DescribeRouteTables: no answer in time");
-    assert_int_equal(takeover_plan_make(&in, &p), 0);
-    assert_int_equal(takeover_plan_state(&p), OCF_ACTIVE);
-    assert_int_equal(takeover_plan_others_state(&p, text), OCF_DEGRADED);
-    assert_string_equal(text, "osaka: no answer: ec2:DescribeRouteTables: no answer in time");
-    takeover_plan_done(&p);
-}
-
 /* AWS shows the tables of a Transit Gateway only to the account that owns it. */
 static void
-takeover_plan_make_hidden_gateways(void **state)
+plan_make_hidden_gateways(void **state)
 {
-    static const struct {
-        const char *network;
-        const char *region; /* of the expected problem; NULL: none */
-        const char *object;
-        bool uses_tgw; /* the first VPC table has a route to a TGW */
-    } cases[] = {
-        {"region tokyo\nvpc rtb-t vpc-t 4=eni-1\n", "tokyo", "", true},
-        {"region tokyo\nvpc rtb-t vpc-t 4=eni-1\n", NULL, NULL, false},
-        {TOKYO_HERE, NULL, NULL, false},
-        {TOKYO_HERE "region osaka\n", "osaka", "", false},
-        {TOKYO_HERE "region seoul\n", NULL, NULL, false}, /* without a TGW */
-        {TOKYO_HERE "vpc rtb-c vpc-c 4=tgw-0123abcd\n", "tokyo", "tgw-0123abcd", false},
+    static const struct plan_case cases[] = {
+        {.name = "the node's VPC has a route to a gateway that is not shown",
+         .network = "region tokyo\nvpc rtb-t vpc-t 4=eni-1 x=tgw-t\n",
+         .plan = {HIDDEN("tokyo", "a transit gateway"),
+                  "DEGRADED tokyo: a transit gateway needs transit_gateway_role_arn"}},
+        {.name = "a peering leads to a region without tables",
+         .network = TOKYO_HERE "region osaka\nvpc rtb-o vpc-o 4=tgw-0123abcd\n",
+         .plan = {HIDDEN("osaka", "a transit gateway"),
+                  "DEGRADED osaka: a transit gateway needs transit_gateway_role_arn"}},
+        {.name = "a region without a gateway",
+         .network = TOKYO_HERE "region seoul\n",
+         .plan = {FINE}},
+        {.name = "a client's route leads to a gateway that is not shown",
+         .network = TOKYO_HERE "vpc rtb-c vpc-c 4=tgw-0123abcd\n",
+         .plan = {HIDDEN("tokyo", "tgw-0123abcd"),
+                  "DEGRADED tokyo: tgw-0123abcd needs transit_gateway_role_arn"}},
+        {.name = "a table of another account",
+         .network = TOKYO_HERE "vpc rtb-c vpc-c 4=tgw-t\ninside att-c tgw-t vpc-c shared-t\n",
+         .plan = {HIDDEN("tokyo", "shared-t"),
+                  "DEGRADED tokyo: shared-t needs transit_gateway_role_arn"}},
     };
 
     (void)state;
-    for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        struct takeover_plan_input in = read_input(cases[i].network, "4");
-        struct takeover_plan p = {0};
-
-        in.expect_tgws = true;
-        network.regions[0].vpc_tables.tables[0].uses_tgw = cases[i].uses_tgw;
-        assert_int_equal(takeover_plan_make(&in, &p), 0);
-        assert_int_equal(p.n_problems, cases[i].region == NULL ? 0 : 1);
-        if (p.n_problems > 0) {
-            assert_int_equal(p.problems[0].kind, TAKEOVER_PLAN_HIDDEN);
-            assert_string_equal(p.problems[0].region, cases[i].region);
-            assert_string_equal(p.problems[0].object, cases[i].object);
-            assert_non_null(strstr(p.problems[0].text, "set transit_gateway_role_arn="));
-        }
-        takeover_plan_done(&p);
-    }
-}
-
-static void
-takeover_plan_make_counts_routes_of_the_nodes_vpc(void **state)
-{
-    struct takeover_plan_input in =
-        read_input(TOKYO_HERE "vpc rtb-u vpc-t 4=eni-1\nvpc rtb-v vpc-t 4=eni-1!\n"
-                              "vpc rtb-w vpc-t 4=eni-2!\n"
-                              "vpc rtb-x vpc-x 4=eni-1\n",
-                   "46");
-    struct takeover_plan p = {0};
-
-    (void)state;
-    assert_int_equal(takeover_plan_make(&in, &p), 0);
-    assert_int_equal(p.n_ours, 2);
-    assert_int_equal(p.n_dead, 1);
-    assert_int_equal(p.n_others, 1);
-    assert_int_equal(p.n_missing, 1);
-    assert_int_equal(p.regions[0].n_right, 4);
-    assert_int_equal(p.problems[0].kind, TAKEOVER_PLAN_NOT_ATTACHED);
-    assert_string_equal(p.problems[0].object, "vpc-x");
-    assert_int_equal(p.problems[1].kind, TAKEOVER_PLAN_NO_NODE_ROUTE);
-    assert_true(addr_equal(&p.problems[1].destination, &destinations[1]));
-    takeover_plan_done(&p);
+    run_cases(cases, ARRAY_LEN(cases));
 }
 
 int
 main(void)
 {
     static const struct CMUnitTest tests[] = {
-        cmocka_unit_test(takeover_plan_make_changes_wrong_routes),
-        cmocka_unit_test(takeover_plan_make_paths),
-        cmocka_unit_test(takeover_plan_make_missing_routes),
-        cmocka_unit_test(takeover_plan_make_problems),
-        cmocka_unit_test(takeover_plan_make_rewrites_routes_of_the_nodes_vpc),
-        cmocka_unit_test(takeover_plan_make_fails_without_the_enis_region),
-        cmocka_unit_test(takeover_plan_make_reports_the_error_of_an_unreachable_region),
-        cmocka_unit_test(takeover_plan_make_hidden_gateways),
-        cmocka_unit_test(takeover_plan_make_counts_routes_of_the_nodes_vpc),
+        cmocka_unit_test(plan_make_changes_wrong_routes), cmocka_unit_test(plan_make_paths),
+        cmocka_unit_test(plan_make_missing_routes),       cmocka_unit_test(plan_make_problems),
+        cmocka_unit_test(plan_make_hidden_gateways),
     };
 
     return cmocka_run_group_tests_name("plan", tests, NULL, NULL);

@@ -8,8 +8,6 @@
  */
 #include "network.h"
 
-#include "../plan.h"
-
 #define NETWORKS  4000
 #define GATEWAYS  (NETWORK_REGIONS * 3)
 #define VPCS      (NETWORK_REGIONS * 3)
@@ -20,7 +18,7 @@
 #define OTHER_ENI "eni-00000002"
 
 /* A peering: its two TGWs and the attachment on each. */
-struct link {
+struct peering {
     size_t gateway[2];
     char id[2][AWS_ID_MAX];
 };
@@ -35,14 +33,12 @@ struct truth {
     char vpc_id[VPCS][AWS_ID_MAX];
     size_t vpc_region[VPCS];
     size_t n_vpcs;
-    struct link links[LINKS];
+    struct peering links[LINKS];
     size_t n_links;
     /* In peerings. [0]: over all peerings; [1]: only over those that a reachable region shows. */
     unsigned distance[2][GATEWAYS][GATEWAYS];
     struct addr destinations[3]; /* the last one is not an address of the resource */
-    struct tgw_region shown[NETWORK_REGIONS];
-    struct route_history lost;
-    struct takeover_plan_input in;
+    bool create;
 };
 
 /* Probabilities in percent. */
@@ -54,7 +50,6 @@ struct chances {
     unsigned propagated;
     unsigned blackhole;
     unsigned unreachable;
-    unsigned lost; /* for VPC tables without a route */
 };
 
 static unsigned current_seed;
@@ -102,9 +97,10 @@ random_table(const struct truth *t, size_t gateway, unsigned no_table, unsigned 
     const char *table_id = "";
     unsigned n = 0;
 
-    for (size_t i = 0; i < r->n_tables; i++) {
-        if (strcmp(r->tables[i].tgw_id, t->gateway_id[gateway]) == 0 && below(seed, ++n) == 0) {
-            table_id = r->tables[i].id;
+    for (size_t i = 0; i < r->tgw_tables.n; i++) {
+        if (strcmp(r->tgw_tables.tables[i].tgw_id, t->gateway_id[gateway]) == 0 &&
+            below(seed, ++n) == 0) {
+            table_id = r->tgw_tables.tables[i].id;
         }
     }
     return chance(seed, no_table) ? "" : table_id;
@@ -172,7 +168,7 @@ make_vpns(struct truth *t, const struct chances *c, unsigned *seed)
 static void
 make_link(struct truth *t, size_t a, size_t b, const struct chances *c, unsigned *seed)
 {
-    struct link *l = &t->links[t->n_links++];
+    struct peering *l = &t->links[t->n_links++];
     struct tgw_peering peering = {0};
 
     l->gateway[0] = a;
@@ -189,7 +185,7 @@ make_link(struct truth *t, size_t a, size_t b, const struct chances *c, unsigned
             &t->w, t->gateway_region[gateway], l->id[side], t->gateway_id[gateway], TGW_PEERING,
             t->gateway_id[l->gateway[1 - side]], random_table(t, gateway, c->no_table, seed));
         (void)snprintf(peering.tgw_id[side], AWS_ID_MAX, "%s", t->gateway_id[gateway]);
-        (void)snprintf(peering.region[side], TGW_REGION_MAX, "%s",
+        (void)snprintf(peering.region[side], AWS_REGION_MAX, "%s",
                        t->w.regions[t->gateway_region[gateway]].name);
     }
     network_add_peering(&t->w, t->gateway_region[a], &peering);
@@ -230,19 +226,20 @@ make_routes(struct truth *t, size_t region, const struct chances *c, unsigned *s
     for (size_t d = 0; d < ARRAY_LEN(t->destinations); d++) {
         for (size_t i = 0; i < r->vpc_tables.n; i++) {
             if (chance(seed, c->has_route)) {
-                network_add_vpc_route(&r->vpc_tables.tables[i], &t->destinations[d],
-                                      random_target(t, region, false, "", seed))
+                network_add_route(&r->vpc_tables.tables[i], &t->destinations[d],
+                                  random_target(t, region, false, "", seed))
                     ->blackhole = chance(seed, c->blackhole);
             }
         }
-        for (size_t i = 0; i < r->n_tables; i++) {
-            const char *target = random_target(t, region, true, r->tables[i].tgw_id, seed);
+        for (size_t i = 0; i < r->tgw_tables.n; i++) {
+            const char *target =
+                random_target(t, region, true, r->tgw_tables.tables[i].tgw_id, seed);
 
             if (chance(seed, c->has_route)) {
                 bool propagated = chance(seed, c->propagated);
                 bool blackhole = chance(seed, c->blackhole);
-                struct tgw_route *route =
-                    network_add_route(&r->tables[i], &t->destinations[d],
+                struct ec2_route *route =
+                    network_add_route(&r->tgw_tables.tables[i], &t->destinations[d],
                                       blackhole && !propagated && chance(seed, 50) ? "" : target);
 
                 route->propagated = propagated;
@@ -281,42 +278,6 @@ compute_distances(struct truth *t, bool shown)
     }
 }
 
-/* Choose VPC tables in reachable regions that have lost their route. */
-static void
-make_lost_routes(struct truth *t, const struct chances *c, unsigned *seed)
-{
-    for (size_t i = 0; i < t->w.n; i++) {
-        const struct tgw_region *r = &t->w.regions[i];
-
-        for (size_t k = 0; !t->unreachable[i] && k < r->vpc_tables.n; k++) {
-            const struct ec2_route_table *table = &r->vpc_tables.tables[k];
-
-            if (ec2_find_route(table, &t->destinations[0]) == NULL && chance(seed, c->lost)) {
-                route_history_add(&t->lost, r->name, table->id, &t->destinations[0]);
-            }
-        }
-    }
-}
-
-/* Set the input of the plan. */
-static void
-set_input(struct truth *t, bool create)
-{
-    for (size_t i = 0; i < t->w.n; i++) {
-        t->shown[i] = t->w.regions[i];
-        t->shown[i].answered = !t->unreachable[i];
-    }
-    t->in = (struct takeover_plan_input){.regions = t->shown,
-                                         .n_regions = t->w.n,
-                                         .region = t->w.regions[0].name,
-                                         .vpc_id = t->vpc_id[0],
-                                         .eni_id = ENI,
-                                         .destinations = t->destinations,
-                                         .n_destinations = 2,
-                                         .create = create,
-                                         .lost = &t->lost};
-}
-
 static void
 make_network(struct truth *t, unsigned *seed)
 {
@@ -328,10 +289,9 @@ make_network(struct truth *t, unsigned *seed)
                         .has_route = chance(seed, 40) ? 100 : 50 + below(seed, 50),
                         .propagated = chance(seed, 30) ? 15 : 0,
                         .blackhole = chance(seed, 50) ? 20 : 0,
-                        .unreachable = chance(seed, 40) ? 40 : 0,
-                        .lost = chance(seed, 20) ? 30 : 0};
+                        .unreachable = chance(seed, 40) ? 40 : 0};
     unsigned n = 1 + below(seed, NETWORK_REGIONS);
-    char name[TGW_REGION_MAX];
+    char name[AWS_REGION_MAX];
 
     *t = (struct truth){0};
     for (size_t i = 0; i < ARRAY_LEN(texts); i++) {
@@ -340,6 +300,7 @@ make_network(struct truth *t, unsigned *seed)
     for (unsigned i = 0; i < n; i++) {
         (void)snprintf(name, sizeof(name), "region-%u", i);
         t->unreachable[network_add_region(&t->w, name)] = i > 0 && chance(seed, c.unreachable);
+        t->w.regions[i].answered = !t->unreachable[i];
         make_gateways(t, i, seed);
         make_vpcs(t, i, &c, seed);
     }
@@ -354,10 +315,9 @@ make_network(struct truth *t, unsigned *seed)
     for (size_t i = 0; i < t->w.n; i++) {
         make_routes(t, i, &c, seed);
     }
-    make_lost_routes(t, &c, seed);
     compute_distances(t, false);
     compute_distances(t, true);
-    set_input(t, chance(seed, 50));
+    t->create = chance(seed, 50);
 }
 
 /* --- lookups in the network --------------------------------------------------------------- */
@@ -417,52 +377,10 @@ vpc_distance(const struct truth *t, size_t region, const char *vpc_id, bool show
     return least;
 }
 
-static struct tgw_table *
+static const struct ec2_route_table *
 table_of(const struct truth *t, size_t region, const char *id)
 {
-    const struct tgw_region *r = &t->w.regions[region];
-
-    for (size_t i = 0; i < r->n_tables; i++) {
-        if (strcmp(r->tables[i].id, id) == 0) {
-            return &r->tables[i];
-        }
-    }
-    return NULL;
-}
-
-static struct ec2_route_table *
-vpc_table_of(const struct truth *t, size_t region, const char *id)
-{
-    const struct ec2_route_tables *all = &t->w.regions[region].vpc_tables;
-
-    for (size_t i = 0; i < all->n; i++) {
-        if (strcmp(all->tables[i].id, id) == 0) {
-            return &all->tables[i];
-        }
-    }
-    return NULL;
-}
-
-static struct tgw_route *
-route_of(const struct tgw_table *table, const struct addr *d)
-{
-    for (size_t i = 0; i < table->n_routes; i++) {
-        if (addr_equal(&table->routes[i].destination, d)) {
-            return &table->routes[i];
-        }
-    }
-    return NULL;
-}
-
-static struct ec2_route *
-vpc_route_of(const struct ec2_route_table *table, const struct addr *d)
-{
-    for (size_t i = 0; i < table->n_routes; i++) {
-        if (addr_equal(&table->routes[i].destination, d)) {
-            return &table->routes[i];
-        }
-    }
-    return NULL;
+    return network_table(&t->w.regions[region], id);
 }
 
 static const struct tgw_attachment *
@@ -485,7 +403,7 @@ cross_peering(const struct truth *t, size_t gateway, const char *id,
               const struct tgw_attachment **ret_entry)
 {
     for (size_t i = 0; i < t->n_links; i++) {
-        const struct link *l = &t->links[i];
+        const struct peering *l = &t->links[i];
 
         for (size_t side = 0; side < 2; side++) {
             if (l->gateway[side] == gateway && strcmp(l->id[side], id) == 0) {
@@ -522,7 +440,7 @@ enter_node_vpc(const struct truth *t, struct walk *walk, const struct addr *d)
 
     walk->places[walk->n_places++] = "";
     for (size_t i = 0; i < all->n; i++) {
-        const struct ec2_route *r = vpc_route_of(&all->tables[i], d);
+        const struct ec2_route *r = ec2_find_route(&all->tables[i], d);
 
         if (r == NULL || !is_of_node(t, 0, &all->tables[i])) {
             continue;
@@ -543,8 +461,9 @@ walk_from(const struct truth *t, size_t gateway, const struct tgw_attachment *en
     struct walk walk = {.end = STUCK};
 
     for (; walk.hops < STEPS_MAX; walk.hops++) {
-        const struct tgw_table *table = table_of(t, t->gateway_region[gateway], entry->table_id);
-        const struct tgw_route *route = table != NULL ? route_of(table, d) : NULL;
+        const struct ec2_route_table *table =
+            table_of(t, t->gateway_region[gateway], entry->table_id);
+        const struct ec2_route *route = table != NULL ? ec2_find_route(table, d) : NULL;
 
         if (t->unreachable[t->gateway_region[gateway]]) {
             walk.end = UNREACHABLE;
@@ -556,7 +475,7 @@ walk_from(const struct truth *t, size_t gateway, const struct tgw_attachment *en
             return walk;
         }
         walk.propagated |= route->propagated;
-        entry = attachment_of(t, gateway, route->attachment_id);
+        entry = attachment_of(t, gateway, route->target);
         if (entry == NULL || entry->kind == TGW_OTHER) {
             return walk;
         }
@@ -578,7 +497,7 @@ walk_from_vpc(const struct truth *t, size_t region, const struct ec2_route_table
               const struct addr *d)
 {
     const struct tgw_region *r = &t->w.regions[region];
-    const struct ec2_route *route = vpc_route_of(table, d);
+    const struct ec2_route *route = ec2_find_route(table, d);
     struct walk walk = {.end = STUCK, .places = {table->vpc_id}, .n_places = 1};
 
     for (size_t i = 0; i < r->n_attachments && !route->blackhole; i++) {
@@ -594,6 +513,74 @@ walk_from_vpc(const struct truth *t, size_t region, const struct ec2_route_table
 
 /* --- checks of a plan --------------------------------------------------------------------- */
 
+enum kind {
+    NO_NODE_ROUTE,
+    NO_ROUTE,
+    PROPAGATED,
+    NOT_ATTACHED,
+    NOT_ASSOCIATED,
+    HIDDEN,
+    NO_PATH,
+    KINDS
+};
+
+/* A problem of a plan, as a user reads it. */
+struct problem {
+    enum kind kind;
+    const char *region;
+    char object[AWS_ID_MAX]; /* "": the node's VPC */
+    struct addr destination; /* family 0: all destinations */
+    char text[RESULT_TEXT_MAX];
+};
+
+struct plan {
+    struct network_plan made;
+    struct problem problems[256];
+    size_t n_problems;
+};
+
+static struct problem
+read_problem(const struct link *l)
+{
+    static const char *const words[KINDS] = {
+        "aws ec2 create-route ", "has no route",       "wrong propagated",
+        "attached to no",        "associated with no", "needs transit_gateway_role_arn",
+        "no peering path"};
+    const struct err e = plan_problem(l);
+    struct problem p = {.region = l->region};
+
+    (void)result_join(e.text, e.advice, p.text, sizeof(p.text));
+    while (strstr(p.text, words[p.kind]) == NULL) {
+        CHECK(++p.kind < KINDS, "%s", p.text);
+    }
+    if (p.kind != NO_NODE_ROUTE) {
+        (void)sscanf(p.kind == NO_PATH ? strstr(e.text, "tgw-") : e.text, "%39s", p.object);
+    }
+    if (p.kind <= PROPAGATED) {
+        CHECK(addr_parse_cidr(strrchr(e.text, ' ') + 1, &p.destination), "%s", p.text);
+    }
+    return p;
+}
+
+static void
+make_plan(const struct truth *t, struct plan *p)
+{
+    struct takeover *in = &p->made.t;
+
+    in->vip.addresses = (struct param_addresses){{t->destinations[0], t->destinations[1]}, .n = 2};
+    in->nic = (struct instance_nic){.eni_id = ENI};
+    memcpy(in->nic.vpc_id, t->vpc_id[0], AWS_ID_MAX);
+    in->routes.create_routes = t->create;
+    network_make_plan(&t->w, &p->made);
+    p->n_problems = 0;
+    for (size_t i = 0; i < p->made.ctx.links.n; i++) {
+        if (p->made.ctx.links.items[i].index != 0) {
+            assert_true(p->n_problems < ARRAY_LEN(p->problems));
+            p->problems[p->n_problems++] = read_problem(&p->made.ctx.links.items[i]);
+        }
+    }
+}
+
 static struct {
     size_t networks;
     size_t clients;
@@ -603,7 +590,7 @@ static struct {
     size_t without_path;
     size_t changes;
     size_t creations;
-    size_t problems[TAKEOVER_PLAN_NO_PATH + 1];
+    size_t problems[KINDS];
 } seen;
 
 static size_t
@@ -621,7 +608,8 @@ region_of(const struct truth *t, const char *name)
 
 /* Whether a route of a TGW has the right target. */
 static bool
-is_right(const struct truth *t, size_t region, const struct tgw_table *table, const char *target)
+is_right(const struct truth *t, size_t region, const struct ec2_route_table *table,
+         const char *target)
 {
     size_t gateway = gateway_of(t, table->tgw_id);
     const struct tgw_attachment *a = attachment_of(t, gateway, target);
@@ -653,66 +641,31 @@ is_right_of_vpc(const struct truth *t, size_t region, const struct ec2_route_tab
     return false;
 }
 
-/* Check a change, and make it. */
+/* Check a write, and make it. A second write of the same route would find it right. */
 static void
-apply_transit(struct truth *t, const struct takeover_plan_change *c)
+apply(struct truth *t, const struct link *l)
 {
-    size_t region = region_of(t, c->region);
-    struct tgw_table *table = table_of(t, region, c->table_id);
-    struct tgw_route *route = NULL;
+    size_t region = region_of(t, l->region);
+    struct ec2_route_table *table = network_table(&t->w.regions[region], l->container);
+    bool transit = resource_id_is(l->container, "tgw-rtb");
+    struct ec2_route *route = NULL;
 
-    CHECK(table != NULL, "%s", c->table_id);
-    route = route_of(table, &c->destination);
-    CHECK(c->create == (route == NULL), "%s", c->table_id);
-    CHECK(!c->create || t->in.create, "%s", c->table_id);
+    CHECK(table != NULL && !addr_equal(&l->address, &t->destinations[2]), "%s", l->container);
+    route = (struct ec2_route *)ec2_find_route(table, &l->address);
+    CHECK((l->fit == LINK_MISSING) == (route == NULL), "%s", l->container);
+    seen.changes++;
     if (route == NULL) {
-        CHECK(c->seen[0] == '\0', "%s", c->table_id);
-        (void)network_add_route(table, &c->destination, c->target);
+        CHECK(t->create && transit, "%s", l->container);
+        (void)network_add_route(table, &l->address, l->target);
         seen.creations++;
         return;
     }
-    CHECK(!route->propagated, "%s", c->table_id);
-    CHECK(strcmp(route->attachment_id, c->seen) == 0, "%s: %s", c->table_id, c->seen);
-    CHECK(route->blackhole || !is_right(t, region, table, c->seen), "%s: %s", c->table_id, c->seen);
-    (void)snprintf(route->attachment_id, AWS_ID_MAX, "%s", c->target);
+    CHECK(!route->propagated, "%s", l->container);
+    CHECK(route->blackhole ||
+              !(transit ? is_right : is_right_of_vpc)(t, region, table, route->target),
+          "%s: %s", l->container, route->target);
+    (void)snprintf(route->target, sizeof(route->target), "%s", l->target);
     route->blackhole = false;
-}
-
-static void
-apply_vpc(struct truth *t, const struct takeover_plan_change *c)
-{
-    size_t region = region_of(t, c->region);
-    struct ec2_route_table *table = vpc_table_of(t, region, c->table_id);
-    struct ec2_route *route = NULL;
-
-    CHECK(table != NULL && !c->create, "%s", c->table_id);
-    route = vpc_route_of(table, &c->destination);
-    CHECK(route != NULL && strcmp(route->target, c->seen) == 0, "%s: %s", c->table_id, c->seen);
-    CHECK(route->blackhole || !is_right_of_vpc(t, region, table, c->seen), "%s: %s", c->table_id,
-          c->seen);
-    (void)snprintf(route->target, sizeof(route->target), "%s", c->target);
-    route->blackhole = false;
-}
-
-static void
-apply(struct truth *t, const struct takeover_plan *p)
-{
-    for (size_t i = 0; i < p->n_changes; i++) {
-        const struct takeover_plan_change *c = &p->changes[i];
-
-        CHECK(!addr_equal(&c->destination, &t->destinations[2]), "%s", c->table_id);
-        for (size_t k = 0; k < i; k++) {
-            CHECK(strcmp(c->table_id, p->changes[k].table_id) != 0 ||
-                      !addr_equal(&c->destination, &p->changes[k].destination),
-                  "%s twice", c->table_id);
-        }
-        if (c->transit) {
-            apply_transit(t, c);
-        } else {
-            apply_vpc(t, c);
-        }
-    }
-    seen.changes += p->n_changes;
 }
 
 /* Check that each route of a region has the right target, if there is a known path. */
@@ -723,7 +676,7 @@ check_routes(const struct truth *t, size_t region, const struct addr *d)
 
     for (size_t i = 0; i < r->vpc_tables.n; i++) {
         const struct ec2_route_table *table = &r->vpc_tables.tables[i];
-        const struct ec2_route *route = vpc_route_of(table, d);
+        const struct ec2_route *route = ec2_find_route(table, d);
 
         if (route != NULL &&
             (is_of_node(t, region, table) || vpc_distance(t, region, table->vpc_id, true) < FAR)) {
@@ -731,32 +684,25 @@ check_routes(const struct truth *t, size_t region, const struct addr *d)
                   table->id);
         }
     }
-    for (size_t i = 0; i < r->n_tables; i++) {
-        const struct tgw_route *route = route_of(&r->tables[i], d);
+    for (size_t i = 0; i < r->tgw_tables.n; i++) {
+        const struct ec2_route *route = ec2_find_route(&r->tgw_tables.tables[i], d);
 
         if (route != NULL && !route->propagated &&
-            gateway_distance(t, gateway_of(t, r->tables[i].tgw_id), true) < FAR) {
-            CHECK(!route->blackhole && is_right(t, region, &r->tables[i], route->attachment_id),
-                  "%s", r->tables[i].id);
+            gateway_distance(t, gateway_of(t, r->tgw_tables.tables[i].tgw_id), true) < FAR) {
+            CHECK(!route->blackhole && is_right(t, region, &r->tgw_tables.tables[i], route->target),
+                  "%s", r->tgw_tables.tables[i].id);
         }
     }
 }
 
-static bool
-is_of_each_destination(enum takeover_plan_kind kind)
-{
-    return kind == TAKEOVER_PLAN_NO_NODE_ROUTE || kind == TAKEOVER_PLAN_NO_ROUTE ||
-           kind == TAKEOVER_PLAN_PROPAGATED || kind == TAKEOVER_PLAN_LOST_ROUTE;
-}
-
-static const struct takeover_plan_problem *
-find_problem(const struct takeover_plan *p, const char *object, const struct addr *d)
+static const struct problem *
+find_problem(const struct plan *p, const char *object, const struct addr *d)
 {
     for (size_t i = 0; i < p->n_problems; i++) {
-        const struct takeover_plan_problem *problem = &p->problems[i];
+        const struct problem *problem = &p->problems[i];
 
         if (strcmp(problem->object, object) == 0 &&
-            (!is_of_each_destination(problem->kind) || addr_equal(&problem->destination, d))) {
+            (problem->destination.family == 0 || addr_equal(&problem->destination, d))) {
             return problem;
         }
     }
@@ -778,7 +724,7 @@ is_unassociated(const struct truth *t, size_t region, const char *id)
 
 /* Check that there is no path, and that the problem names both TGWs and their regions. */
 static bool
-is_correct_missing_peering(const struct truth *t, const struct takeover_plan_problem *p)
+is_correct_missing_peering(const struct truth *t, const struct problem *p)
 {
     size_t from = gateway_of(t, p->object);
 
@@ -793,58 +739,56 @@ is_correct_missing_peering(const struct truth *t, const struct takeover_plan_pro
 }
 
 static bool
-is_correct(const struct truth *t, const struct takeover_plan_problem *p)
+is_correct(const struct truth *t, const struct problem *p)
 {
     size_t region = region_of(t, p->region);
-    const struct tgw_table *table = table_of(t, region, p->object);
-    const struct tgw_route *route = table != NULL ? route_of(table, &p->destination) : NULL;
+    const struct ec2_route_table *table = table_of(t, region, p->object);
+    const struct ec2_route *route = table != NULL ? ec2_find_route(table, &p->destination) : NULL;
 
     switch (p->kind) {
-    case TAKEOVER_PLAN_NO_NODE_ROUTE:
+    case NO_NODE_ROUTE:
         for (size_t i = 0; i < t->w.regions[0].vpc_tables.n; i++) {
             const struct ec2_route_table *of_vpc = &t->w.regions[0].vpc_tables.tables[i];
 
-            if (is_of_node(t, 0, of_vpc) && vpc_route_of(of_vpc, &p->destination) != NULL) {
+            if (is_of_node(t, 0, of_vpc) && ec2_find_route(of_vpc, &p->destination) != NULL) {
                 return false;
             }
         }
         return region == 0;
-    case TAKEOVER_PLAN_LOST_ROUTE:
-        return vpc_route_of(vpc_table_of(t, region, p->object), &p->destination) == NULL;
-    case TAKEOVER_PLAN_NO_ROUTE:
-        return !t->in.create && table != NULL && route == NULL;
-    case TAKEOVER_PLAN_PROPAGATED:
+    case NO_ROUTE:
+        return !t->create && table != NULL && route == NULL;
+    case PROPAGATED:
         return route != NULL && route->propagated;
-    case TAKEOVER_PLAN_NOT_ATTACHED:
+    case NOT_ATTACHED:
         return !is_attached(t, region, p->object, GATEWAYS);
-    case TAKEOVER_PLAN_NOT_ASSOCIATED:
+    case NOT_ASSOCIATED:
         return is_unassociated(t, region, p->object);
-    case TAKEOVER_PLAN_UNREADABLE:
-    case TAKEOVER_PLAN_HIDDEN:
+    case HIDDEN: /* a VPC's route leads to a TGW, but the VPC is attached to none */
+        return t->gateway_region[gateway_of(t, p->object)] == region;
+    case KINDS:
         return false;
-    case TAKEOVER_PLAN_NO_PATH:
+    case NO_PATH:
         return is_correct_missing_peering(t, p);
     }
     return false;
 }
 
 static void
-check_problems(const struct truth *t, const struct takeover_plan *p)
+check_problems(const struct truth *t, const struct plan *p)
 {
     for (size_t i = 0; i < p->n_problems; i++) {
-        const struct takeover_plan_problem *a = &p->problems[i];
+        const struct problem *a = &p->problems[i];
 
         CHECK(is_correct(t, a), "%s: %s", a->region, a->text);
         seen.problems[a->kind]++;
         for (size_t k = 0; k < i; k++) {
-            const struct takeover_plan_problem *b = &p->problems[k];
+            const struct problem *b = &p->problems[k];
 
             CHECK(a->kind != b->kind || strcmp(a->region, b->region) != 0 ||
                       strcmp(a->object, b->object) != 0 ||
-                      (is_of_each_destination(a->kind) &&
-                       !addr_equal(&a->destination, &b->destination)),
+                      (a->destination.family != 0 && !addr_equal(&a->destination, &b->destination)),
                   "twice: %s", a->text);
-            CHECK(a->kind != TAKEOVER_PLAN_NO_PATH || b->kind != TAKEOVER_PLAN_NO_PATH ||
+            CHECK(a->kind != NO_PATH || b->kind != NO_PATH ||
                       t->distance[1][gateway_of(t, a->object)][gateway_of(t, b->object)] == FAR,
                   "twice: %s / %s", a->text, b->text);
         }
@@ -853,7 +797,7 @@ check_problems(const struct truth *t, const struct takeover_plan *p)
 
 /* Whether the plan has a problem for a place on the path of a packet. */
 static bool
-is_reported(const struct takeover_plan *p, const struct walk *walk, const struct addr *d)
+is_reported(const struct plan *p, const struct walk *walk, const struct addr *d)
 {
     for (size_t i = 0; i < walk->n_places; i++) {
         if (find_problem(p, walk->places[i], d) != NULL) {
@@ -865,10 +809,10 @@ is_reported(const struct takeover_plan *p, const struct walk *walk, const struct
 
 /* Whether the plan reports a missing peering for the TGWs that are connected with this one. */
 static bool
-is_peering_reported(const struct truth *t, const struct takeover_plan *p, size_t gateway)
+is_peering_reported(const struct truth *t, const struct plan *p, size_t gateway)
 {
     for (size_t i = 0; i < p->n_problems; i++) {
-        if (p->problems[i].kind == TAKEOVER_PLAN_NO_PATH &&
+        if (p->problems[i].kind == NO_PATH &&
             t->distance[0][gateway][gateway_of(t, p->problems[i].object)] < FAR) {
             return true;
         }
@@ -878,8 +822,8 @@ is_peering_reported(const struct truth *t, const struct takeover_plan *p, size_t
 
 /* \param[in] distance  of the client, over the peerings that a reachable region shows */
 static void
-check_client(const struct takeover_plan *p, const char *name, const struct walk *walk,
-             unsigned distance, const struct addr *d)
+check_client(const struct plan *p, const char *name, const struct walk *walk, unsigned distance,
+             const struct addr *d)
 {
     seen.clients++;
     if (walk->end == REACHED) {
@@ -910,10 +854,11 @@ is_any_region_unreachable(const struct truth *t)
 
 /* Check that the plan reports why a client has no path, unless a region is unreachable. */
 static void
-check_without_path(const struct truth *t, const struct takeover_plan *p, size_t region,
-                   const char *vpc_id)
+check_without_path(const struct truth *t, const struct plan *p, size_t region, const char *vpc_id,
+                   const char *target)
 {
-    bool reported = find_problem(p, t->vpc_id[0], &t->destinations[0]) != NULL ||
+    bool reported = find_problem(p, target, &t->destinations[0]) != NULL ||
+                    find_problem(p, t->vpc_id[0], &t->destinations[0]) != NULL ||
                     find_problem(p, vpc_id, &t->destinations[0]) != NULL;
 
     for (size_t gateway = 0; gateway < t->n_gateways; gateway++) {
@@ -924,8 +869,7 @@ check_without_path(const struct truth *t, const struct takeover_plan *p, size_t 
 }
 
 static void
-check_clients(const struct truth *t, const struct takeover_plan *p, size_t region,
-              const struct addr *d)
+check_clients(const struct truth *t, const struct plan *p, size_t region, const struct addr *d)
 {
     const struct tgw_region *r = &t->w.regions[region];
 
@@ -933,21 +877,21 @@ check_clients(const struct truth *t, const struct takeover_plan *p, size_t regio
         const struct ec2_route_table *table = &r->vpc_tables.tables[i];
         struct walk walk = {0};
 
-        if (vpc_route_of(table, d) != NULL && !is_of_node(t, region, table)) {
+        if (ec2_find_route(table, d) != NULL && !is_of_node(t, region, table)) {
             unsigned distance = vpc_distance(t, region, table->vpc_id, true);
 
             walk = walk_from_vpc(t, region, table, d);
             check_client(p, table->id, &walk, distance, d);
             if (distance == FAR) {
-                check_without_path(t, p, region, table->vpc_id);
+                check_without_path(t, p, region, table->vpc_id, ec2_find_route(table, d)->target);
             }
         }
     }
     for (size_t i = 0; i < r->n_attachments; i++) {
         const struct tgw_attachment *a = &r->attachments[i];
-        const struct tgw_table *table = table_of(t, region, a->table_id);
+        const struct ec2_route_table *table = table_of(t, region, a->table_id);
 
-        if (a->kind == TGW_OTHER && table != NULL && route_of(table, d) != NULL) {
+        if (a->kind == TGW_OTHER && table != NULL && ec2_find_route(table, d) != NULL) {
             size_t gateway = gateway_of(t, a->tgw_id);
             struct walk walk = walk_from(t, gateway, a, d);
 
@@ -956,55 +900,51 @@ check_clients(const struct truth *t, const struct takeover_plan *p, size_t regio
     }
 }
 
-/* Check that a second plan, after the first one was carried out, has no changes. */
+/* Check that a second plan, after the first one was carried out, has no writes. */
 static void
-check_second_plan(const struct truth *t, const struct takeover_plan *first)
+check_second_plan(const struct truth *t, struct plan *p)
 {
-    struct takeover_plan p = {0};
-    char text[ERR_TEXT_MAX];
-    bool here = false;
+    size_t n_problems = p->n_problems;
+    struct err why = {0};
 
-    assert_int_equal(takeover_plan_make(&t->in, &p), 0);
-    CHECK(p.n_changes == 0, "%zu changes, first %s", p.n_changes, p.changes[0].table_id);
-    CHECK(p.n_problems == first->n_problems, "%zu and %zu", p.n_problems, first->n_problems);
-    CHECK(p.n_dead == 0 && p.n_others == 0, "%zu, %zu", p.n_dead, p.n_others);
-    here =
-        takeover_plan_others_state(&p, text) == OCF_ACTIVE && takeover_plan_state(&p) == OCF_ACTIVE;
-    CHECK(here == (p.n_problems == 0 && !is_any_region_unreachable(t)), "%s / %s", text,
-          p.regions[p.own].text);
-    takeover_plan_done(&p);
+    make_plan(t, p);
+    for (size_t i = 0; i < t->w.n; i++) {
+        CHECK(plan_count(&p->made.ctx, &p->made.t.regions[i]).to_write == 0, "region %zu", i);
+    }
+    CHECK(p->n_problems == n_problems, "%zu and %zu", p->n_problems, n_problems);
+    CHECK((link_state(&p->made.ctx, &why) == OCF_ACTIVE) == (n_problems == 0), "%s", why.text);
 }
 
 static void
 check_network(unsigned seed)
 {
     static struct truth t;
+    static struct plan p;
+    const struct links *links = &p.made.ctx.links;
     unsigned state = seed;
-    struct takeover_plan p = {0};
 
     current_seed = seed;
     make_network(&t, &state);
-    assert_int_equal(takeover_plan_make(&t.in, &p), 0);
-    apply(&t, &p);
+    make_plan(&t, &p);
+    for (size_t i = 0; i < links->n; i++) {
+        if (links->items[i].fit != LINK_RIGHT && !links->items[i].manual) {
+            apply(&t, &links->items[i]);
+        }
+    }
     check_problems(&t, &p);
     for (size_t i = 0; i < t.w.n; i++) {
-        for (size_t k = 0; k < t.in.n_destinations && !t.unreachable[i]; k++) {
+        for (size_t k = 0; k < p.made.t.vip.addresses.n && !t.unreachable[i]; k++) {
             check_routes(&t, i, &t.destinations[k]);
             check_clients(&t, &p, i, &t.destinations[k]);
         }
     }
-    for (size_t i = 0; i < t.lost.n; i++) {
-        CHECK(find_problem(&p, t.lost.items[i].table_id, &t.destinations[0]) != NULL,
-              "the lost route of %s is not reported", t.lost.items[i].table_id);
-    }
     check_second_plan(&t, &p);
-    takeover_plan_done(&p);
-    route_history_done(&t.lost);
+    link_clear(&p.made.ctx);
     seen.networks++;
 }
 
 static void
-takeover_plan_make_random_networks(void **state)
+plan_make_random_networks(void **state)
 {
     const char *text = getenv("OCF_AWS_SEED");
     unsigned seed = 0;
@@ -1028,8 +968,7 @@ takeover_plan_make_random_networks(void **state)
     assert_true(seen.creations > NETWORKS / 4);
     for (size_t i = 0; i < ARRAY_LEN(seen.problems); i++) {
         print_message("problems of kind %zu: %zu\n", i, seen.problems[i]);
-        assert_true(seen.problems[i] > 100 || i == TAKEOVER_PLAN_UNREADABLE ||
-                    i == TAKEOVER_PLAN_HIDDEN);
+        assert_true(seen.problems[i] > 100);
     }
 }
 
@@ -1037,7 +976,7 @@ int
 main(void)
 {
     static const struct CMUnitTest tests[] = {
-        cmocka_unit_test(takeover_plan_make_random_networks),
+        cmocka_unit_test(plan_make_random_networks),
     };
 
     return cmocka_run_group_tests_name("plan_random", tests, NULL, NULL);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 #include "tests/fake_instance.h"
 
-#include "../preflight.h"
+#include "../return_path.h"
 #include "network.h"
 
 /* A node in Tokyo, a client in Osaka, and a TGW in each. */
@@ -64,8 +64,8 @@ make_network(struct network *w)
     (void)network_add_attachment(w, tokyo, PEER, TGW_T, TGW_PEERING, TGW_O, TGW_RTB_T);
     (void)network_add_attachment(w, osaka, ATTACH_O, TGW_O, TGW_VPC, VPC_O, TGW_RTB_O);
     (void)network_add_attachment(w, osaka, PEER, TGW_O, TGW_PEERING, TGW_T, TGW_RTB_O);
-    (void)network_add_vpc_route(network_add_vpc_table(w, tokyo, RTB_T, FAKE_VPC), &vip, FAKE_ENI);
-    (void)network_add_vpc_route(network_add_vpc_table(w, osaka, RTB_O, VPC_O), &vip, TGW_O);
+    (void)network_add_route(network_add_vpc_table(w, tokyo, RTB_T, FAKE_VPC), &vip, FAKE_ENI);
+    (void)network_add_route(network_add_vpc_table(w, osaka, RTB_O, VPC_O), &vip, TGW_O);
 }
 
 /* Write the findings into `output`, and the exit code of the worst one into *ret_code. */
@@ -83,19 +83,19 @@ preflight(struct fake *f, struct network *w, char output[4096], int *ret_code)
     sessions[1].region = OSAKA;
     for (size_t i = 0; i < w->n; i++) {
         t.regions[i] = w->regions[i];
-        t.sessions[i] = t.tgw_sessions[i] = &sessions[i];
+        t.regions[i].session = t.regions[i].tgw_session = &sessions[i];
     }
     assert_true(addr_parse("10.1.0.10", &t.vip.addresses.items[0]));
     fake_instance_init(f, &ctx, &agent);
     ctx.operation = OCF_OP_VALIDATE;
     fake_instance_stderr_begin(&caught);
-    preflight_return_paths(&ctx, &t);
+    return_path_check(&ctx, &t);
     fake_instance_stderr_end(&caught, output, 4096);
     *ret_code = ctx.worst.exit_code;
 }
 
 static void
-preflight_return_paths_follows_the_path_to_each_client(void **state)
+return_path_check_follows_the_path_to_each_client(void **state)
 {
     static const struct {
         const char *name;
@@ -179,7 +179,7 @@ preflight_return_paths_follows_the_path_to_each_client(void **state)
 
 /* A subnet without a route table of its own uses the main table of the VPC. */
 static void
-preflight_return_paths_uses_the_main_table(void **state)
+return_path_check_uses_the_main_table(void **state)
 {
     struct fake *f = *state;
     struct network w;
@@ -199,7 +199,7 @@ preflight_return_paths_uses_the_main_table(void **state)
 }
 
 static void
-preflight_return_paths_without_clients_sends_no_request(void **state)
+return_path_check_without_clients_sends_no_request(void **state)
 {
     struct fake *f = *state;
     struct network w;
@@ -212,7 +212,7 @@ preflight_return_paths_without_clients_sends_no_request(void **state)
     assert_int_equal(f->n_requests, 0);
     assert_string_equal(output, "");
     make_network(&w);
-    w.regions[1].answered = false; /* the preflight reports that itself */
+    w.regions[1] = (struct tgw_region){.name = OSAKA}; /* the preflight reports that itself */
     preflight(f, &w, output, &code);
     assert_int_equal(f->n_requests, 0);
     assert_string_equal(output, "");
@@ -220,7 +220,7 @@ preflight_return_paths_without_clients_sends_no_request(void **state)
 
 /* A failed request is a finding, and does not stop the check. */
 static void
-preflight_return_paths_reports_failed_requests(void **state)
+return_path_check_reports_failed_requests(void **state)
 {
     static const char denied[] = FAKE_EC2_ERROR("UnauthorizedOperation", "m");
     struct fake *f = *state;
@@ -250,10 +250,10 @@ int
 main(void)
 {
     static const struct CMUnitTest tests[] = {
-        FAKE_TEST(preflight_return_paths_follows_the_path_to_each_client),
-        FAKE_TEST(preflight_return_paths_uses_the_main_table),
-        FAKE_TEST(preflight_return_paths_without_clients_sends_no_request),
-        FAKE_TEST(preflight_return_paths_reports_failed_requests),
+        FAKE_TEST(return_path_check_follows_the_path_to_each_client),
+        FAKE_TEST(return_path_check_uses_the_main_table),
+        FAKE_TEST(return_path_check_without_clients_sends_no_request),
+        FAKE_TEST(return_path_check_reports_failed_requests),
     };
 
     return cmocka_run_group_tests_name("return_path", tests, NULL, NULL);

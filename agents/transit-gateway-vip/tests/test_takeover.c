@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 #include "tests/fake_instance.h"
 
-#include "../preflight.h"
+#include "../lost_regions.h"
 #include "../takeover.h"
 
 /*
@@ -124,7 +124,8 @@
 #define TOKYO_LEADS_FIRST(eni, attachment)                                                         \
     GIVES_ONCE(TOKYO, "DescribeRouteTables", TO_ENI(eni)),                                         \
         GIVES_ONCE(TOKYO, "SearchTransitGatewayRoutes", ROUTE(attachment))
-#define TOKYO_IS_OURS TOKYO_LEADS(FAKE_ENI, ATTACH_T)
+#define TOKYO_IS_OURS  TOKYO_LEADS(FAKE_ENI, ATTACH_T)
+#define TOKYO_IS_RIGHT TOKYO_IS, TOKYO_IS_OURS
 #define OSAKA_LEADS(attachment)                                                                    \
     GIVES(OSAKA, "DescribeRouteTables", TO_TGW(RTB_O, VPC_O, TGW_O)),                              \
         GIVES(OSAKA, "SearchTransitGatewayRoutes", ROUTE(attachment))
@@ -143,7 +144,7 @@ struct action {
     size_t first_request; /* index of this action's first request */
     struct ocf_ctx ctx;
     struct takeover t;
-    struct err e;
+    struct err e;      /* after a probe, the text includes the advice */
     char output[4096]; /* what start() and repair() have written to stderr */
 };
 
@@ -151,7 +152,8 @@ struct action {
 static void
 begin_action(struct action *a, void **state, enum ocf_operation operation)
 {
-    static const struct ocf_agent agent = {.metadata = {.name = "transit-gateway-vip"}};
+    static const struct ocf_agent agent = {.metadata = {.name = "transit-gateway-vip"},
+                                           .links = &takeover_links};
     struct fake *f = *state;
 
     *a = (struct action){
@@ -159,6 +161,7 @@ begin_action(struct action *a, void **state, enum ocf_operation operation)
     assert_true(addr_parse("10.1.0.10", &a->t.vip.addresses.items[a->t.vip.addresses.n++]));
     fake_instance_init(f, &a->ctx, &agent);
     a->ctx.operation = operation;
+    a->ctx.params = &a->t;
     f->n_rules = 0;
     memset(f->used, 0, sizeof(f->used));
     FAKE_SCRIPT(f, {.method = "PUT", .times = FAKE_ALWAYS, .status = 200, .answer = "imds-token"},
@@ -179,29 +182,44 @@ begin_action(struct action *a, void **state, enum ocf_operation operation)
 static void
 end_action(struct action *a)
 {
-    takeover_done(&a->t);
+    takeover_done(&a->ctx);
     fake_instance_done(&a->ctx);
 }
 
 #define ACTION OCF_CLEANUP(end_action) struct action
 
 static enum ocf_state
+look(struct action *a, bool writes_deferred)
+{
+    struct ocf_probe p = {.local = OCF_ACTIVE};
+
+    takeover_probe(&a->ctx, &p);
+    if (writes_deferred) {
+        lost_regions_write_deferred(&a->ctx, &p);
+    }
+    a->e = p.why;
+    (void)result_join(p.why.text, p.why.advice, a->e.text, sizeof(a->e.text));
+    return p.state;
+}
+
+static enum ocf_state
 probe(struct action *a)
 {
-    return takeover_probe(&a->ctx, &a->t, &a->e);
+    return look(a, false);
 }
 
 static enum ocf_state
 monitor(struct action *a)
 {
-    return takeover_write_deferred(&a->ctx, &a->t, probe(a), &a->e);
+    return look(a, true);
 }
 
 /* Return 0 if all writes were accepted, else the error. */
 static int
 acquire(struct action *a)
 {
-    return takeover_acquire(&a->ctx, &a->t, false, &a->e) > OCF_ACQUIRE_ACCEPTED ? a->e.code : 0;
+    TRY(takeover_check(&a->ctx, &a->e));
+    return takeover_acquire(&a->ctx, false, &a->e) > OCF_ACQUIRE_ACCEPTED ? a->e.code : 0;
 }
 
 /* A start as the framework does it: probe, acquire, probe. */
@@ -286,26 +304,23 @@ batch_of(const struct action *a, const char *region, const char *action, bool la
     return batch;
 }
 
+/* Write the file of deferred writes, as all releases do. */
 static void
 store(struct action *a, const char *lines)
 {
-    OCF_CLEANUP(deferred_done) struct deferred_writes p = {0};
-    struct err e = {0};
+    OCF_BUF struct buf text = BUF_INIT(4096);
 
-    assert_int_equal(deferred_parse(lines, &p), 0);
-    assert_int_equal(deferred_store(&a->ctx, &p, &e), 0);
+    buf_adds(&text, lines);
+    ocf_entry_put(&a->ctx, "pending", &text);
 }
 
+/* "": there is no file. */
 static void
 assert_deferred(struct action *a, const char *lines)
 {
-    OCF_CLEANUP(deferred_done) struct deferred_writes p = {0};
     OCF_BUF struct buf text = BUF_INIT(4096);
-    struct err e = {0};
 
-    assert_int_equal(deferred_load(&a->ctx, &p, &e), 0);
-    assert_false(p.all_regions);
-    assert_int_equal(deferred_format(&p, &text), 0);
+    assert_int_equal(ocf_entry_get(&a->ctx, "pending", &text), lines[0] != '\0');
     assert_string_equal(buf_str(&text), lines);
 }
 
@@ -317,8 +332,8 @@ takeover_start_own_region_first_in_four_and_three_round_trips(void **state)
     ACTION a;
 
     begin_action(&a, state, OCF_OP_START);
-    FAKE_SCRIPT(a.f, TOKYO_LEADS_FIRST(FAKE_ANOTHER, PEER_TO), TOKYO_IS, TOKYO_IS_OURS,
-                TAKES_WRITES(TOKYO), OSAKA_IS_LAST, OSAKA_LEADS(ATTACH_O), TAKES_WRITES(OSAKA));
+    FAKE_SCRIPT(a.f, TOKYO_LEADS_FIRST(FAKE_ANOTHER, PEER_TO), TOKYO_IS_RIGHT, TAKES_WRITES(TOKYO),
+                OSAKA_IS_LAST, OSAKA_LEADS(ATTACH_O), TAKES_WRITES(OSAKA));
     assert_int_equal(start(&a), 0);
     assert_string_equal(a.output, "");
     assert_int_equal(n_round_trips(&a, TOKYO), 4);
@@ -339,7 +354,7 @@ takeover_start_writes_nothing_if_all_routes_are_right(void **state)
     ACTION a;
 
     begin_action(&a, state, OCF_OP_START);
-    FAKE_SCRIPT(a.f, TOKYO_IS, TOKYO_IS_OURS, OSAKA_IS_LAST, OSAKA_LEADS(PEER_TO));
+    FAKE_SCRIPT(a.f, TOKYO_IS_RIGHT, OSAKA_IS_LAST, OSAKA_LEADS(PEER_TO));
     assert_int_equal(probe(&a), OCF_DEGRADED);
     assert_string_equal(a.e.text, OSAKA ": routes not read yet");
     assert_int_equal(n_with(&a, OSAKA), 0);
@@ -371,30 +386,13 @@ takeover_start_defers_an_unreachable_region_after_one_attempt(void **state)
     ACTION a;
 
     begin_action(&a, state, OCF_OP_START);
-    FAKE_SCRIPT(a.f, TOKYO_LEADS_FIRST(FAKE_ANOTHER, PEER_TO), TOKYO_IS, TOKYO_IS_OURS,
-                TAKES_WRITES(TOKYO), HANGS(OSAKA));
+    FAKE_SCRIPT(a.f, TOKYO_LEADS_FIRST(FAKE_ANOTHER, PEER_TO), TOKYO_IS_RIGHT, TAKES_WRITES(TOKYO),
+                HANGS(OSAKA));
     assert_int_equal(start(&a), 0);
     assert_int_equal(deadline_left_ms(a.ctx.deadline), 30000 - 5000);
     assert_begins(a.output, "WARNING: " OSAKA " not updated: ");
     assert_deferred(&a, "*\n" OSAKA "\n");
     assert_int_equal(n_round_trips(&a, OSAKA), 1);
-}
-
-/*
- * Another node may have been active since an earlier start of this one, and may have written the
- * whole region. So the new start must defer all of the region, not only the older deferred writes.
- */
-static void
-takeover_start_defers_all_of_an_unreachable_region_despite_older_deferred_writes(void **state)
-{
-    ACTION a;
-
-    begin_action(&a, state, OCF_OP_START);
-    store(&a, OSAKA_ROUTE(ELSEWHERE));
-    FAKE_SCRIPT(a.f, TOKYO_LEADS_FIRST(FAKE_ANOTHER, PEER_TO), TOKYO_IS, TOKYO_IS_OURS,
-                TAKES_WRITES(TOKYO), HANGS(OSAKA));
-    assert_int_equal(start(&a), 0);
-    assert_deferred(&a, "*\n" OSAKA "\n");
 }
 
 /*
@@ -420,7 +418,7 @@ takeover_defers_a_region_whose_path_depends_on_an_unreachable_one(void **state)
 
         begin_action(&a, state, operations[i]);
         a.t.named_regions = (struct param_ids){.items = {OSAKA, SINGAPORE}, .n = 2};
-        FAKE_SCRIPT(a.f, TOKYO_IS, TOKYO_IS_OURS, HANGS(OSAKA), SINGAPORE_IS_BEHIND_OSAKA,
+        FAKE_SCRIPT(a.f, TOKYO_IS_RIGHT, HANGS(OSAKA), SINGAPORE_IS_BEHIND_OSAKA,
                     SINGAPORE_LEADS(ATTACH_S));
         if (operations[i] == OCF_OP_START) {
             assert_int_equal(start(&a), 0);
@@ -459,7 +457,7 @@ takeover_start_defers_failed_writes(void **state)
 
         print_message("  %s\n", cases[i].name);
         begin_action(&a, state, OCF_OP_START);
-        FAKE_SCRIPT(a.f, TOKYO_LEADS_FIRST(FAKE_ANOTHER, PEER_TO), TOKYO_IS, TOKYO_IS_OURS,
+        FAKE_SCRIPT(a.f, TOKYO_LEADS_FIRST(FAKE_ANOTHER, PEER_TO), TOKYO_IS_RIGHT,
                     TAKES_WRITES(TOKYO), OSAKA_IS_LAST, OSAKA_LEADS(ATTACH_O));
         fake_script(a.f, &cases[i].rule, 1);
         assert_int_equal(start(&a), 0);
@@ -469,13 +467,52 @@ takeover_start_defers_failed_writes(void **state)
     }
 }
 
+/* Only the routes of the node's VPC are written again. Its own region decides the result. */
+static void
+takeover_start_writes_other_regions_after_a_failed_rewrite(void **state)
+{
+    static const struct {
+        struct fake_rule answer;
+        enum ocf_acquired result;
+    } cases[] = {
+        {{AT(TOKYO), .body = "Action=ReplaceRoute&", .status = 200, .answer = "<R/>"},
+         OCF_ACQUIRE_ACCEPTED},
+        {{AT(TOKYO), .body = "Action=ReplaceRoute&", DENIED}, OCF_ACQUIRE_NOTHING},
+        {{AT(TOKYO), .body = "Action=ReplaceRoute&", .takes_ms = 60000},
+         OCF_ACQUIRE_REWRITE_UNCONFIRMED},
+    };
+
+    for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+        ACTION a;
+
+        begin_action(&a, state, OCF_OP_START);
+        FAKE_SCRIPT(a.f, cases[i].answer, TOKYO_IS_RIGHT, OSAKA_IS_LAST, OSAKA_LEADS(ATTACH_O),
+                    TAKES_WRITES(OSAKA));
+        assert_int_equal(probe(&a), OCF_DEGRADED);
+        assert_int_equal(takeover_acquire(&a.ctx, true, &a.e), cases[i].result);
+        assert_int_equal(n_with(&a, "Action=Replace"), 2);
+        assert_int_equal(n_with(&a, "TransitGatewayAttachmentId=" PEER_TO), 1);
+    }
+}
+
+static void
+takeover_start_ends_by_a_signal_while_it_writes_another_region(void **state)
+{
+    ACTION a;
+
+    begin_action(&a, state, OCF_OP_START);
+    FAKE_SCRIPT(a.f, TOKYO_IS_RIGHT, OSAKA_IS_LAST, OSAKA_LEADS(ATTACH_O),
+                {AT(OSAKA), .body = "Action=Replace", .given_up = -ERR_CANCELLED});
+    assert_int_equal(start(&a), -ERR_CANCELLED);
+}
+
 static void
 takeover_start_warns_if_it_may_not_read_another_region(void **state)
 {
     ACTION a;
 
     begin_action(&a, state, OCF_OP_START);
-    FAKE_SCRIPT(a.f, TOKYO_IS, TOKYO_IS_OURS, {AT(OSAKA), .times = FAKE_ALWAYS, DENIED});
+    FAKE_SCRIPT(a.f, TOKYO_IS_RIGHT, {AT(OSAKA), .times = FAKE_ALWAYS, DENIED});
     assert_int_equal(start(&a), 0);
     assert_non_null(strstr(a.output, OSAKA " not updated: IAM denies ec2:Describe"));
     assert_non_null(strstr(a.output, "allow it in the IAM policy"));
@@ -490,10 +527,9 @@ takeover_start_fails_if_a_write_in_its_own_region_fails(void **state)
         int code;
         const char *text;
     } cases[] = {
-        {"route of the VPC", "Action=ReplaceRoute&", -ERR_DENIED,
-         TOKYO ": " RTB_T " (1 of 1 routes failed): "},
+        {"route of the VPC", "Action=ReplaceRoute&", -ERR_DENIED, TOKYO ": " RTB_T ": "},
         {"route of the TGW", "Action=ReplaceTransitGatewayRoute&", -ERR_DENIED,
-         TOKYO ": " TGW_RTB_T " (1 of 1 routes failed): "},
+         TOKYO ": " TGW_RTB_T ": "},
     };
 
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
@@ -521,11 +557,11 @@ takeover_start_without_a_route_in_its_vpc_shows_the_command(void **state)
     FAKE_SCRIPT(a.f, TOKYO_IS, GIVES(TOKYO, "DescribeRouteTables", VPC_TABLES("")),
                 GIVES(TOKYO, "SearchTransitGatewayRoutes", ROUTE(PEER_TO)));
     assert_int_equal(probe(&a), OCF_INACTIVE);
-    assert_int_equal(takeover_check(&a.t, &a.e), -ERR_PARAM_LOCAL);
+    assert_int_equal(takeover_check(&a.ctx, &a.e), -ERR_PARAM_LOCAL);
     assert_true(a.e.may_be_stale); /* the route may have been created a moment ago */
     assert_int_equal(start(&a), -ERR_PARAM_LOCAL);
     assert_begins(a.e.text, TOKYO ": ");
-    assert_non_null(strstr(a.e.text, "aws ec2 create-route --region " TOKYO));
+    assert_non_null(strstr(a.e.advice, "aws ec2 create-route --region " TOKYO));
     assert_int_equal(n_with(&a, "Action=Replace"), 0);
 }
 
@@ -553,7 +589,7 @@ takeover_start_finds_the_regions_behind_others(void **state)
     ACTION a;
 
     begin_action(&a, state, OCF_OP_START);
-    FAKE_SCRIPT(a.f, TOKYO_IS, TOKYO_IS_OURS, OSAKA_LEADS_ON, OSAKA_LEADS(PEER_TO), SINGAPORE_IS,
+    FAKE_SCRIPT(a.f, TOKYO_IS_RIGHT, OSAKA_LEADS_ON, OSAKA_LEADS(PEER_TO), SINGAPORE_IS,
                 SINGAPORE_LEADS(ATTACH_S), TAKES_WRITES(SINGAPORE));
     assert_int_equal(start(&a), 0);
     assert_int_equal(n_with(&a, "TransitGatewayAttachmentId=" PEER_OS), 1);
@@ -568,7 +604,7 @@ takeover_start_uses_only_the_named_regions(void **state)
 
     begin_action(&a, state, OCF_OP_START);
     a.t.named_regions = (struct param_ids){.items = {OSAKA}, .n = 1};
-    FAKE_SCRIPT(a.f, TOKYO_IS, TOKYO_IS_OURS, OSAKA_LEADS_ON, OSAKA_LEADS(PEER_TO));
+    FAKE_SCRIPT(a.f, TOKYO_IS_RIGHT, OSAKA_LEADS_ON, OSAKA_LEADS(PEER_TO));
     assert_int_equal(start(&a), 0);
     assert_true(n_with(&a, OSAKA) > 0);
     assert_int_equal(a.t.n_regions, 2); /* without Singapore */
@@ -631,7 +667,7 @@ takeover_monitor_needs_one_round_trip_with_a_cached_inventory(void **state)
 
         f->mono_ms += i == 2 ? REGION_CACHE_MAX_AGE_MS : 10000;
         begin_action(&a, state, OCF_OP_MONITOR);
-        FAKE_SCRIPT(a.f, TOKYO_IS, TOKYO_IS_OURS, OSAKA_IS_LAST, OSAKA_LEADS(PEER_TO));
+        FAKE_SCRIPT(a.f, TOKYO_IS_RIGHT, OSAKA_IS_LAST, OSAKA_LEADS(PEER_TO));
         assert_int_equal(monitor(&a), OCF_ACTIVE);
         assert_int_equal(n_round_trips(&a, TOKYO), i == 1 ? 1 : 2);
         assert_int_equal(n_round_trips(&a, OSAKA), i == 1 ? 1 : 2);
@@ -663,7 +699,7 @@ takeover_monitor_reads_the_inventory_after_a_problem(void **state)
                                       ATTACHMENT(PEER_TO, TGW_T, "peering", TGW_O, TGW_RTB_T))),
                 TOKYO_LEADS(FAKE_ENI, ELSEWHERE));
         }
-        FAKE_SCRIPT(a.f, TOKYO_IS, TOKYO_IS_OURS, OSAKA_IS_LAST, OSAKA_LEADS(PEER_TO));
+        FAKE_SCRIPT(a.f, TOKYO_IS_RIGHT, OSAKA_IS_LAST, OSAKA_LEADS(PEER_TO));
         assert_int_equal(monitor(&a), states[i]);
         assert_int_equal(n_round_trips(&a, TOKYO), trips[i]);
     }
@@ -710,7 +746,7 @@ takeover_monitor_reports_the_region_before_the_problem(void **state)
         if (cases[i].rules[0].url != NULL) {
             fake_script(a.f, cases[i].rules, 1);
         }
-        FAKE_SCRIPT(a.f, TOKYO_IS, TOKYO_IS_OURS, OSAKA_IS_LAST, OSAKA_LEADS(PEER_TO));
+        FAKE_SCRIPT(a.f, TOKYO_IS_RIGHT, OSAKA_IS_LAST, OSAKA_LEADS(PEER_TO));
         assert_int_equal(monitor(&a), cases[i].state);
         assert_begins(a.e.text, cases[i].text);
         assert_int_equal(n_with(&a, "Action=Replace"), 0);
@@ -726,7 +762,7 @@ takeover_monitor_knows_the_region_behind_an_unreachable_one(void **state)
     ACTION later;
 
     begin_action(&first, state, OCF_OP_MONITOR);
-    FAKE_SCRIPT(f, TOKYO_IS, TOKYO_IS_OURS, OSAKA_LEADS_ON, OSAKA_LEADS(PEER_TO), SINGAPORE_IS,
+    FAKE_SCRIPT(f, TOKYO_IS_RIGHT, OSAKA_LEADS_ON, OSAKA_LEADS(PEER_TO), SINGAPORE_IS,
                 SINGAPORE_LEADS(PEER_OS));
     assert_int_equal(monitor(&first), OCF_ACTIVE);
     assert_true(n_with(&first, SINGAPORE) > 0);
@@ -734,7 +770,7 @@ takeover_monitor_knows_the_region_behind_an_unreachable_one(void **state)
 
     f->mono_ms += REGION_CACHE_MAX_AGE_MS;
     begin_action(&later, state, OCF_OP_MONITOR);
-    FAKE_SCRIPT(f, TOKYO_IS, TOKYO_IS_OURS, HANGS(OSAKA), HANGS(SINGAPORE));
+    FAKE_SCRIPT(f, TOKYO_IS_RIGHT, HANGS(OSAKA), HANGS(SINGAPORE));
     assert_int_equal(monitor(&later), OCF_DEGRADED);
     assert_true(n_with(&later, SINGAPORE) > 0);
     assert_int_equal(later.t.cached_regions.n, 2);
@@ -764,15 +800,15 @@ takeover_monitor_drops_a_region_without_peerings(void **state)
     struct region_names after;
 
     begin_action(&a, state, OCF_OP_MONITOR);
-    region_cache_put_regions(&a.ctx, &before);
-    FAKE_SCRIPT(a.f, TOKYO_IS, TOKYO_IS_OURS, OSAKA_IS_LAST, OSAKA_LEADS(PEER_TO),
+    region_cache_put_names(&a.ctx, &before);
+    FAKE_SCRIPT(a.f, TOKYO_IS_RIGHT, OSAKA_IS_LAST, OSAKA_LEADS(PEER_TO),
                 GIVES(SINGAPORE, "DescribeTransitGatewayRouteTables",
                       "<R><transitGatewayRouteTables/></R>"),
                 GIVES(SINGAPORE, "DescribeTransitGatewayAttachments", ATTACHMENTS("")),
                 GIVES(SINGAPORE, "DescribeTransitGatewayPeeringAttachments", PEERINGS("")),
                 GIVES(SINGAPORE, "DescribeRouteTables", VPC_TABLES("")));
     assert_int_equal(monitor(&a), OCF_ACTIVE);
-    region_cache_get_regions(&a.ctx, &after);
+    after = region_cache_get_names(&a.ctx);
     assert_int_equal(after.n, 1);
     assert_string_equal(after.names[0], OSAKA);
 }
@@ -799,7 +835,7 @@ takeover_monitor_reports_a_lost_route(void **state)
 
         begin_action(&a, state, OCF_OP_MONITOR);
         fake_script(a.f, cases[i].osaka, cases[i].osaka[1].url == NULL ? 1 : 2);
-        FAKE_SCRIPT(a.f, TOKYO_IS, TOKYO_IS_OURS, OSAKA_IS_LAST);
+        FAKE_SCRIPT(a.f, TOKYO_IS_RIGHT, OSAKA_IS_LAST);
         assert_int_equal(monitor(&a), cases[i].state);
         assert_begins(a.e.text, cases[i].text);
     }
@@ -856,7 +892,7 @@ takeover_monitor_makes_only_deferred_writes(void **state)
         write.body = "Action=Replace";
         write.times = FAKE_ALWAYS;
         fake_script(a.f, &write, 1);
-        FAKE_SCRIPT(a.f, TOKYO_IS, TOKYO_IS_OURS, OSAKA_IS_LAST,
+        FAKE_SCRIPT(a.f, TOKYO_IS_RIGHT, OSAKA_IS_LAST,
                     GIVES(OSAKA, "DescribeRouteTables", TO_TGW(RTB_O, VPC_O, TGW_O)),
                     GIVES(OSAKA, "SearchTransitGatewayRoutes", cases[i].shows));
         assert_int_equal(monitor(&a), cases[i].state);
@@ -879,7 +915,7 @@ takeover_monitor_keeps_deferred_writes_of_an_unreachable_region(void **state)
 
         begin_action(&a, state, OCF_OP_MONITOR);
         store(&a, deferred[i]);
-        FAKE_SCRIPT(a.f, TOKYO_IS, TOKYO_IS_OURS, HANGS(OSAKA));
+        FAKE_SCRIPT(a.f, TOKYO_IS_RIGHT, HANGS(OSAKA));
         assert_int_equal(monitor(&a), OCF_DEGRADED);
         assert_begins(a.e.text, OSAKA ": ");
         assert_deferred(&a, deferred[i]);
@@ -887,42 +923,140 @@ takeover_monitor_keeps_deferred_writes_of_an_unreachable_region(void **state)
     }
 }
 
-/*
- * After a boot a node knows only the regions to which its own one leads. If one of them does not
- * answer, the regions behind it are deferred, too, and discovered when it answers.
- */
-static void
-takeover_monitor_writes_regions_behind_a_deferred_one(void **state)
-{
-    ACTION started;
-    ACTION first;
-    ACTION second;
-
-    begin_action(&started, state, OCF_OP_START);
-    FAKE_SCRIPT(started.f, TOKYO_IS, TOKYO_IS_OURS, HANGS(OSAKA));
-    assert_int_equal(start(&started), 0);
-    assert_deferred(&started, "*\n" OSAKA "\n");
-
-    /* Osaka answers and leads to Singapore, which does not answer and stays deferred. */
-    begin_action(&first, state, OCF_OP_MONITOR);
-    FAKE_SCRIPT(first.f, TOKYO_IS, TOKYO_IS_OURS, OSAKA_LEADS_ON, OSAKA_LEADS(ATTACH_O),
-                TAKES_WRITES(OSAKA), HANGS(SINGAPORE));
-    assert_int_equal(monitor(&first), OCF_DEGRADED);
-    assert_int_equal(n_with(&first, "TransitGatewayAttachmentId=" PEER_TO), 1);
-    assert_deferred(&first, "*\n" SINGAPORE "\n");
-
-    begin_action(&second, state, OCF_OP_MONITOR);
-    FAKE_SCRIPT(second.f, TOKYO_IS, TOKYO_IS_OURS, OSAKA_LEADS_ON, OSAKA_LEADS(PEER_TO),
-                SINGAPORE_IS, SINGAPORE_LEADS(ATTACH_S), TAKES_WRITES(SINGAPORE));
-    assert_int_equal(monitor(&second), OCF_ACTIVE);
-    assert_int_equal(n_with(&second, "TransitGatewayAttachmentId=" PEER_OS), 1);
-    assert_deferred(&second, "");
-}
-
 /* All regions answer. The routes of Osaka and Singapore are wrong, and can be replaced. */
 #define ALL_ANSWER                                                                                 \
-    TOKYO_IS, TOKYO_IS_OURS, OSAKA_LEADS_ON, OSAKA_LEADS(ATTACH_O), TAKES_WRITES(OSAKA),           \
-        SINGAPORE_IS, SINGAPORE_LEADS(ATTACH_S), TAKES_WRITES(SINGAPORE)
+    TOKYO_IS_RIGHT, OSAKA_LEADS_ON, OSAKA_LEADS(ATTACH_O), TAKES_WRITES(OSAKA), SINGAPORE_IS,      \
+        SINGAPORE_LEADS(ATTACH_S), TAKES_WRITES(SINGAPORE)
+
+#define TOKYO_DRIFTS TOKYO_IS, TOKYO_LEADS(FAKE_ENI, PEER_TO), TAKES_WRITES(TOKYO)
+#define ONLY_SINGAPORE_IS_LOST                                                                     \
+    OSAKA_LEADS_ON, OSAKA_LEADS(ATTACH_O), TAKES_WRITES(OSAKA), HANGS(SINGAPORE)
+#define GOES_ON NULL
+
+static void
+takeover_defers_and_writes_lost_regions(void **state)
+{
+    static const struct {
+        const char *name;
+        const char *before; /* the deferred writes; "-": no file; GOES_ON: after the last case */
+        enum { START, MONITOR, REPAIR } action;
+        struct fake_rule aws[24];
+        const char *reason;     /* how a monitor's reason begins; NULL: the resource is active */
+        const char *written[3]; /* the targets of all writes */
+        const char *after;
+    } cases[] = {
+        {"a start defers a whole region: another node may have written it since the older list",
+         OSAKA_ROUTE(ELSEWHERE),
+         START,
+         {TOKYO_IS_RIGHT, HANGS(OSAKA)},
+         .after = "*\n" OSAKA "\n"},
+        {"the region answers, and leads to another one that is lost",
+         GOES_ON,
+         MONITOR,
+         {TOKYO_IS_RIGHT, ONLY_SINGAPORE_IS_LOST},
+         SINGAPORE ": ",
+         {PEER_TO},
+         "*\n" SINGAPORE "\n"},
+        {"that one answers, too",
+         GOES_ON,
+         MONITOR,
+         {OSAKA_LEADS(PEER_TO), ALL_ANSWER},
+         NULL,
+         {PEER_OS},
+         ""},
+
+        {"a full disk: all other regions are deferred",
+         "",
+         MONITOR,
+         {TOKYO_IS_RIGHT, ONLY_SINGAPORE_IS_LOST},
+         SINGAPORE ": ",
+         {PEER_TO},
+         "*\n" SINGAPORE "\n"},
+        {"a full disk: so are those behind a lost one",
+         "",
+         MONITOR,
+         {TOKYO_IS_RIGHT, HANGS(OSAKA)},
+         OSAKA ": ",
+         .after = "*\n" OSAKA "\n"},
+        {"all of them answer", GOES_ON, MONITOR, {ALL_ANSWER}, NULL, {PEER_TO, PEER_OS}, ""},
+
+        {"a deferred region is read even if no known peering leads to it",
+         OSAKA "\n" SINGAPORE "\n",
+         MONITOR,
+         {TOKYO_IS_RIGHT, HANGS(OSAKA), HANGS(SINGAPORE)},
+         OSAKA ", " SINGAPORE ": ",
+         .after = OSAKA "\n" SINGAPORE "\n"},
+        {"a drift does not hide a lost region",
+         "-",
+         MONITOR,
+         {TOKYO_DRIFTS, HANGS(OSAKA)},
+         "no answer from " OSAKA "; " TOKYO ": " TGW_RTB_T " ",
+         .after = ""},
+        {"another node may be active in a lost region that was not deferred",
+         OSAKA "\n",
+         MONITOR,
+         {TOKYO_IS_RIGHT, ONLY_SINGAPORE_IS_LOST},
+         SINGAPORE ": ",
+         .after = OSAKA "\n"},
+
+        {"a repair defers no new region",
+         "-",
+         REPAIR,
+         {TOKYO_DRIFTS, HANGS(OSAKA)},
+         .written = {ATTACH_T},
+         ""},
+        {"a repair writes only its own region while one is lost",
+         "-",
+         REPAIR,
+         {TOKYO_DRIFTS, ONLY_SINGAPORE_IS_LOST},
+         .written = {ATTACH_T},
+         ""},
+        {"it keeps a deferred region then",
+         OSAKA "\n",
+         REPAIR,
+         {TOKYO_DRIFTS, ONLY_SINGAPORE_IS_LOST},
+         .written = {ATTACH_T},
+         OSAKA "\n"},
+        {"it keeps the region if it writes nothing",
+         OSAKA "\n",
+         REPAIR,
+         {TOKYO_IS_RIGHT, ONLY_SINGAPORE_IS_LOST},
+         .after = OSAKA "\n"},
+        {"it keeps a deferred route",
+         OSAKA_ROUTE(ATTACH_O),
+         REPAIR,
+         {TOKYO_IS_RIGHT, ONLY_SINGAPORE_IS_LOST},
+         .after = OSAKA_ROUTE(ATTACH_O)},
+    };
+    const char *resource = NULL;
+
+    for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+        size_t n = 0;
+        ACTION a;
+
+        print_message("  %s\n", cases[i].name);
+        begin_action(&a, state, cases[i].action == START ? OCF_OP_START : OCF_OP_MONITOR);
+        resource = cases[i].before == GOES_ON ? resource : cases[i].name;
+        a.ctx.instance = resource;
+        if (cases[i].before != GOES_ON && strcmp(cases[i].before, "-") != 0) {
+            store(&a, cases[i].before);
+        }
+        for (const struct fake_rule *rule = cases[i].aws; rule->url != NULL; rule++) {
+            fake_script(a.f, rule, 1);
+        }
+        if (cases[i].action == MONITOR) {
+            assert_int_equal(monitor(&a), cases[i].reason == NULL ? OCF_ACTIVE : OCF_DEGRADED);
+            assert_begins(a.e.text, cases[i].reason == NULL ? "" : cases[i].reason);
+        } else {
+            assert_int_equal(cases[i].action == START ? start(&a) : repair(&a), 0);
+        }
+        for (; cases[i].written[n] != NULL; n++) {
+            assert_int_equal(n_with(&a, cases[i].written[n]), 1);
+        }
+        assert_int_equal(n_with(&a, "Action=Replace"), n);
+        assert_deferred(&a, cases[i].after);
+    }
+}
 
 /* An exit reason may refer to validate-all, which then finds the regions before the monitor. */
 static void
@@ -933,13 +1067,15 @@ takeover_monitor_writes_regions_that_a_preflight_has_found(void **state)
     ACTION monitored;
 
     begin_action(&started, state, OCF_OP_START);
-    FAKE_SCRIPT(started.f, TOKYO_IS, TOKYO_IS_OURS, HANGS(OSAKA));
+    FAKE_SCRIPT(started.f, TOKYO_IS_RIGHT, HANGS(OSAKA));
     assert_int_equal(start(&started), 0);
     assert_deferred(&started, "*\n" OSAKA "\n");
 
     begin_action(&validated, state, OCF_OP_VALIDATE);
-    FAKE_SCRIPT(validated.f, ALL_ANSWER, {.times = FAKE_ALWAYS, .status = 404});
-    preflight_takeover(&validated.ctx, &validated.t);
+    FAKE_SCRIPT(validated.f, ALL_ANSWER);
+    assert_int_equal(regions_begin(&validated.ctx, &validated.t, &validated.e), 0);
+    assert_int_equal(regions_read_all(&validated.ctx, &validated.t, &validated.e), 0);
+    assert_int_equal(validated.t.n_regions, 3);
 
     begin_action(&monitored, state, OCF_OP_MONITOR);
     FAKE_SCRIPT(monitored.f, ALL_ANSWER);
@@ -958,92 +1094,12 @@ takeover_monitor_writes_no_named_region_that_was_not_deferred(void **state)
     a.t.named_regions = (struct param_ids){.items = {OSAKA, SINGAPORE}, .n = 2};
     store(&a, "*\n" OSAKA "\n");
     FAKE_SCRIPT(
-        a.f, TOKYO_IS, TOKYO_IS_OURS, HANGS(OSAKA), SINGAPORE_IS,
+        a.f, TOKYO_IS_RIGHT, HANGS(OSAKA), SINGAPORE_IS,
         GIVES(SINGAPORE, "DescribeRouteTables",
               VPC_TABLE(RTB_S, VPC_S, "<networkInterfaceId>" FAKE_ANOTHER "</networkInterfaceId>")),
         GIVES(SINGAPORE, "SearchTransitGatewayRoutes", ROUTE(ATTACH_S)), TAKES_WRITES(SINGAPORE));
     assert_int_equal(monitor(&a), OCF_DEGRADED);
     assert_int_equal(n_with(&a, "Action=Replace"), 0);
-}
-
-/* The names of the regions are not cached, and no peering leads to the deferred region. */
-static void
-takeover_monitor_reads_deferred_regions_without_a_known_peering(void **state)
-{
-    ACTION a;
-
-    begin_action(&a, state, OCF_OP_MONITOR);
-    store(&a, OSAKA "\n" SINGAPORE "\n");
-    FAKE_SCRIPT(a.f, TOKYO_IS, TOKYO_IS_OURS, HANGS(OSAKA), HANGS(SINGAPORE));
-    assert_int_equal(monitor(&a), OCF_DEGRADED);
-    /* The reason names both regions. */
-    assert_begins(a.e.text, OSAKA ", " SINGAPORE ": ");
-    assert_deferred(&a, OSAKA "\n" SINGAPORE "\n");
-}
-
-/* A drift in the own region must not hide that another region does not answer. */
-static void
-takeover_monitor_names_unreachable_regions_before_a_drift(void **state)
-{
-    static const char text[] = "no answer from " OSAKA "; " TOKYO ": " TGW_RTB_T " ";
-    ACTION a;
-
-    begin_action(&a, state, OCF_OP_MONITOR);
-    FAKE_SCRIPT(a.f, TOKYO_IS, TOKYO_LEADS(FAKE_ENI, PEER_TO), HANGS(OSAKA));
-    assert_int_equal(monitor(&a), OCF_DEGRADED);
-    assert_begins(a.e.text, text);
-}
-
-/* With a full /run the start could store only that there are deferred writes, not which. */
-static void
-takeover_monitor_after_a_full_disk_writes_all_other_regions(void **state)
-{
-    static const struct deferred_writes all_regions = {.all_regions = true};
-    ACTION a;
-
-    begin_action(&a, state, OCF_OP_MONITOR);
-    assert_int_equal(deferred_store(&a.ctx, &all_regions, &a.e), 0);
-    FAKE_SCRIPT(a.f, TOKYO_IS, TOKYO_IS_OURS, OSAKA_LEADS_ON, OSAKA_LEADS(ATTACH_O),
-                TAKES_WRITES(OSAKA), HANGS(SINGAPORE));
-    assert_int_equal(monitor(&a), OCF_DEGRADED);
-    assert_int_equal(n_with(&a, "TransitGatewayAttachmentId=" PEER_TO), 1);
-    assert_deferred(&a, "*\n" SINGAPORE "\n");
-}
-
-/* All other regions were deferred, so those behind an unreachable one are, too. */
-static void
-takeover_monitor_after_a_full_disk_writes_regions_behind_an_unreachable_one(void **state)
-{
-    static const struct deferred_writes all_regions = {.all_regions = true};
-    ACTION first;
-    ACTION second;
-
-    begin_action(&first, state, OCF_OP_MONITOR);
-    assert_int_equal(deferred_store(&first.ctx, &all_regions, &first.e), 0);
-    FAKE_SCRIPT(first.f, TOKYO_IS, TOKYO_IS_OURS, HANGS(OSAKA));
-    assert_int_equal(monitor(&first), OCF_DEGRADED);
-    assert_deferred(&first, "*\n" OSAKA "\n");
-
-    begin_action(&second, state, OCF_OP_MONITOR);
-    FAKE_SCRIPT(second.f, ALL_ANSWER);
-    assert_int_equal(monitor(&second), OCF_ACTIVE);
-    assert_deferred(&second, "");
-}
-
-/* Another node may be active in a region that does not answer and has no deferred writes. */
-static void
-takeover_monitor_waits_for_a_region_that_was_not_deferred(void **state)
-{
-    ACTION a;
-
-    begin_action(&a, state, OCF_OP_MONITOR);
-    store(&a, OSAKA "\n");
-    FAKE_SCRIPT(a.f, TOKYO_IS, TOKYO_IS_OURS, OSAKA_LEADS_ON, OSAKA_LEADS(ATTACH_O),
-                TAKES_WRITES(OSAKA), HANGS(SINGAPORE));
-    assert_int_equal(monitor(&a), OCF_DEGRADED);
-    assert_begins(a.e.text, SINGAPORE ": ");
-    assert_int_equal(n_with(&a, "Action=Replace"), 0);
-    assert_deferred(&a, OSAKA "\n");
 }
 
 /* Shortly after this node's own write a wrong route may be a stale read, not a takeover. */
@@ -1063,8 +1119,7 @@ takeover_monitor_waits_until_reads_show_its_own_writes(void **state)
         ocf_time_note(&a.ctx, "tgw-wrote");
         a.f->mono_ms += cases[i].ago_ms;
         a.ctx.deadline.at_ms += cases[i].ago_ms;
-        FAKE_SCRIPT(a.f, TOKYO_IS, TOKYO_IS_OURS, OSAKA_LEADS_ON, OSAKA_LEADS(ATTACH_O),
-                    SINGAPORE_IS,
+        FAKE_SCRIPT(a.f, TOKYO_IS_RIGHT, OSAKA_LEADS_ON, OSAKA_LEADS(ATTACH_O), SINGAPORE_IS,
                     GIVES(SINGAPORE, "DescribeRouteTables", TO_TGW(RTB_S, VPC_S, "tgw-000000ff")),
                     GIVES(SINGAPORE, "SearchTransitGatewayRoutes", ROUTE(ATTACH_S)));
         assert_int_equal(monitor(&a), OCF_DEGRADED);
@@ -1132,64 +1187,6 @@ takeover_repair_writes_each_route_once(void **state)
     assert_deferred(&a, OSAKA_ROUTE(ATTACH_O));
 }
 
-/* A monitor defers no region without an answer: another node may be active by the time the region
- * answers. */
-static void
-takeover_repair_defers_no_new_region(void **state)
-{
-    ACTION a;
-
-    begin_action(&a, state, OCF_OP_MONITOR);
-    FAKE_SCRIPT(a.f, TOKYO_IS, TOKYO_LEADS(FAKE_ENI, PEER_TO), TAKES_WRITES(TOKYO), HANGS(OSAKA));
-    assert_int_equal(repair(&a), 0);
-    assert_int_equal(n_with(&a, "Action=Replace"), 1);
-    assert_deferred(&a, "");
-}
-
-/* Another node may be active in the region that does not answer, so only the own one is written. */
-static void
-takeover_repair_writes_other_regions_only_if_all_answer(void **state)
-{
-    ACTION a;
-
-    begin_action(&a, state, OCF_OP_MONITOR);
-    FAKE_SCRIPT(a.f, TOKYO_IS, TOKYO_LEADS(FAKE_ENI, PEER_TO), TAKES_WRITES(TOKYO), OSAKA_LEADS_ON,
-                OSAKA_LEADS(ATTACH_O), HANGS(SINGAPORE));
-    assert_int_equal(repair(&a), 0);
-    assert_int_equal(n_with(&a, "Action=Replace"), 1);
-    assert_int_equal(n_with(&a, "TransitGatewayAttachmentId=" ATTACH_T), 1);
-    assert_deferred(&a, "");
-}
-
-/* The repair writes nothing in other regions then, so their deferred writes must stay. */
-static void
-takeover_repair_keeps_deferred_writes_unless_all_regions_answer(void **state)
-{
-    static const struct {
-        const char *name;
-        const char *deferred;
-        const char *tokyo_tgw;
-    } cases[] = {
-        {"a whole region", OSAKA "\n", ROUTE(ATTACH_T)},
-        {"one route", OSAKA_ROUTE(ATTACH_O), ROUTE(ATTACH_T)},
-        {"a whole region, and the own region is repaired", OSAKA "\n", ROUTE(PEER_TO)},
-    };
-
-    for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        ACTION a;
-
-        print_message("  %s\n", cases[i].name);
-        begin_action(&a, state, OCF_OP_MONITOR);
-        store(&a, cases[i].deferred);
-        FAKE_SCRIPT(a.f, TOKYO_IS, GIVES(TOKYO, "DescribeRouteTables", TO_ENI(FAKE_ENI)),
-                    GIVES(TOKYO, "SearchTransitGatewayRoutes", cases[i].tokyo_tgw),
-                    TAKES_WRITES(TOKYO), OSAKA_LEADS_ON, OSAKA_LEADS(ATTACH_O), HANGS(SINGAPORE));
-        assert_int_equal(repair(&a), 0);
-        assert_int_equal(n_with(&a, "TransitGatewayAttachmentId=" PEER_TO), 0);
-        assert_deferred(&a, cases[i].deferred);
-    }
-}
-
 /* A monitor that finds all routes right, and caches the inventory. */
 static void
 fill_cache(void **state)
@@ -1197,7 +1194,7 @@ fill_cache(void **state)
     ACTION a;
 
     begin_action(&a, state, OCF_OP_MONITOR);
-    FAKE_SCRIPT(a.f, TOKYO_IS, TOKYO_IS_OURS, OSAKA_IS_LAST, OSAKA_LEADS(PEER_TO));
+    FAKE_SCRIPT(a.f, TOKYO_IS_RIGHT, OSAKA_IS_LAST, OSAKA_LEADS(PEER_TO));
     assert_int_equal(monitor(&a), OCF_ACTIVE);
 }
 
@@ -1212,7 +1209,7 @@ takeover_repair_reads_the_inventory(void **state)
 
     fill_cache(state);
     begin_action(&a, state, OCF_OP_MONITOR);
-    FAKE_SCRIPT(a.f, TOKYO_IS, TOKYO_IS_OURS,
+    FAKE_SCRIPT(a.f, TOKYO_IS_RIGHT,
                 GIVES(OSAKA, "DescribeTransitGatewayRouteTables", TABLES(TGW_RTB_O, TGW_O)),
                 GIVES(OSAKA, "DescribeTransitGatewayAttachments", new_peering),
                 GIVES(OSAKA, "DescribeTransitGatewayPeeringAttachments",
@@ -1270,7 +1267,7 @@ takeover_repair_does_not_take_over_another_region(void **state)
 
         print_message("  %s\n", cases[i].name);
         begin_action(&a, state, OCF_OP_MONITOR);
-        FAKE_SCRIPT(a.f, TOKYO_IS, TOKYO_IS_OURS, OSAKA_IS_LAST,
+        FAKE_SCRIPT(a.f, TOKYO_IS_RIGHT, OSAKA_IS_LAST,
                     GIVES(OSAKA, "DescribeRouteTables", cases[i].tables),
                     GIVES(OSAKA, "SearchTransitGatewayRoutes", cases[i].route),
                     TAKES_WRITES(OSAKA));
@@ -1291,9 +1288,10 @@ main(void)
         FAKE_TEST(takeover_start_writes_nothing_if_all_routes_are_right),
         FAKE_TEST(takeover_start_without_other_regions),
         FAKE_TEST(takeover_start_defers_an_unreachable_region_after_one_attempt),
-        FAKE_TEST(takeover_start_defers_all_of_an_unreachable_region_despite_older_deferred_writes),
         FAKE_TEST(takeover_defers_a_region_whose_path_depends_on_an_unreachable_one),
         FAKE_TEST(takeover_start_defers_failed_writes),
+        FAKE_TEST(takeover_start_writes_other_regions_after_a_failed_rewrite),
+        FAKE_TEST(takeover_start_ends_by_a_signal_while_it_writes_another_region),
         FAKE_TEST(takeover_start_warns_if_it_may_not_read_another_region),
         FAKE_TEST(takeover_start_fails_if_a_write_in_its_own_region_fails),
         FAKE_TEST(takeover_start_without_a_route_in_its_vpc_shows_the_command),
@@ -1311,20 +1309,12 @@ main(void)
         FAKE_TEST(takeover_monitor_reports_a_lost_route),
         FAKE_TEST(takeover_monitor_makes_only_deferred_writes),
         FAKE_TEST(takeover_monitor_keeps_deferred_writes_of_an_unreachable_region),
-        FAKE_TEST(takeover_monitor_writes_regions_behind_a_deferred_one),
+        FAKE_TEST(takeover_defers_and_writes_lost_regions),
         FAKE_TEST(takeover_monitor_writes_regions_that_a_preflight_has_found),
         FAKE_TEST(takeover_monitor_writes_no_named_region_that_was_not_deferred),
-        FAKE_TEST(takeover_monitor_reads_deferred_regions_without_a_known_peering),
-        FAKE_TEST(takeover_monitor_names_unreachable_regions_before_a_drift),
-        FAKE_TEST(takeover_monitor_after_a_full_disk_writes_all_other_regions),
-        FAKE_TEST(takeover_monitor_after_a_full_disk_writes_regions_behind_an_unreachable_one),
-        FAKE_TEST(takeover_monitor_waits_for_a_region_that_was_not_deferred),
         FAKE_TEST(takeover_monitor_waits_until_reads_show_its_own_writes),
         FAKE_TEST(takeover_monitor_writes_nothing_after_a_takeover),
         FAKE_TEST(takeover_repair_writes_each_route_once),
-        FAKE_TEST(takeover_repair_defers_no_new_region),
-        FAKE_TEST(takeover_repair_writes_other_regions_only_if_all_answer),
-        FAKE_TEST(takeover_repair_keeps_deferred_writes_unless_all_regions_answer),
         FAKE_TEST(takeover_repair_reads_the_inventory),
         FAKE_TEST(takeover_repair_does_not_take_over_its_own_region),
         FAKE_TEST(takeover_repair_does_not_take_over_another_region),

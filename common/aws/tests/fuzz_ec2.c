@@ -66,36 +66,6 @@ read_eni(const char *text, size_t len, struct buf *trace)
     fuzz_say(trace, "%d\n", is_on);
 }
 
-static void
-write_routes(const char *text, size_t len, const struct addr *destinations, struct buf *trace)
-{
-    struct ec2_route_change changes[] = {
-        {.table_id = "rtb-0123456789abcdef0", .destination = destinations[0], .target = ENI},
-        {.table_id = "rtb-0123456789abcdef0",
-         .destination = destinations[1],
-         .target = "tgw-0123456789abcdef0",
-         .create = true},
-        {.table_id = "tgw-rtb-0123456789abcdef0",
-         .destination = destinations[1],
-         .target = "tgw-attach-0123456789abcdef0"}};
-
-    for (int dry_run = 0; dry_run < 2; dry_run++) {
-        struct aws_session *s = fuzz_answers(text, len);
-        int rc = ec2_change_routes(s, changes, ARRAY_LEN(changes), dry_run, fuzz_deadline());
-        int first = 0;
-
-        for (size_t i = 0; i < ARRAY_LEN(changes); i++) {
-            int code = changes[i].error.code;
-
-            first = first == 0 ? code : first;
-            if (code < 0) {
-                fuzz_error(trace, code, &changes[i].error);
-            }
-        }
-        FUZZ_CHECK(rc == first);
-    }
-}
-
 void
 fuzz_run(const char *text, size_t len, struct buf *trace)
 {
@@ -119,7 +89,6 @@ fuzz_run(const char *text, size_t len, struct buf *trace)
     q.n_ids = ARRAY_LEN(ids);
     read_tables(text, len, &q, trace);
     read_eni(text, len, trace);
-    write_routes(text, len, destinations, trace);
     rc = ec2_disable_source_dest_check(fuzz_answers(text, len), ENI, true, fuzz_deadline(), &e);
     if (rc < 0) {
         fuzz_error(trace, rc, &e);

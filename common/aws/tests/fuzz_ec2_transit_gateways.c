@@ -14,24 +14,23 @@ static void
 check_tables(const struct tgw_region *r, const struct addr *destinations, size_t n,
              struct buf *trace)
 {
-    for (size_t i = 0; i < r->n_tables; i++) {
-        const struct tgw_table *t = &r->tables[i];
+    for (size_t i = 0; i < r->tgw_tables.n; i++) {
+        const struct ec2_route_table *t = &r->tgw_tables.tables[i];
 
         fuzz_id(t->id, "tgw-rtb", false);
         fuzz_id(t->tgw_id, "tgw", false);
         fuzz_say(trace, "table %s %s\n", t->id, t->tgw_id);
         for (size_t k = 0; k < t->n_routes; k++) {
-            const struct tgw_route *route = &t->routes[k];
+            const struct ec2_route *route = &t->routes[k];
             bool wanted = false;
 
             for (size_t d = 0; d < n; d++) {
                 wanted = wanted || addr_equal(&destinations[d], &route->destination);
             }
             FUZZ_CHECK(wanted);
-            fuzz_id(route->attachment_id, "tgw-attach", true);
+            fuzz_id(route->target, "tgw-attach", true);
             fuzz_say_addr(trace, &route->destination);
-            fuzz_say(trace, "%s %d %d\n", route->attachment_id, route->propagated,
-                     route->blackhole);
+            fuzz_say(trace, "%s %d %d\n", route->target, route->propagated, route->blackhole);
         }
     }
 }
@@ -71,44 +70,32 @@ check_inventory(const struct tgw_region *r, struct buf *trace)
     }
 }
 
-static void
-read_regions(const char *text, size_t len, const struct addr *destinations, size_t n,
-             const struct tgw_region *known, struct buf *trace)
-{
-    struct aws_session *s = fuzz_answers(text, len);
-    struct tgw_query queries[] = {{.region = "ap-northeast-1", .session = s, .known = known},
-                                  {.region = "ap-northeast-3", .session = s}};
-    struct tgw_region found[ARRAY_LEN(queries)];
-    int rc =
-        tgw_read_regions(s, queries, ARRAY_LEN(queries), destinations, n, found, fuzz_deadline());
-
-    FUZZ_CHECK(rc == 0);
-    for (size_t i = 0; i < ARRAY_LEN(queries); i++) {
-        struct tgw_region *r = &found[i];
-
-        FUZZ_CHECK(strcmp(r->name, queries[i].region) == 0);
-        FUZZ_CHECK(r->answered == (r->error.code == 0));
-        if (r->answered) {
-            check_tables(r, destinations, n, trace);
-            check_inventory(r, trace);
-        } else {
-            fuzz_error(trace, r->error.code, &r->error);
-        }
-    }
-    if (known == NULL && found[0].answered) {
-        read_regions(text, len, destinations, n, &found[0], trace);
-    }
-    for (size_t i = 0; i < ARRAY_LEN(queries); i++) {
-        tgw_region_done(&found[i]);
-    }
-}
-
 void
 fuzz_run(const char *text, size_t len, struct buf *trace)
 {
+    struct tgw_region own = {.name = "ap-northeast-1"};
+    struct tgw_region other = {.name = "ap-northeast-3"};
+    struct tgw_region *regions[] = {&own, &other};
     struct addr destinations[2];
 
     FUZZ_CHECK(addr_parse("10.1.0.10", &destinations[0]));
     FUZZ_CHECK(addr_parse("2001:db8:200::10", &destinations[1]));
-    read_regions(text, len, destinations, ARRAY_LEN(destinations), NULL, trace);
+    /* The second read uses the inventory of the own region. */
+    for (unsigned n = 0; n == 0 || (n == 1 && own.answered); n++) {
+        struct aws_session *s = fuzz_answers(text, len);
+
+        own.session = own.tgw_session = other.session = other.tgw_session = s;
+        FUZZ_CHECK(tgw_read_regions(s, regions, 2, destinations, 2, fuzz_deadline()) == 0);
+        for (size_t i = 0; i < ARRAY_LEN(regions); i++) {
+            FUZZ_CHECK(regions[i]->answered == (regions[i]->error.code == 0));
+            if (regions[i]->answered) {
+                check_tables(regions[i], destinations, 2, trace);
+                check_inventory(regions[i], trace);
+            } else {
+                fuzz_error(trace, regions[i]->error.code, &regions[i]->error);
+            }
+        }
+        tgw_region_clear(&other);
+    }
+    tgw_region_clear(&own);
 }

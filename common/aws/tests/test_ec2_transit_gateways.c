@@ -2,6 +2,7 @@
 #include "tests/fake_http.h"
 
 #include "aws/ec2_transit_gateways.h"
+#include "base/array.h"
 
 #define HERE  "ec2.ap-northeast-1."
 #define THERE "ec2.eu-west-1."
@@ -108,7 +109,6 @@
 /* The own region and another one, with a session each. */
 struct world {
     struct aws_session sessions[REGIONS_MAX];
-    struct tgw_query queries[REGIONS_MAX];
     struct tgw_region regions[REGIONS_MAX];
     struct addr destinations[2];
     size_t n_destinations;
@@ -125,7 +125,8 @@ new_world(struct fake *f)
     for (size_t i = 0; i < REGIONS_MAX; i++) {
         w->sessions[i] = f->session;
         w->sessions[i].region = names[i];
-        w->queries[i] = (struct tgw_query){.region = names[i], .session = &w->sessions[i]};
+        w->regions[i].session = w->regions[i].tgw_session = &w->sessions[i];
+        (void)snprintf(w->regions[i].name, AWS_REGION_MAX, "%s", names[i]);
     }
     assert_true(addr_parse_cidr("10.1.0.10/32", &w->destinations[0]));
     assert_true(addr_parse_cidr("2001:db8::1/128", &w->destinations[1]));
@@ -133,17 +134,11 @@ new_world(struct fake *f)
 }
 
 static void
-world_clear(struct world *w)
-{
-    for (size_t i = 0; i < REGIONS_MAX; i++) {
-        tgw_region_done(&w->regions[i]);
-    }
-}
-
-static void
 free_world(struct world **w)
 {
-    world_clear(*w);
+    for (size_t i = 0; i < REGIONS_MAX; i++) {
+        tgw_region_clear(&(*w)->regions[i]);
+    }
     free(*w);
 }
 
@@ -152,9 +147,18 @@ free_world(struct world **w)
 static int
 read_regions(struct fake *f, struct world *w, size_t n)
 {
-    world_clear(w);
-    return tgw_read_regions(&f->session, w->queries, n, w->destinations, w->n_destinations,
-                            w->regions, fake_deadline(f, 30000));
+    struct tgw_region *regions[] = {&w->regions[0], &w->regions[1]};
+
+    return tgw_read_regions(&f->session, regions, n, w->destinations, w->n_destinations,
+                            fake_deadline(f, 30000));
+}
+
+/* Give the own region a cached inventory with one table. */
+static void
+cache_table(struct world *w, struct ec2_route_table table)
+{
+    ARRAY_PUSH(&w->regions[0].tgw_tables.tables, &w->regions[0].tgw_tables.n, &table);
+    w->regions[0].inventory = TGW_INVENTORY_CACHED;
 }
 
 static void
@@ -165,13 +169,13 @@ assert_whole(const struct tgw_region *r, const char *name)
     assert_int_equal(r->error.code, 0);
     assert_int_equal(r->vpc_tables.n, 1);
     assert_string_equal(r->vpc_tables.tables[0].routes[0].target, TGW);
-    assert_int_equal(r->n_tables, 1);
-    assert_string_equal(r->tables[0].id, TABLE);
-    assert_string_equal(r->tables[0].tgw_id, TGW);
-    assert_int_equal(r->tables[0].n_routes, 1);
-    assert_string_equal(r->tables[0].routes[0].attachment_id, ATTACH);
-    assert_false(r->tables[0].routes[0].propagated);
-    assert_false(r->tables[0].routes[0].blackhole);
+    assert_int_equal(r->tgw_tables.n, 1);
+    assert_string_equal(r->tgw_tables.tables[0].id, TABLE);
+    assert_string_equal(r->tgw_tables.tables[0].tgw_id, TGW);
+    assert_int_equal(r->tgw_tables.tables[0].n_routes, 1);
+    assert_string_equal(r->tgw_tables.tables[0].routes[0].target, ATTACH);
+    assert_false(r->tgw_tables.tables[0].routes[0].propagated);
+    assert_false(r->tgw_tables.tables[0].routes[0].blackhole);
     assert_int_equal(r->n_attachments, 2);
     assert_int_equal(r->n_peerings, 1);
 }
@@ -201,8 +205,8 @@ tgw_read_asks_all_regions_at_once_in_two_round_trips(void **state)
     assert_int_equal(count_in_wave(f, 1), 8);
     assert_int_equal(count_in_wave(f, 2), 2);
     for (size_t i = 0; i < 2; i++) {
-        assert_whole(&w->regions[i], w->queries[i].region);
-        assert_true(w->queries[i].inventory_is_fresh);
+        assert_whole(&w->regions[i], w->sessions[i].region);
+        assert_int_equal(w->regions[i].inventory, TGW_INVENTORY_NEW);
     }
     assert_string_equal(f->requests[0].body, "Action=DescribeRouteTables&Version=2016-11-15"
                                              "&Filter.1.Name=route.destination-cidr-block"
@@ -226,19 +230,14 @@ static void
 tgw_read_with_known_inventory_takes_one_round_trip(void **state)
 {
     struct fake *f = *state;
-    struct tgw_region known = {.n_tables = 0};
     WORLD *w = new_world(f);
 
     FAKE_SCRIPT(f, SAYS_ALL(HERE), SAYS_VPC_TABLES(HERE), SAYS_ROUTES(HERE));
     assert_int_equal(read_regions(f, w, 1), 0);
-    known = w->regions[0];
-    w->regions[0] = (struct tgw_region){.n_tables = 0};
-    w->queries[0].known = &known;
     assert_int_equal(read_regions(f, w, 1), 0);
     assert_int_equal(f->n_waves, 3);
     assert_int_equal(count_in_wave(f, 3), 2);
-    assert_false(w->queries[0].inventory_is_fresh);
-    tgw_region_done(&known); /* nothing of it is borrowed */
+    assert_int_equal(w->regions[0].inventory, TGW_INVENTORY_EARLIER);
     assert_whole(&w->regions[0], FAKE_REGION);
 }
 
@@ -247,11 +246,9 @@ static void
 tgw_read_with_stale_inventory_describes_anew(void **state)
 {
     struct fake *f = *state;
-    struct tgw_table gone[] = {{.id = TABLE2, .tgw_id = TGW}};
-    struct tgw_region known = {.tables = gone, .n_tables = 1};
     WORLD *w = new_world(f);
 
-    w->queries[0].known = &known;
+    cache_table(w, (struct ec2_route_table){.id = TABLE2, .tgw_id = TGW});
     FAKE_SCRIPT(f, SAYS_VPC_TABLES(HERE),
                 FAILS(HERE, "SearchTransitGatewayRoutes", "InvalidRouteTableID.NotFound"),
                 SAYS_ALL(HERE), SAYS_ALL(THERE));
@@ -259,7 +256,7 @@ tgw_read_with_stale_inventory_describes_anew(void **state)
     assert_int_equal(f->n_waves, 3);
     assert_whole(&w->regions[0], FAKE_REGION);
     assert_whole(&w->regions[1], "eu-west-1");
-    assert_true(w->queries[0].inventory_is_fresh);
+    assert_int_equal(w->regions[0].inventory, TGW_INVENTORY_NEW);
 }
 
 /* What was described just now, and is no more: that is not asked for ever. */
@@ -307,7 +304,7 @@ tgw_read_both_families_asked_apart_and_put_together(void **state)
     assert_int_equal(t->n_routes, 2);
     assert_string_equal(t->routes[0].target, TGW);
     assert_string_equal(t->routes[1].target, PEER);
-    assert_int_equal(w->regions[0].tables[0].n_routes, 2);
+    assert_int_equal(w->regions[0].tgw_tables.tables[0].n_routes, 2);
 }
 
 /* Each answer has a second page; the routes are asked for when the tables are all there. */
@@ -345,10 +342,10 @@ tgw_read_follows_the_pages_of_every_answer(void **state)
     assert_int_equal(f->n_waves, 4);
     assert_int_equal(count_in_wave(f, 2), 4);
     assert_int_equal(count_in_wave(f, 3), 2);
-    assert_int_equal(r->n_tables, 2);
+    assert_int_equal(r->tgw_tables.n, 2);
     assert_int_equal(r->n_attachments, 2);
-    assert_string_equal(r->tables[0].routes[0].attachment_id, PEERED);
-    assert_int_equal(r->tables[1].n_routes, 0);
+    assert_string_equal(r->tgw_tables.tables[0].routes[0].target, PEERED);
+    assert_int_equal(r->tgw_tables.tables[1].n_routes, 0);
 }
 
 /* What was read in the larger pages is read again, and must not be there twice. */
@@ -389,9 +386,8 @@ tgw_read_region_without_anything_has_answered(void **state)
     assert_int_equal(read_regions(f, w, 1), 0);
     assert_true(w->regions[0].answered);
     assert_int_equal(f->n_waves, 1);
-    assert_int_equal(w->regions[0].n_tables, 0);
-    assert_int_equal(
-        tgw_read_regions(&f->session, NULL, 0, w->destinations, 1, NULL, fake_deadline(f, 1)), 0);
+    assert_int_equal(w->regions[0].tgw_tables.n, 0);
+    assert_int_equal(read_regions(f, w, 0), 0);
 }
 
 /* --- regions that do not answer ------------------------------------------------------------- */
@@ -403,7 +399,7 @@ tgw_read_silent_region_costs_its_patience_once(void **state)
     uint64_t begun_ms = f->mono_ms;
     WORLD *w = new_world(f);
 
-    w->queries[1].timeout_ms = 2000;
+    w->regions[1].timeout_ms = 2000;
     FAKE_SCRIPT(f, SAYS_ALL(HERE), {.url = THERE, .takes_ms = UINT64_MAX, .times = 4});
     assert_int_equal(read_regions(f, w, 2), 0);
     assert_whole(&w->regions[0], FAKE_REGION);
@@ -456,23 +452,6 @@ tgw_read_denied_region_names_the_permission(void **state)
 }
 
 static void
-tgw_read_region_without_a_session_is_not_asked(void **state)
-{
-    struct fake *f = *state;
-    WORLD *w = new_world(f);
-
-    w->queries[1].session = NULL;
-    (void)err_set(&w->queries[1].error, ERR_PARAM, "no way there");
-    FAKE_SCRIPT(f, SAYS_ALL(HERE));
-    assert_int_equal(read_regions(f, w, 2), 0);
-    assert_whole(&w->regions[0], FAKE_REGION);
-    assert_false(w->regions[1].answered);
-    assert_string_equal(w->regions[1].error.text, "no way there");
-    assert_string_equal(w->regions[1].name, "eu-west-1");
-    assert_false(w->queries[1].inventory_is_fresh);
-}
-
-static void
 tgw_read_cancelled_no_region_has_answered(void **state)
 {
     struct fake *f = *state;
@@ -483,7 +462,7 @@ tgw_read_cancelled_no_region_has_answered(void **state)
     for (size_t i = 0; i < 2; i++) {
         assert_false(w->regions[i].answered);
         assert_int_equal(w->regions[i].error.code, -ERR_CANCELLED);
-        assert_string_equal(w->regions[i].name, w->queries[i].region);
+        assert_string_equal(w->regions[i].name, w->sessions[i].region);
     }
 }
 
@@ -518,7 +497,7 @@ tgw_read_only_what_is_available_counts(void **state)
     assert_int_equal(read_regions(f, w, 1), 0);
     r = &w->regions[0];
     assert_true(r->answered);
-    assert_int_equal(r->n_tables, 0);
+    assert_int_equal(r->tgw_tables.n, 0);
     assert_int_equal(r->n_attachments, 4);
     assert_int_equal(r->attachments[0].kind, TGW_VPC);
     assert_string_equal(r->attachments[0].resource_id, VPC);
@@ -570,23 +549,21 @@ tgw_read_routes_of_every_kind(void **state)
     struct fake *f = *state;
 
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        struct tgw_table tables[] = {{.id = TABLE, .tgw_id = TGW}};
-        struct tgw_region known = {.tables = tables, .n_tables = 1};
         char answer[2048];
-        const struct tgw_table *t = NULL;
+        const struct ec2_route_table *t = NULL;
         WORLD *w = new_world(f);
 
         print_message("  %s\n", cases[i].name);
-        w->queries[0].known = &known;
+        cache_table(w, (struct ec2_route_table){.id = TABLE, .tgw_id = TGW});
         (void)snprintf(answer, sizeof(answer), ROUTES("%s"), cases[i].routes);
         FAKE_SCRIPT(f, SAYS_VPC_TABLES(HERE), SAYS(HERE, "SearchTransitGatewayRoutes", answer));
         assert_int_equal(read_regions(f, w, 1), 0);
         assert_true(w->regions[0].answered);
-        t = &w->regions[0].tables[0];
+        t = &w->regions[0].tgw_tables.tables[0];
         assert_int_equal(t->n_routes, cases[i].attachment_id == NULL ? 0 : 1);
         if (t->n_routes > 0) {
             assert_true(addr_equal(&t->routes[0].destination, &w->destinations[0]));
-            assert_string_equal(t->routes[0].attachment_id, cases[i].attachment_id);
+            assert_string_equal(t->routes[0].target, cases[i].attachment_id);
             assert_int_equal(t->routes[0].propagated, cases[i].propagated);
             assert_int_equal(t->routes[0].blackhole, cases[i].blackhole);
         }
@@ -723,7 +700,6 @@ main(void)
         FAKE_TEST(tgw_read_region_without_anything_has_answered),
         FAKE_TEST(tgw_read_silent_region_costs_its_patience_once),
         FAKE_TEST(tgw_read_denied_region_names_the_permission),
-        FAKE_TEST(tgw_read_region_without_a_session_is_not_asked),
         FAKE_TEST(tgw_read_cancelled_no_region_has_answered),
         FAKE_TEST(tgw_read_only_what_is_available_counts),
         FAKE_TEST(tgw_read_routes_of_every_kind),

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* The source/destination check. The agents' tests cover the routes themselves. */
+/* The calls that write routes, and the source/destination check. */
 #include "tests/fake_instance.h"
 
 #include "vip/routes.h"
@@ -21,6 +21,88 @@
             "</vpcId><sourceDestCheck>" value                                                      \
             "</sourceDestCheck></item></networkInterfaceSet></DescribeNetworkInterfacesResponse>"  \
     }
+
+#define V4                 "10.1.0.10/32"
+#define V6                 "2001:db8::1/128"
+#define RTB                "rtb-0000000a"
+#define TGW                "tgw-0000000a"
+#define TGW_RTB            "tgw-rtb-0000000a"
+#define ATTACH             "tgw-attach-0000000a"
+#define FORM(action, rest) "Action=" action "&Version=2016-11-15&" rest
+
+static void
+route_call_names_table_destination_and_target(void **state)
+{
+    static const struct {
+        const char *table_id;
+        const char *destination;
+        const char *target;
+        enum link_fit fit;
+        bool dry_run;
+        const char *form;
+    } cases[] = {
+        {RTB, V4, FAKE_ENI, LINK_ELSEWHERE, false,
+         FORM("ReplaceRoute", "RouteTableId=" RTB
+                              "&DestinationCidrBlock=10.1.0.10%2F32&NetworkInterfaceId=" FAKE_ENI)},
+        {RTB, V6, TGW, LINK_MISSING, true,
+         FORM("CreateRoute",
+              "RouteTableId=" RTB
+              "&DestinationIpv6CidrBlock=2001%3Adb8%3A%3A1%2F128&TransitGatewayId=" TGW
+              "&DryRun=true")},
+        {TGW_RTB, V6, ATTACH, LINK_DRIFTED, true,
+         FORM("ReplaceTransitGatewayRoute",
+              "TransitGatewayRouteTableId=" TGW_RTB
+              "&DestinationCidrBlock=2001%3Adb8%3A%3A1%2F128&TransitGatewayAttachmentId=" ATTACH
+              "&DryRun=true")},
+        {TGW_RTB, V4, ATTACH, LINK_MISSING, false,
+         FORM("CreateTransitGatewayRoute",
+              "TransitGatewayRouteTableId=" TGW_RTB
+              "&DestinationCidrBlock=10.1.0.10%2F32&TransitGatewayAttachmentId=" ATTACH)},
+    };
+
+    (void)state;
+    for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+        struct link l = route_link(cases[i].table_id, &(struct addr){0}, cases[i].target);
+        OCF_AWS_CALL struct aws_call c;
+
+        l.fit = cases[i].fit;
+        assert_true(addr_parse_cidr(cases[i].destination, &l.address));
+        route_call(NULL, &l, LINK_TAKE, cases[i].dry_run, &c);
+        assert_string_equal(buf_str(&c.body), cases[i].form);
+    }
+}
+
+/* If an object has gone since the read, a new read decides. */
+static void
+route_settle_tells_missing_objects_from_refusals(void **state)
+{
+    static const struct {
+        const char *answer;
+        int code;
+    } cases[] = {
+        {FAKE_EC2_ERROR("InvalidRoute.NotFound", "m"), -ERR_UNCERTAIN},
+        {FAKE_EC2_ERROR("InvalidRouteTableID.NotFound", "m"), -ERR_UNCERTAIN},
+        {FAKE_EC2_ERROR("InvalidTransitGatewayAttachmentID.NotFound", "m"), -ERR_UNCERTAIN},
+        {FAKE_EC2_ERROR("InvalidParameterValue", "There is no route defined for '" V4 "'"),
+         -ERR_UNCERTAIN},
+        {FAKE_EC2_ERROR("InvalidParameterValue", "different networks"), -ERR_REJECTED},
+        {FAKE_EC2_ERROR("RouteAlreadyExists", "m"), -ERR_CONFLICT},
+        {FAKE_EC2_ERROR("IncorrectState", "m"), -ERR_CONFLICT},
+        {FAKE_EC2_ERROR("UnauthorizedOperation", "m"), -ERR_DENIED},
+    };
+    struct fake *f = *state;
+
+    for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+        OCF_AWS_CALL struct aws_call c;
+
+        aws_call_init(&c, &ec2_service, "ReplaceRoute");
+        c.write = true;
+        FAKE_SCRIPT(f, {.status = 400, .answer = cases[i].answer});
+        assert_true(aws_call_all(&f->session, &c, 1, fake_deadline(f, 30000)) < 0);
+        route_settle(NULL, NULL, LINK_TAKE, &c);
+        assert_int_equal(c.error.code, cases[i].code);
+    }
+}
 
 static const struct route_params disables = {.disable_source_dest_check = true};
 static const struct route_params leaves = {.disable_source_dest_check = false};
@@ -101,6 +183,8 @@ int
 main(void)
 {
     static const struct CMUnitTest tests[] = {
+        cmocka_unit_test(route_call_names_table_destination_and_target),
+        FAKE_TEST(route_settle_tells_missing_objects_from_refusals),
         FAKE_TEST(route_disable_source_dest_check_results),
         FAKE_TEST(route_check_eni_states),
         FAKE_TEST(route_preflight_eni_writes_nothing),

@@ -1,0 +1,280 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * What becomes of a route in a lost region: a region other than this node's that does not answer
+ * within one attempt (api_timeout). These are the rules, with the function that applies each.
+ *
+ *   1. A lost region never fails a start or stops the service. A start warns, and a monitor reports
+ *      the resource as degraded. lost_regions_warn(), lost_regions_report()
+ *   2. A start or reload defers the writes to all routes of a lost region, of a region whose path
+ *      depends on it, and of the regions that may be discovered behind it. A monitor defers no new
+ *      region. A single write that fails in another region is always deferred. The list is
+ *      stored by deferred.c. lost_regions_defer_writes()
+ *   3. A monitor makes the deferred writes only while all regions without deferred writes answer
+ *      and lead to this node: else another node may be active. lost_regions_write_deferred()
+ *   4. The write of a single route is dropped if somebody has changed the route since. is_owed()
+ *   5. All deferred writes are dropped by a stop, and when another node has taken over.
+ *      lost_regions_check_no_takeover()
+ *   6. on_drift=repair writes other regions only while none is lost. takeover_acquire()
+ */
+#include "lost_regions.h"
+
+#include "base/log.h"
+#include "plan.h"
+#include "route_writes.h"
+
+#include <stdio.h>
+
+/* --- messages -------------------------------------------------------------------------------- */
+
+/* Report the resource as degraded because of a failed call. `place` begins the reason. */
+static void
+degrade(const char *place, const struct err *failure, struct ocf_probe *p)
+{
+    if (failure->code == -ERR_DENIED && failure->action[0] != '\0') {
+        (void)err_set(&p->why, ERR_NOT_FOUND, "%s: IAM denies %s", place, failure->action);
+    } else {
+        (void)err_set(&p->why, ERR_NOT_FOUND, "%s: %s", place, failure->text);
+    }
+    (void)err_advise(&p->why, "%s", result_advice(failure));
+    p->state = OCF_DEGRADED;
+}
+
+void
+lost_regions_report(const struct ocf_ctx *ctx, const struct takeover *t, struct ocf_probe *p)
+{
+    OCF_BUF struct buf names = BUF_INIT(REGIONS_MAX * (AWS_REGION_MAX + 2));
+    const struct plan_count own = plan_count(ctx, &t->regions[0]);
+    const struct tgw_region *first = NULL;
+
+    for (size_t i = 1; i < t->n_regions; i++) {
+        if (!t->regions[i].answered) {
+            buf_addf(&names, "%s%s", first == NULL ? "" : ", ", t->regions[i].name);
+            first = first == NULL ? &t->regions[i] : first;
+        }
+    }
+    if (first != NULL && own.to_write + own.manual == 0) {
+        degrade(buf_str(&names), &first->error, p);
+        p->why.effect = "serving; cannot ask AWS";
+    } else if (first != NULL) {
+        const struct err drift = p->why;
+
+        (void)err_set(&p->why, ERR_NOT_FOUND, "no answer from %s; %s", buf_str(&names), drift.text);
+        (void)err_advise(&p->why, "%s", drift.advice);
+        p->why.effect = drift.effect;
+    }
+}
+
+static void
+warn_of_region(const struct ocf_ctx *ctx, const struct takeover *t, const struct tgw_region *r)
+{
+    OCF_BUF struct buf prefix = BUF_INIT(ERR_TEXT_MAX);
+
+    if (!r->answered) {
+        buf_addf(&prefix, "%s not updated", r->name);
+        ocf_warn(ctx, buf_str(&prefix), &r->error);
+        return;
+    }
+    for (size_t i = 0; i < t->n_failed; i++) {
+        if (strcmp(t->failed[i].route.region, r->name) == 0) {
+            buf_addf(&prefix, "%s not updated: %s", r->name, t->failed[i].route.table_id);
+            ocf_warn(ctx, buf_str(&prefix), &t->failed[i].error);
+            return;
+        }
+    }
+    for (size_t i = 0; i < ctx->links.n; i++) {
+        if (ctx->links.items[i].region == r->name && ctx->links.items[i].index != 0) {
+            const struct err problem = plan_problem(&ctx->links.items[i]);
+
+            ocf_warn(ctx, r->name, &problem);
+            return;
+        }
+    }
+}
+
+void
+lost_regions_warn(const struct ocf_ctx *ctx, const struct takeover *t)
+{
+    for (size_t i = 0; i < t->n_regions; i++) {
+        warn_of_region(ctx, t, &t->regions[i]);
+    }
+}
+
+/* --- deferring writes ------------------------------------------------------------------------ */
+
+void
+lost_regions_defer_writes(const struct ocf_ctx *ctx, struct takeover *t)
+{
+    /* Another node may have written a region since the last start of this one. */
+    size_t n_before = ctx->operation == OCF_OP_START ? 0 : t->deferred.n;
+    bool is_monitor = ctx->operation == OCF_OP_MONITOR;
+    bool may_discover =
+        t->named_regions.n == 0 && (!is_monitor || t->deferred.undiscovered_regions);
+    struct deferred_writes now = {0};
+
+    for (size_t i = 1; i < t->n_regions; i++) {
+        const struct tgw_region *r = &t->regions[i];
+
+        if (r->answered && !t->has_undecided_routes[i]) {
+            continue;
+        }
+        for (size_t k = 0; k < n_before; k++) {
+            if (strcmp(t->deferred.items[k].region, r->name) == 0) {
+                deferred_add(&now, &t->deferred.items[k]);
+            }
+        }
+        if (!is_monitor && !deferred_has_region(&now, r->name)) {
+            deferred_add_region(&now, r->name);
+        }
+        if (may_discover && !r->answered && deferred_has_region(&now, r->name)) {
+            now.undiscovered_regions = true;
+        }
+    }
+    for (size_t i = 0; i < t->n_failed; i++) {
+        deferred_add(&now, &t->failed[i].route);
+    }
+    deferred_done(&t->deferred);
+    t->deferred = now;
+    deferred_store(ctx, &t->deferred);
+}
+
+/* --- takeover by another node ---------------------------------------------------------------- */
+
+/* Whether all routes of a VPC lead to existing network interfaces, as after a start in that VPC. */
+static bool
+has_only_eni_routes(const struct ec2_route_tables *all, const char *vpc_id)
+{
+    for (size_t i = 0; i < all->n; i++) {
+        const struct ec2_route_table *table = &all->tables[i];
+
+        for (size_t k = 0; strcmp(table->vpc_id, vpc_id) == 0 && k < table->n_routes; k++) {
+            if (!resource_id_is(table->routes[k].target, "eni") || table->routes[k].blackhole) {
+                return false;
+            }
+        }
+    }
+    return true;
+}
+
+/*
+ * Whether another node has taken over a region: no route there leads to this node, or the other
+ * node is in one of its VPCs. A single wrong route is a mistake of a user, and not a takeover.
+ */
+static bool
+is_taken_over(const struct ocf_ctx *ctx, const struct tgw_region *r)
+{
+    const struct plan_count n = plan_count(ctx, r);
+    bool taken = n.right == 0;
+
+    for (size_t i = 0; !taken && i < r->vpc_tables.n; i++) {
+        taken = has_only_eni_routes(&r->vpc_tables, r->vpc_tables.tables[i].vpc_id);
+    }
+    return n.to_write > 0 && taken;
+}
+
+int
+lost_regions_check_no_takeover(const struct ocf_ctx *ctx, const struct takeover *t, struct err *e)
+{
+    struct err ignored;
+    enum ocf_state state = link_state(ctx, &ignored);
+
+    if (state == OCF_ELSEWHERE || state == OCF_INACTIVE) {
+        return err_set(e, ERR_CONFLICT,
+                       "%s: no route leads to this node any more: a monitor does not take over",
+                       t->regions[0].name);
+    }
+    /* A region with deferred writes still has the routes from before this node's start. */
+    for (size_t i = 1; i < t->n_regions; i++) {
+        const struct tgw_region *r = &t->regions[i];
+
+        if (!deferred_has_region(&t->deferred, r->name) && is_taken_over(ctx, r)) {
+            return err_set(e, ERR_CONFLICT,
+                           "%s: the routes lead to another node: a monitor does not take over",
+                           r->name);
+        }
+    }
+    return 0;
+}
+
+/* --- making deferred writes ------------------------------------------------------------------ */
+
+/* Whether the other regions answer and lead to this node, except those with deferred writes. */
+static bool
+are_other_regions_right(const struct ocf_ctx *ctx, const struct takeover *t)
+{
+    for (size_t i = 1; i < t->n_regions; i++) {
+        const struct tgw_region *r = &t->regions[i];
+
+        if (!deferred_has_region(&t->deferred, r->name) &&
+            (!r->answered || plan_count(ctx, r).to_write > 0)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Whether the write of a wrong route was deferred, and no later change of the route is known. */
+static bool
+is_owed(const struct takeover *t, const struct link *l)
+{
+    const struct deferred_item route = route_writes_item(t, l);
+    const struct deferred_item *item = deferred_find(&t->deferred, &route);
+
+    if (item != NULL && item->table_id[0] != '\0' && strcmp(item->seen, route.seen) != 0) {
+        log_notice("%s: deferred write of %s dropped: the route was changed since", l->region,
+                   l->container);
+        return false;
+    }
+    return item != NULL;
+}
+
+static void
+write_owed_routes(struct ocf_ctx *ctx, struct takeover *t, struct ocf_probe *p)
+{
+    char place[AWS_REGION_MAX + AWS_ID_MAX + 2];
+    struct err e = {0};
+
+    for (size_t i = 0; i < ctx->links.n; i++) {
+        struct link *l = &ctx->links.items[i];
+
+        l->manual = l->manual || l->fit == LINK_RIGHT || !is_owed(t, l);
+    }
+    if (route_writes_send(ctx, t, false, &e) == OCF_ACQUIRE_FAILED) { /* ended by a signal */
+        p->state = OCF_UNKNOWN;
+        p->why = e;
+        return;
+    }
+    lost_regions_defer_writes(ctx, t);
+    plan_make(ctx, t);
+    if (t->n_failed > 0) {
+        (void)snprintf(place, sizeof(place), "%s: %s", t->failed[0].route.region,
+                       t->failed[0].route.table_id);
+        degrade(place, &t->failed[0].error, p);
+    } else if (t->has_written) {
+        p->state = link_state(ctx, &p->why);
+        lost_regions_report(ctx, t, p);
+    }
+}
+
+void
+lost_regions_write_deferred(struct ocf_ctx *ctx, struct ocf_probe *p)
+{
+    struct takeover *t = ctx->params;
+    struct err e = {0};
+
+    if (p->state == OCF_ELSEWHERE || p->state == OCF_INACTIVE) {
+        deferred_drop(ctx);
+        return;
+    }
+    if (p->state == OCF_UNKNOWN || deferred_is_empty(&t->deferred) ||
+        !plan_is_own_region_right(ctx)) {
+        return;
+    }
+    if (are_other_regions_right(ctx, t)) {
+        write_owed_routes(ctx, t, p);
+    } else if (route_writes_reads_may_lag(ctx)) {
+        log_info("AWS may still show old routes: the next monitor makes the deferred writes");
+    } else if (lost_regions_check_no_takeover(ctx, t, &e) < 0) {
+        log_notice("deferred writes dropped: %s", e.text);
+        deferred_drop(ctx);
+    }
+}

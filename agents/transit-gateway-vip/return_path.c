@@ -1,0 +1,231 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * Check that replies of this node would reach all clients. The agent never changes the routes to
+ * the clients: they are the same for all nodes of a VPC, so the user creates them once.
+ */
+#include "return_path.h"
+
+#include "base/array.h"
+#include "plan.h"
+#include "topology.h"
+
+#include <stdio.h>
+
+#define CLIENTS_MAX 256
+#define HOPS_MAX    16
+
+/* A network of a client's VPC. */
+struct client {
+    char vpc_id[AWS_ID_MAX];
+    struct addr network;
+    char text[ADDR_TEXT_MAX + AWS_ID_MAX + AWS_REGION_MAX + 16]; /* for messages */
+};
+
+struct clients {
+    struct client *items;
+    size_t n;
+};
+
+/* A reply of this node on its way to a client. */
+struct reply {
+    struct ocf_ctx *ctx;
+    const struct takeover *t;
+    const struct client *client;
+    struct addr address;   /* the first address of the client's network */
+    struct topology paths; /* the shortest paths to the client's VPC */
+};
+
+/* --- clients --------------------------------------------------------------------------------- */
+
+/* Add a network, unless it is in the list, or the resource has no address of its family. */
+static void
+add_client(const struct takeover *t, const char *region, const char *vpc_id,
+           const struct addr *network, struct clients *all)
+{
+    struct client c = {.network = *network};
+    bool wanted = false;
+
+    (void)snprintf(c.vpc_id, sizeof(c.vpc_id), "%s", vpc_id);
+    (void)snprintf(c.text, sizeof(c.text), "%s of %s (%s)", CIDR_TEXT(network), vpc_id, region);
+    for (size_t i = 0; i < t->vip.addresses.n; i++) {
+        wanted |= t->vip.addresses.items[i].family == network->family;
+    }
+    for (size_t i = 0; i < all->n; i++) {
+        wanted &= strcmp(all->items[i].text, c.text) != 0;
+    }
+    if (wanted && all->n < CLIENTS_MAX) {
+        ARRAY_PUSH(&all->items, &all->n, &c);
+    }
+}
+
+/* Add the clients of a region. The networks of a VPC are the destinations of its local routes. */
+static void
+find_clients(struct ocf_ctx *ctx, const struct takeover *t, const struct tgw_region *r,
+             struct clients *all)
+{
+    OCF_FREE char(*ids)[AWS_ID_MAX] = must_have(calloc(r->vpc_tables.n + 1, sizeof(*ids)));
+    OCF_CLEANUP(ec2_route_tables_done) struct ec2_route_tables found = {0};
+    struct ec2_table_query query = {.ids = ids, .local_only = true};
+    struct deadline d = deadline_cap(ctx->deadline, ctx->aws_params->api_timeout_ms);
+    struct err e = {0};
+
+    for (size_t i = 0; i < r->vpc_tables.n; i++) {
+        if (r != &t->regions[0] || strcmp(r->vpc_tables.tables[i].vpc_id, t->nic.vpc_id) != 0) {
+            memcpy(ids[query.n_ids++], r->vpc_tables.tables[i].id, AWS_ID_MAX);
+        }
+    }
+    if (query.n_ids > 0 && ec2_describe_route_tables(r->session, &query, &found, d, &e) < 0) {
+        ocf_finding_of(ctx, r->name, &e);
+    }
+    for (size_t i = 0; i < found.n; i++) {
+        for (size_t k = 0; k < found.tables[i].n_routes; k++) {
+            add_client(t, r->name, found.tables[i].vpc_id, &found.tables[i].routes[k].destination,
+                       all);
+        }
+    }
+}
+
+/* --- paths of replies ------------------------------------------------------------------------ */
+
+/*
+ * Report a route table of a VPC or TGW that stops the reply, and the command that creates the right
+ * route. `owner_id` is the id of that VPC or TGW.
+ */
+static void
+report_table(const struct reply *reply, const struct tgw_region *r, const char *owner_id,
+             const char *table_id, const char *fault)
+{
+    const struct addr *network = &reply->client->network;
+    const char *target = topology_next_hop(&reply->paths, r, owner_id, "").target;
+    struct err e;
+
+    (void)err_set(&e, ERR_CONFLICT, "%s: %s has %s to %s, so replies do not reach it", r->name,
+                  table_id, fault, reply->client->text);
+    if (resource_id_is(owner_id, "tgw")) {
+        plan_advise_tgw_route(&e, r->name, table_id, network,
+                              target == NULL ? "TGW-ATTACH" : target);
+    } else {
+        (void)err_advise(&e,
+                         "aws ec2 create-route --region %s --route-table-id %s --destination-%s %s "
+                         "--transit-gateway-id %s",
+                         r->name, table_id,
+                         network->family == AF_INET ? "cidr-block" : "ipv6-cidr-block",
+                         CIDR_TEXT(network), target == NULL ? "TGW" : target);
+    }
+    ocf_finding_error(reply->ctx, &e);
+}
+
+/*
+ * Follow the reply through the TGW that it enters by an attachment. Returns the attachment by which
+ * it enters the next TGW; NULL if the check ends here.
+ */
+static const struct tgw_attachment *
+cross_gateway(const struct reply *reply, const struct tgw_attachment *entry)
+{
+    const struct tgw_region *r = topology_gateway(&reply->paths, entry->tgw_id)->region;
+    const struct tgw_attachment *out = NULL;
+    struct ec2_route route = {0};
+    struct err e = {0};
+    int rc = 0;
+
+    if (entry->table_id[0] == '\0') {
+        return NULL; /* the plan reports this: packets from clients use the same attachment */
+    }
+    rc = tgw_lookup_route(r, entry->table_id, &reply->address, &route, reply->ctx->deadline, &e);
+    for (size_t i = 0; i < r->n_attachments && !route.blackhole; i++) {
+        if (strcmp(r->attachments[i].id, route.target) == 0 &&
+            strcmp(r->attachments[i].tgw_id, entry->tgw_id) == 0) {
+            out = &r->attachments[i];
+        }
+    }
+    if (rc < 0 && rc != -ERR_NOT_FOUND) {
+        ocf_finding_of(reply->ctx, r->name, &e);
+    } else if (out == NULL) {
+        report_table(reply, r, entry->tgw_id, entry->table_id,
+                     rc < 0 ? "no route" : "a blackhole route");
+    } else if (out->kind == TGW_PEERING) {
+        return topology_attachment(topology_gateway(&reply->paths, out->resource_id), out->tgw_id);
+    } else if (strcmp(out->resource_id, reply->client->vpc_id) == 0) {
+        ocf_finding(reply->ctx, 0, "%s: replies reach %s", reply->t->regions[0].name,
+                    reply->client->text);
+    } else {
+        report_table(reply, r, entry->tgw_id, entry->table_id, "a wrong route");
+    }
+    return NULL;
+}
+
+/* Follow a reply from the route table of the node's subnet to the client. */
+static void
+follow_reply(const struct reply *reply, const struct ec2_route_table *own)
+{
+    const struct tgw_region *r = &reply->t->regions[0];
+    const struct ec2_route *route = ec2_lookup_route(own, &reply->address);
+    bool to_tgw = route != NULL && resource_id_is(route->target, "tgw");
+    const struct topology_gateway *gateway = NULL;
+    const struct tgw_attachment *entry = NULL;
+
+    if (route != NULL && !route->blackhole && resource_id_is(route->target, "pcx")) {
+        return; /* a VPC peering leads directly to the client */
+    }
+    if (own->has_prefix_lists && !to_tgw) {
+        /* Reading the networks of a prefix list would need another IAM permission. */
+        ocf_finding(reply->ctx, 0,
+                    "%s: %s has routes to prefix lists, so the check skips replies to %s", r->name,
+                    own->id, reply->client->text);
+        return;
+    }
+    if (!to_tgw || route->blackhole) {
+        report_table(reply, r, reply->t->nic.vpc_id, own->id,
+                     route == NULL ? "no route" : "a wrong route");
+        return;
+    }
+    gateway = topology_gateway(&reply->paths, route->target);
+    entry = gateway == NULL ? NULL : topology_attachment(gateway, reply->t->nic.vpc_id);
+    for (unsigned hops = 0; entry != NULL && hops < HOPS_MAX; hops++) {
+        entry = cross_gateway(reply, entry);
+    }
+}
+
+/* Read the route table of the node's subnet. A subnet without one uses the VPC's main table. */
+static int
+read_own_table(struct ocf_ctx *ctx, const struct takeover *t, struct ec2_route_tables *ret,
+               struct err *e)
+{
+    struct ec2_table_query query = {
+        .vpc_id = t->nic.vpc_id, .subnet_id = t->nic.subnet_id, .every_route = true};
+
+    TRY(ec2_describe_route_tables(t->regions[0].session, &query, ret, ctx->deadline, e));
+    if (ret->n == 0) {
+        query.subnet_id = "";
+        TRY(ec2_describe_route_tables(t->regions[0].session, &query, ret, ctx->deadline, e));
+    }
+    if (ret->n == 0) {
+        return err_set(e, ERR_MALFORMED, "EC2 shows no route table for %s", t->nic.subnet_id);
+    }
+    return 0;
+}
+
+void
+return_path_check(struct ocf_ctx *ctx, const struct takeover *t)
+{
+    OCF_CLEANUP(ec2_route_tables_done) struct ec2_route_tables own = {0};
+    struct clients clients = {0};
+    struct err e = {0};
+
+    for (size_t i = 0; t->regions[0].answered && i < t->n_regions; i++) {
+        find_clients(ctx, t, &t->regions[i], &clients);
+    }
+    if (clients.n > 0 && read_own_table(ctx, t, &own, &e) < 0) {
+        ocf_finding_of(ctx, t->regions[0].name, &e);
+    }
+    for (size_t i = 0; own.n > 0 && i < clients.n; i++) {
+        const struct client *c = &clients.items[i];
+        struct reply reply = {ctx, t, c, c->network,
+                              topology_make(t->regions, t->n_regions, c->vpc_id)};
+
+        reply.address.prefix_len = (uint8_t)(addr_len(&reply.address) * 8);
+        follow_reply(&reply, &own.tables[0]);
+        topology_done(&reply.paths);
+    }
+    free(clients.items);
+}

@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#ifndef OCF_AWS_RETURN_PATH_H
+#define OCF_AWS_RETURN_PATH_H
+
+#include "regions.h"
+
+/*!
+ * \brief For preflight(): print whether replies of this node reach each network of each client
+ *
+ * Clients are all VPCs with a route to an address of the resource, except the VPC of this node. The
+ * check follows a reply from the route table of the node's subnet, through the TGW route tables, to
+ * the first address of the client's network. Regions that did not answer cause no finding.
+ *
+ * \param[in] t  contains the result of regions_read_all()
+ */
+void return_path_check(struct ocf_ctx *ctx, const struct takeover *t);
+
+#endif
