@@ -10,7 +10,7 @@
 #define KEY_MAX  65536
 #define IDS_TEXT 160 /* maximum length of the ids in a message */
 
-static const char *const words[] = {[ZONE_PRIVATE] = "private", [ZONE_PUBLIC] = "public"};
+static const char *const words[] = {[true] = "private", [false] = "public"}; /* by is_private */
 
 /*
  * Make the key under which a zone id is cached. The key contains the parameters that select the
@@ -18,9 +18,9 @@ static const char *const words[] = {[ZONE_PRIVATE] = "private", [ZONE_PUBLIC] = 
  * use the same cache.
  */
 static void
-make_key(const struct record *r, int visibility, struct buf *ret)
+make_key(const struct record *r, bool is_private, struct buf *ret)
 {
-    const char *const parts[] = {words[visibility], r->zone_name, r->aws.profile,
+    const char *const parts[] = {words[is_private], r->zone_name, r->aws.profile,
                                  r->aws.credentials_file, r->aws.endpoint_url};
 
     buf_adds(ret, "route53-zone");
@@ -62,13 +62,12 @@ count_zones_of_vpc(struct ocf_ctx *ctx, const struct route53_zones *zones, const
 
 /* Select the only zone of a visibility; of several private zones, the one of this node's VPC. */
 static int
-select_zone(struct ocf_ctx *ctx, const struct route53_zones *zones, int visibility,
+select_zone(struct ocf_ctx *ctx, const struct route53_zones *zones, bool is_private,
             const char **ret_id, struct err *e)
 {
     const struct record *r = ctx->params;
     OCF_BUF struct buf ids = BUF_INIT(IDS_TEXT);
     OCF_BUF struct buf others = BUF_INIT(IDS_TEXT);
-    bool is_private = visibility == ZONE_PRIVATE;
     int n = 0;
     int n_selected = 0;
 
@@ -85,21 +84,21 @@ select_zone(struct ocf_ctx *ctx, const struct route53_zones *zones, int visibili
         return err_set(e, ERR_PARAM_LOCAL,
                        "zone=\"%.200s\": there is no %s zone of this name, only a %s one: set "
                        "zone_visibility (%s)",
-                       r->zone_name, words[visibility], words[!visibility], buf_str(&others));
+                       r->zone_name, words[is_private], words[!is_private], buf_str(&others));
     }
     if (n == 0) {
         return err_set(e, ERR_PARAM_LOCAL,
                        "zone=\"%.200s\": this account has no %s zone of this name", r->zone_name,
-                       words[visibility]);
+                       words[is_private]);
     }
     n_selected = n > 1 && is_private ? count_zones_of_vpc(ctx, zones, ret_id, e) : n;
     TRY(n_selected);
     if (n_selected != 1) {
         return err_set(e, ERR_PARAM_LOCAL,
                        "zone=\"%.200s\": %d %s zones have this name: set hosted_zone_id (%s)",
-                       r->zone_name, n, words[visibility], buf_str(&ids));
+                       r->zone_name, n, words[is_private], buf_str(&ids));
     }
-    log_info("%s zone %s has the id %s", words[visibility], r->zone_name, *ret_id);
+    log_info("%s zone %s has the id %s", words[is_private], r->zone_name, *ret_id);
     return 0;
 }
 
@@ -112,12 +111,12 @@ hosted_zone_find(struct ocf_ctx *ctx, bool refresh, struct err *e)
 
     TRY(ocf_aws(ctx, &aws, e));
     for (size_t i = 0; r->zone != NULL && i < r->n_zones; i++) {
-        int visibility = r->visibility == ZONE_BOTH ? (int)i : r->visibility;
+        bool is_private = i == 0 && r->visibility != ZONE_PUBLIC;
         OCF_BUF struct buf key = BUF_INIT(KEY_MAX);
         OCF_BUF struct buf cached = BUF_INIT(ROUTE53_ID_MAX);
         const char *id = "";
 
-        make_key(r, visibility, &key);
+        make_key(r, is_private, &key);
         if (refresh) {
             cache_drop(&ctx->cache, buf_str(&key));
         } else if (!key.overflowed && cache_get(&ctx->cache, buf_str(&key), &cached) &&
@@ -127,7 +126,7 @@ hosted_zone_find(struct ocf_ctx *ctx, bool refresh, struct err *e)
         if (zones.n == 0) {
             TRY(route53_find_zones(aws, r->zone_name, &zones, ctx->deadline, e));
         }
-        TRY(select_zone(ctx, &zones, visibility, &id, e));
+        TRY(select_zone(ctx, &zones, is_private, &id, e));
         memcpy(r->zones[i].id, id, strlen(id) + 1);
         cache_put(&ctx->cache, buf_str(&key), id, strlen(id));
     }
