@@ -18,9 +18,6 @@
 
 #include <stdio.h>
 
-#define CONTENT_FORM "application/x-www-form-urlencoded; charset=utf-8"
-#define CONTENT_XML  "application/xml"
-
 /* The arguments of aws_call_all(). */
 struct batch {
     struct aws_session *session; /* session of all calls that do not name a session */
@@ -37,7 +34,8 @@ session_of(const struct batch *b, const struct aws_call *c)
 void
 aws_call_init(struct aws_call *c, const struct aws_service *service, const char *action)
 {
-    *c = (struct aws_call){.service = service, .action = action, .body = BUF_INIT(AWS_FORM_MAX)};
+    aws_call_init_rest(c, service, action, "POST", "/");
+    c->content_type = "application/x-www-form-urlencoded; charset=utf-8";
     buf_addf(&c->body, "Action=%s&Version=%s", action, service->version);
 }
 
@@ -49,6 +47,7 @@ aws_call_init_rest(struct aws_call *c, const struct aws_service *service, const 
                            .action = action,
                            .method = method,
                            .path = path,
+                           .content_type = "application/xml",
                            .body = BUF_INIT(AWS_FORM_MAX)};
 }
 
@@ -154,23 +153,19 @@ build_request(struct aws_session *s, const struct http_url *to, const char *regi
               struct http_job *job)
 {
     const struct aws_call *c = job->item;
-    const char *path = c->path == NULL ? "/" : c->path;
-    const char *query = strchrnul(path, '?');
-    char signed_path[HTTP_URL_MAX];
-    struct sigv4_request r = {.method = c->method == NULL ? "POST" : c->method,
+    size_t origin_len = strlen(to->scheme) + strlen("://") + strlen(to->host);
+    struct sigv4_request r = {.method = c->method,
                               .host = to->host,
-                              .path = signed_path,
-                              .query = *query == '?' ? query + 1 : "",
+                              .target = job->url + origin_len,
+                              .content_type = c->body.len > 0 ? c->content_type : NULL,
                               .body = c->body.len > 0 ? c->body.data : NULL,
                               .body_len = c->body.len,
                               .service = c->service->prefix,
                               .region = region,
                               .time_s = deadline_wall_s(job->deadline) + s->skew_s};
 
-    if (snprintf(job->url, HTTP_URL_MAX, "%s://%s%s%s", to->scheme, to->host, to->path, path) >=
-            HTTP_URL_MAX ||
-        snprintf(signed_path, HTTP_URL_MAX, "%s%.*s", to->path, (int)(query - path), path) >=
-            HTTP_URL_MAX) {
+    if (snprintf(job->url, HTTP_URL_MAX, "%s://%s%s%s", to->scheme, to->host, to->path, c->path) >=
+        HTTP_URL_MAX) {
         return -ERR_TOO_BIG;
     }
     job->x.request =
@@ -184,8 +179,7 @@ build_request(struct aws_session *s, const struct http_url *to, const char *regi
                               .attempt_ms = s->attempt_ms,
                               .fresh = c->write,
                               .secret = c->secret};
-    if (r.body != NULL) {
-        r.content_type = c->method == NULL ? CONTENT_FORM : CONTENT_XML;
+    if (r.content_type != NULL) {
         http_job_add_header(job, "Content-Type", r.content_type);
     }
     return s->credentials == NULL ? 0 : add_signature(s, &r, job);

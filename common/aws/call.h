@@ -82,13 +82,14 @@ struct aws_call {
     struct aws_session *session; /* NULL: the session passed to aws_call_all() */
     uint64_t timeout_ms; /* time limit for all attempts and pauses together. When it has passed, the
                             call has the error of the last attempt. 0: only the deadline counts */
-    const char *method;  /* HTTP method of a REST call; NULL for a Query call */
-    const char *path;    /* path and query string of a REST call */
-    struct buf body;     /* form of a Query call, or body of a REST call */
-    int failed;          /* error while the form was built, reported by aws_call_all(); 0: none */
-    bool write;          /* the call changes something in AWS: if the answer is lost, the error is
-                            ERR_UNCERTAIN */
-    bool secret;         /* the answer contains a secret */
+    const char *method;  /* HTTP method */
+    const char *path;    /* path and query string */
+    const char *content_type; /* of the body */
+    struct buf body;          /* form of a Query call, or body of a REST call */
+    int failed;  /* error while the form was built, reported by aws_call_all(); 0: none */
+    bool write;  /* the call changes something in AWS: if the answer is lost, the error is
+                    ERR_UNCERTAIN */
+    bool secret; /* the answer contains a secret */
     /*!
      * Called with the parsed answer of a successful call. The answer is freed when this function
      * returns, so that large answers of several calls are never in memory together. NULL: the

@@ -84,41 +84,31 @@ read_json(const struct search *s, const struct buf *body, const char *provider)
     return 0;
 }
 
-/* Returns -ERR_NOT_FOUND, without a text, when the instance has no role. */
-static int
-read_instance_role(const struct search *s)
-{
-    OCF_BUF struct buf names = BUF_INIT(ROLE_NAME_MAX);
-    OCF_BUF struct buf body = BUF_INIT_SECRET(AWS_SECRET_MAX);
-    char path[sizeof(ROLE_PATH) + ROLE_NAME_MAX];
-    int len = 0;
-
-    TRY(imds_get_one(s->chain->imds, ROLE_PATH, s->deadline, &names, s->error));
-    len = (int)strcspn(buf_str(&names), "\r\n");
-    if (len == 0) {
-        return -ERR_NOT_FOUND;
-    }
-    (void)snprintf(path, sizeof(path), ROLE_PATH "%.*s", len, names.data);
-    if (!text_is_word(path)) {
-        return err_set(s->error, ERR_MALFORMED, "metadata service sent an invalid role name");
-    }
-    (void)snprintf(s->found->source, sizeof(s->found->source), "instance role %.*s", len,
-                   names.data);
-    TRY(imds_get_one(s->chain->imds, path, s->deadline, &body, s->error));
-    return read_json(s, &body, "metadata service");
-}
-
 /* s->found->source is set when the instance has a role, even if its credentials cannot be read. */
 static int
 from_instance_role(const struct search *s)
 {
-    int rc = read_instance_role(s);
+    OCF_BUF struct buf names = BUF_INIT(ROLE_NAME_MAX);
+    OCF_BUF struct buf body = BUF_INIT_SECRET(AWS_SECRET_MAX);
+    char path[sizeof(ROLE_PATH) + ROLE_NAME_MAX];
+    int rc = imds_get_one(s->chain->imds, ROLE_PATH, s->deadline, &names, s->error);
+    int len = (int)strcspn(buf_str(&names), "\r\n");
 
-    if (rc == -ERR_NOT_FOUND) {
+    if (len > 0) {
+        (void)snprintf(path, sizeof(path), ROLE_PATH "%.*s", len, names.data);
+        if (!text_is_word(path)) {
+            return err_set(s->error, ERR_MALFORMED, "metadata service sent an invalid role name");
+        }
+        (void)snprintf(s->found->source, sizeof(s->found->source), "instance role %.*s", len,
+                       names.data);
+        rc = imds_get_one(s->chain->imds, path, s->deadline, &body, s->error);
+    }
+    if (rc == -ERR_NOT_FOUND || (rc == 0 && len == 0)) {
         return err_set(s->error, ERR_NO_CREDENTIALS,
                        "no IAM role on this instance: attach an instance profile");
     }
-    return rc;
+    TRY(rc);
+    return read_json(s, &body, "metadata service");
 }
 
 static bool

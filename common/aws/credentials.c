@@ -11,6 +11,7 @@
 #include "base/parse.h"
 
 #include <stdio.h>
+#include <sys/param.h>
 
 /*
  * Credentials are renewed when a quarter of their lifetime is left, but not later than 300 s and
@@ -177,21 +178,12 @@ assume_role(const struct credential_chain *c, struct deadline d, struct aws_cred
     return rc;
 }
 
-/* Returns the time at which to renew credentials that expire at `expires_s`. */
-static int64_t
-renewal_time(int64_t expires_s, int64_t now_s)
-{
-    int64_t before_s = (expires_s - now_s) / 4;
-
-    before_s = before_s > RENEW_BEFORE_MAX_S ? RENEW_BEFORE_MAX_S : before_s;
-    return expires_s - (before_s < RENEW_BEFORE_MIN_S ? RENEW_BEFORE_MIN_S : before_s);
-}
-
 /* Fetch new credentials. Store them in `c`, and in the cache for the other agents of this node. */
 static int
 fetch(struct credential_chain *c, int64_t now_s, struct deadline d, struct err *e)
 {
     OCF_CLEANUP(aws_credentials_done) struct aws_credentials found = {0};
+    int64_t before_s = 0;
 
     TRY(c->options.role_arn != NULL ? assume_role(c, d, &found, e)
                                     : providers_search(c, d, &found, e));
@@ -199,16 +191,16 @@ fetch(struct credential_chain *c, int64_t now_s, struct deadline d, struct err *
     aws_credentials_done(&c->current);
     c->current = found;
     found = (struct aws_credentials){0};
-    c->renew_s = c->current.expires_s == 0 ? INT64_MAX : renewal_time(c->current.expires_s, now_s);
+    before_s = MAX(RENEW_BEFORE_MIN_S, (c->current.expires_s - now_s) / 4);
+    before_s = MIN(RENEW_BEFORE_MAX_S, before_s);
+    c->renew_s = c->current.expires_s == 0 ? INT64_MAX : c->current.expires_s - before_s;
     write_cache(c);
     /*
      * The metadata service may send credentials that have expired or soon will. Use such
      * credentials for at least RENEW_AGAIN_S, so that the metadata service is not asked again for
      * each call.
      */
-    if (c->renew_s < now_s + RENEW_AGAIN_S) {
-        c->renew_s = now_s + RENEW_AGAIN_S;
-    }
+    c->renew_s = MAX(c->renew_s, now_s + RENEW_AGAIN_S);
     return 0;
 }
 

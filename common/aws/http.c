@@ -47,146 +47,6 @@ struct transfer {
     bool no_status;
 };
 
-/* --- the transport --------------------------------------------------------------------------- */
-
-/*
- * Check whether the system's directory of CA certificates is hashed: its files have names like
- * "1a2b3c4d.0". From such a directory OpenSSL reads only the certificates that a handshake needs.
- * The alternative is the system's bundle, a file with all certificates: parsing it takes longer
- * than the rest of a monitor action.
- */
-static bool
-system_trust_is_hashed(void)
-{
-    const struct dirent *entry = NULL;
-    DIR *dir = NULL;
-    bool found = false;
-
-#if LIBCURL_VERSION_NUM >= 0x075400
-    const curl_version_info_data *v = curl_version_info(CURLVERSION_NOW);
-
-    dir = v->age >= CURLVERSION_TENTH && v->capath != NULL ? opendir(v->capath) : NULL;
-#endif
-    if (dir == NULL) {
-        return false;
-    }
-    while (!found && (entry = readdir(dir)) != NULL) {
-        found = strlen(entry->d_name) == 10 && strspn(entry->d_name, "0123456789abcdef") == 8 &&
-                strcmp(entry->d_name + 8, ".0") == 0;
-    }
-    (void)closedir(dir);
-    return found;
-}
-
-/*
- * Returns how many connections may be open at the same time; 0: no limit. A connection needs up to
- * four file descriptors during its TLS handshake. If the process has no descriptor left, the trust
- * store cannot be opened, and the error looks as if the store were damaged.
- */
-static long
-max_connections(void)
-{
-    struct rlimit limit;
-
-    if (getrlimit(RLIMIT_NOFILE, &limit) < 0 || limit.rlim_cur > FDS_PLENTY) {
-        return 0;
-    }
-    return limit.rlim_cur < FDS_OWN + 2 * FDS_PER_CONNECTION
-               ? 1
-               : (long)((limit.rlim_cur - FDS_OWN) / FDS_PER_CONNECTION);
-}
-
-/*
- * libcurl resolves each host name in a separate thread. For calls to several regions a dozen
- * threads can run at the same time. With the default stack size of several MiB, the threads could
- * exceed the process's memory limit. A thread then does not start, and libcurl reports that the
- * name does not resolve.
- */
-static void
-keep_stacks_small(void)
-{
-    pthread_attr_t attributes;
-
-    if (pthread_attr_init(&attributes) != 0) {
-        return;
-    }
-    if (pthread_attr_setstacksize(&attributes, RESOLVER_STACK) == 0) {
-        (void)pthread_setattr_default_np(&attributes);
-    }
-    (void)pthread_attr_destroy(&attributes);
-}
-
-/* Make the lookup of host names safe for an action with a deadline and with little memory. */
-static void
-prepare_resolver(void)
-{
-    keep_stacks_small();
-    /*
-     * Read /etc/nsswitch.conf. Otherwise the first thread that resolves a name reads it, and glibc
-     * ends the process if there is no memory for that. The names of networks are only in a file, so
-     * this call cannot wait for a server.
-     */
-    setnetent(0);
-    endnetent();
-    /*
-     * By default libc waits five seconds for a name server before it tries the next one. An attempt
-     * is shorter than that. Source: resolv.conf(5), "options" and RES_OPTIONS.
-     */
-    if (setenv("RES_OPTIONS", "timeout:1 attempts:1", 0) < 0) {
-        no_memory();
-    }
-}
-
-/*
- * Refuse a ca_file that all users can write, or that is not a regular file: OpenSSL would wait
- * forever for a FIFO, and read a device without end. A missing file is not refused here.
- */
-static int
-check_ca_file(const char *path, struct err *e)
-{
-    struct stat st;
-
-    if (path == NULL || stat(path, &st) < 0) {
-        return 0;
-    }
-    if (!S_ISREG(st.st_mode)) {
-        return err_set(e, ERR_PARAM_LOCAL, "ca_file %s: not a regular file", path);
-    }
-    if ((st.st_mode & S_IWOTH) != 0) {
-        return err_set(e, ERR_PARAM_LOCAL, "ca_file %s: writable by all users: chmod o-w", path);
-    }
-    return 0;
-}
-
-int
-http_new(const struct http_options *options, struct http **ret, struct err *e)
-{
-    struct http *h = NULL;
-
-    TRY(check_ca_file(options->ca_file, e));
-    prepare_resolver();
-    if (curl_global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK) {
-        return err_set(e, ERR_SYSTEM, "libcurl cannot be initialised");
-    }
-    h = NEW(struct http, 1);
-    h->options = *options;
-    h->hashed_trust = options->ca_file == NULL && system_trust_is_hashed();
-    h->multi = must_have(curl_multi_init());
-    (void)curl_multi_setopt(h->multi, CURLMOPT_MAX_TOTAL_CONNECTIONS, max_connections());
-    *ret = h;
-    return 0;
-}
-
-void
-http_free(struct http *h)
-{
-    if (h != NULL) {
-        (void)curl_multi_cleanup(h->multi);
-        curl_global_cleanup();
-        free(h);
-    }
-}
-
 /* --- requests -------------------------------------------------------------------------------- */
 
 static size_t
@@ -650,12 +510,6 @@ send_requests(void *arg, struct http_exchange *const *exchanges, size_t n, struc
     return rc;
 }
 
-struct http_transport
-http_transport(struct http *h)
-{
-    return (struct http_transport){.send = send_requests, .arg = h};
-}
-
 void
 http_exchange_done(struct http_exchange *x)
 {
@@ -663,43 +517,164 @@ http_exchange_done(struct http_exchange *x)
     x->answer = (struct http_answer){0};
 }
 
-/* --- URLs ------------------------------------------------------------------------------------ */
+/* --- the transport --------------------------------------------------------------------------- */
 
-/* Copy a part of a URL to `out`. Returns false when the URL has no such part, or it does not fit.
+/*
+ * Check whether the system's directory of CA certificates is hashed: its files have names like
+ * "1a2b3c4d.0". From such a directory OpenSSL reads only the certificates that a handshake needs.
+ * The alternative is the system's bundle, a file with all certificates: parsing it takes longer
+ * than the rest of a monitor action.
  */
 static bool
-get_part(CURLU *u, CURLUPart part, char *out, size_t size)
+system_trust_is_hashed(void)
 {
-    char *text = NULL;
-    CURLUcode c = curl_url_get(u, part, &text, CURLU_NO_DEFAULT_PORT);
-    bool fits = c == CURLUE_OK && (size_t)snprintf(out, size, "%s", text) < size;
+    const struct dirent *entry = NULL;
+    DIR *dir = NULL;
+    bool found = false;
 
-    if (c == CURLUE_OUT_OF_MEMORY) {
-        no_memory();
-    }
-    curl_free(text);
-    return fits;
-}
+#if LIBCURL_VERSION_NUM >= 0x075400
+    const curl_version_info_data *v = curl_version_info(CURLVERSION_NOW);
 
-static bool
-split_url(CURLU *u, struct http_url *ret)
-{
-    char port[sizeof(":65535")] = ":";
-
-    if (!get_part(u, CURLUPART_SCHEME, ret->scheme, sizeof(ret->scheme)) ||
-        !get_part(u, CURLUPART_HOST, ret->host, sizeof(ret->host) - strlen(":65535")) ||
-        !get_part(u, CURLUPART_PATH, ret->path, sizeof(ret->path))) {
+    dir = v->age >= CURLVERSION_TENTH && v->capath != NULL ? opendir(v->capath) : NULL;
+#endif
+    if (dir == NULL) {
         return false;
     }
-    if (get_part(u, CURLUPART_PORT, port + 1, sizeof(port) - 1)) {
-        memcpy(ret->host + strlen(ret->host), port, sizeof(port));
+    while (!found && (entry = readdir(dir)) != NULL) {
+        found = strlen(entry->d_name) == 10 && strspn(entry->d_name, "0123456789abcdef") == 8 &&
+                strcmp(entry->d_name + 8, ".0") == 0;
     }
-    for (size_t len = strlen(ret->path); len > 0 && ret->path[len - 1] == '/'; len--) {
-        ret->path[len - 1] = '\0';
+    (void)closedir(dir);
+    return found;
+}
+
+/*
+ * Returns how many connections may be open at the same time; 0: no limit. A connection needs up to
+ * four file descriptors during its TLS handshake. If the process has no descriptor left, the trust
+ * store cannot be opened, and the error looks as if the store were damaged.
+ */
+static long
+max_connections(void)
+{
+    struct rlimit limit;
+
+    if (getrlimit(RLIMIT_NOFILE, &limit) < 0 || limit.rlim_cur > FDS_PLENTY) {
+        return 0;
     }
-    /* Check the host again: libcurl has decoded percent-encoded characters in it. */
-    return (strcmp(ret->scheme, "https") == 0 || strcmp(ret->scheme, "http") == 0) &&
-           text_is_word(ret->host);
+    return limit.rlim_cur < FDS_OWN + 2 * FDS_PER_CONNECTION
+               ? 1
+               : (long)((limit.rlim_cur - FDS_OWN) / FDS_PER_CONNECTION);
+}
+
+/* Make the lookup of host names safe for an action with a deadline and with little memory. */
+static void
+prepare_resolver(void)
+{
+    pthread_attr_t attributes;
+
+    /*
+     * libcurl resolves each host name in a separate thread. For calls to several regions a dozen
+     * threads can run at the same time. With the default stack size of several MiB, the threads
+     * could exceed the process's memory limit. A thread then does not start, and libcurl reports
+     * that the name does not resolve.
+     */
+    if (pthread_attr_init(&attributes) == 0) {
+        (void)pthread_attr_setstacksize(&attributes, RESOLVER_STACK);
+        (void)pthread_setattr_default_np(&attributes);
+        (void)pthread_attr_destroy(&attributes);
+    }
+    /*
+     * Read /etc/nsswitch.conf. Otherwise the first thread that resolves a name reads it, and glibc
+     * ends the process if there is no memory for that. The names of networks are only in a file, so
+     * this call cannot wait for a server.
+     */
+    setnetent(0);
+    endnetent();
+    /*
+     * By default libc waits five seconds for a name server before it tries the next one. An attempt
+     * is shorter than that. Source: resolv.conf(5), "options" and RES_OPTIONS.
+     */
+    if (setenv("RES_OPTIONS", "timeout:1 attempts:1", 0) < 0) {
+        no_memory();
+    }
+}
+
+/*
+ * Refuse a ca_file that all users can write, or that is not a regular file: OpenSSL would wait
+ * forever for a FIFO, and read a device without end. A missing file is not refused here.
+ */
+static int
+check_ca_file(const char *path, struct err *e)
+{
+    struct stat st;
+
+    if (path == NULL || stat(path, &st) < 0) {
+        return 0;
+    }
+    if (!S_ISREG(st.st_mode)) {
+        return err_set(e, ERR_PARAM_LOCAL, "ca_file %s: not a regular file", path);
+    }
+    if ((st.st_mode & S_IWOTH) != 0) {
+        return err_set(e, ERR_PARAM_LOCAL, "ca_file %s: writable by all users: chmod o-w", path);
+    }
+    return 0;
+}
+
+int
+http_open(const struct http_options *options, struct http_transport *ret, struct err *e)
+{
+    struct http *h = NULL;
+
+    TRY(check_ca_file(options->ca_file, e));
+    prepare_resolver();
+    if (curl_global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK) {
+        return err_set(e, ERR_SYSTEM, "libcurl cannot be initialised");
+    }
+    h = NEW(struct http, 1);
+    h->options = *options;
+    h->hashed_trust = options->ca_file == NULL && system_trust_is_hashed();
+    h->multi = must_have(curl_multi_init());
+    (void)curl_multi_setopt(h->multi, CURLMOPT_MAX_TOTAL_CONNECTIONS, max_connections());
+    *ret = (struct http_transport){.send = send_requests, .arg = h};
+    return 0;
+}
+
+void
+http_close(struct http_transport *transport)
+{
+    struct http *h = transport->arg;
+
+    if (transport->send == send_requests) {
+        (void)curl_multi_cleanup(h->multi);
+        curl_global_cleanup();
+        free(h);
+        *transport = (struct http_transport){0};
+    }
+}
+
+/* --- URLs ------------------------------------------------------------------------------------ */
+
+/* Split a URL that libcurl has normalised: "SCHEME://HOST[:PORT]/PATH". */
+static bool
+split_url(const char *url, struct http_url *ret)
+{
+    int scheme_len = (int)strcspn(url, ":");
+    const char *host = url + scheme_len + strlen("://");
+    const char *path = strchrnul(host, '/');
+    size_t path_len = strlen(path);
+
+    while (path_len > 0 && path[path_len - 1] == '/') {
+        path_len--;
+    }
+    /* Check the characters again: libcurl has decoded percent-encoded characters in the host. */
+    if ((strncmp(url, "https:", 6) != 0 && strncmp(url, "http:", 5) != 0) || !text_is_word(url) ||
+        path - host >= HTTP_HOST_MAX || path_len >= HTTP_URL_MAX) {
+        return false;
+    }
+    (void)snprintf(ret->scheme, sizeof(ret->scheme), "%.*s", scheme_len, url);
+    (void)snprintf(ret->host, sizeof(ret->host), "%.*s", (int)(path - host), host);
+    (void)snprintf(ret->path, sizeof(ret->path), "%.*s", (int)path_len, path);
+    return true;
 }
 
 int
@@ -707,7 +682,7 @@ http_url_parse(const char *url, struct http_url *ret, struct err *e)
 {
     const char *rest = text_after_userinfo(url);
     CURLU *u = must_have(curl_url());
-    struct http_url parsed;
+    char *normalised = NULL;
     /*
      * Accept only printable ASCII without blanks. libcurl would convert other characters, and the
      * host or path in the request would differ from the signed host or path.
@@ -715,17 +690,21 @@ http_url_parse(const char *url, struct http_url *ret, struct err *e)
     CURLUcode c = text_is_word(url) && strpbrk(url, "?#") == NULL
                       ? curl_url_set(u, CURLUPART_URL, url, CURLU_DISALLOW_USER)
                       : CURLUE_MALFORMED_INPUT;
-    bool valid = c == CURLUE_OK && split_url(u, &parsed);
+    bool valid = false;
 
-    curl_url_cleanup(u);
+    if (c == CURLUE_OK) {
+        c = curl_url_get(u, CURLUPART_URL, &normalised, CURLU_NO_DEFAULT_PORT);
+    }
     if (c == CURLUE_OUT_OF_MEMORY) {
         no_memory();
     }
+    valid = c == CURLUE_OK && split_url(normalised, ret);
+    curl_free(normalised);
+    curl_url_cleanup(u);
     if (!valid) {
         return err_set(e, ERR_PARAM,
                        "\"%s%.200s\" is not a base URL: http://HOST[:PORT][/PATH] or https://...",
                        rest == NULL ? "" : "...@", rest == NULL ? url : rest);
     }
-    *ret = parsed;
     return 0;
 }

@@ -90,24 +90,20 @@ struct http_options {
     const char *ca_file; /* file with the trusted CA certificates; NULL: the system's trust store */
 };
 
-struct http;
-
 /*!
  * \brief Create a transport that uses libcurl and reuses its connections
  *
- * \param[in]  options  copied; its strings must stay valid until http_free()
- * \param[out] ret      untouched on failure; free with http_free()
+ * \param[in]  options  copied; its strings must stay valid until http_close()
+ * \param[out] ret      untouched on failure; free with http_close()
  *
  * \return 0; -ERR_PARAM_LOCAL when ca_file exists but is not a regular file or is writable by all
  *         users; -ERR_SYSTEM
  */
-int http_new(const struct http_options *options, struct http **ret, struct err *e) OCF_MUST_CHECK;
+int http_open(const struct http_options *options, struct http_transport *ret,
+              struct err *e) OCF_MUST_CHECK;
 
-/*! \brief Close all connections; \p h may be NULL. */
-void http_free(struct http *h);
-
-/*! \brief Get the transport of \p h, which is valid until http_free(). */
-struct http_transport http_transport(struct http *h);
+/*! \brief Close all connections. Does nothing unless \p transport is from http_open(). */
+void http_close(struct http_transport *transport);
 
 /*! \brief Free the answer. The exchange can then be used again. */
 void http_exchange_done(struct http_exchange *x);

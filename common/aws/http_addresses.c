@@ -9,6 +9,7 @@
 
 #include <netinet/in.h>
 #include <netinet/tcp.h>
+#include <sys/param.h>
 
 /*
  * Time for connecting to an address. A connection between two continents takes 0.3 s. If no address
@@ -27,22 +28,6 @@
  * another call, for which it would wait up to a second.
  */
 #define CALLS 2
-
-static uint64_t
-now_ms(void)
-{
-    return clock_system.mono_ms(NULL);
-}
-
-static uint64_t
-patience_ms(const struct address_use *use)
-{
-    uint64_t now = now_ms();
-    uint64_t part_ms = use->end_ms > now ? (use->end_ms - now) / PATIENCE_PART : 0;
-    uint64_t patience_ms = PATIENCE_MS << use->doublings;
-
-    return part_ms < patience_ms ? part_ms : patience_ms;
-}
 
 static bool
 is_silent(const struct addresses *all, const struct sockaddr_storage *address)
@@ -68,20 +53,20 @@ static void
 watch(const struct address_use *use, int fd)
 {
     struct addresses *all = use->all;
+    uint64_t now_ms = clock_system.mono_ms(NULL);
+    uint64_t part_ms = use->end_ms > now_ms ? (use->end_ms - now_ms) / PATIENCE_PART : 0;
+    uint64_t until_ms = now_ms + MIN(part_ms, (uint64_t)PATIENCE_MS << use->doublings);
     size_t i = 0;
 
     /* An entry with the same descriptor belongs to a socket that libcurl has closed. */
     while (i < all->n_connecting && all->connecting[i].fd != fd) {
         i++;
     }
-    if (i == ADDRESSES_CONNECTING_MAX) {
-        return;
+    if (i < ADDRESSES_CONNECTING_MAX) {
+        all->connecting[i] =
+            (struct connecting){.fd = fd, .until_ms = until_ms, .use = use, .address = use->last};
+        all->n_connecting = MAX(all->n_connecting, i + 1);
     }
-    all->connecting[i].fd = fd;
-    all->connecting[i].until_ms = now_ms() + patience_ms(use);
-    all->connecting[i].use = use;
-    all->connecting[i].address = use->last;
-    all->n_connecting += i == all->n_connecting ? 1 : 0;
 }
 
 curl_socket_t
@@ -145,32 +130,32 @@ add_losers(struct addresses *all)
 int
 addresses_check(struct addresses *all, int max_ms)
 {
-    uint64_t now = now_ms();
-    uint64_t next_ms = now + (uint64_t)max_ms;
+    uint64_t now_ms = clock_system.mono_ms(NULL);
+    uint64_t next_ms = now_ms + (uint64_t)max_ms;
     size_t kept = 0;
 
     add_losers(all);
     for (size_t i = 0; i < all->n_connecting; i++) {
-        if (tcp_state(all->connecting[i].fd) != TCP_SYN_SENT) {
+        const struct connecting *c = &all->connecting[i];
+
+        if (tcp_state(c->fd) != TCP_SYN_SENT) {
             all->calls = CALLS;
-            continue;
-        }
-        if (all->connecting[i].until_ms <= now) {
+        } else if (c->until_ms <= now_ms) {
             /* connect() ends with an error, and libcurl closes the socket. */
-            (void)shutdown(all->connecting[i].fd, SHUT_RDWR);
-            add_silent(all, &all->connecting[i].address);
+            (void)shutdown(c->fd, SHUT_RDWR);
+            add_silent(all, &c->address);
             all->calls = CALLS;
-            continue;
+        } else {
+            next_ms = MIN(next_ms, c->until_ms);
+            all->connecting[kept++] = *c;
         }
-        next_ms = all->connecting[i].until_ms < next_ms ? all->connecting[i].until_ms : next_ms;
-        all->connecting[kept++] = all->connecting[i];
     }
     all->n_connecting = kept;
     if (all->calls > 0) {
         all->calls--;
         return 0;
     }
-    return (int)(next_ms - now);
+    return (int)(next_ms - now_ms);
 }
 
 bool

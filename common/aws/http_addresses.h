@@ -17,14 +17,17 @@
 #define ADDRESSES_CONNECTING_MAX 64
 #define ADDRESSES_SILENT_MAX     16
 
+/* A socket that waits for its connection. */
+struct connecting {
+    int fd;
+    uint64_t until_ms; /* when to give up */
+    const struct address_use *use;
+    struct sockaddr_storage address;
+};
+
 /* What all exchanges of a transport share. All 0 at first. */
 struct addresses {
-    struct {
-        int fd;
-        uint64_t until_ms; /* when to give up */
-        const struct address_use *use;
-        struct sockaddr_storage address;
-    } connecting[ADDRESSES_CONNECTING_MAX];
+    struct connecting connecting[ADDRESSES_CONNECTING_MAX];
     size_t n_connecting;
     unsigned calls; /* how often to call libcurl again without waiting */
     struct sockaddr_storage silent[ADDRESSES_SILENT_MAX]; /* did not answer; a ring */

@@ -20,6 +20,7 @@
 #include "base/log.h"
 
 #include <assert.h>
+#include <sys/param.h>
 #include <sys/random.h>
 
 #define PAUSE_TRANSIENT_MS 200
@@ -63,7 +64,7 @@ random_pause_ms(uint64_t first_bound_ms, unsigned attempts)
     if (getrandom(&random, sizeof(random), GRND_NONBLOCK) != sizeof(random)) {
         random = UINT32_MAX; /* the kernel has no random numbers yet */
     }
-    return (bound_ms < PAUSE_MAX_MS ? bound_ms : PAUSE_MAX_MS) * random >> 32;
+    return MIN(bound_ms, PAUSE_MAX_MS) * random >> 32;
 }
 
 /* Apply the rules at the head of this file. Returns false when the job gets no further attempt. */
@@ -106,9 +107,7 @@ begin_attempt(const struct http_retry_ops *ops, struct http_job *job)
     if (left_ms == 0 || (ops->prepare != NULL && ops->prepare(ops->arg, job) < 0)) {
         return false;
     }
-    if (job->x.request.attempt_ms > left_ms) {
-        job->x.request.attempt_ms = left_ms;
-    }
+    job->x.request.attempt_ms = MIN(job->x.request.attempt_ms, left_ms);
     return true;
 }
 

@@ -225,14 +225,9 @@ static const char *
 find_in_home(const char *name, char out[PATH_MAX])
 {
     const char *home = aws_getenv("HOME");
-    struct passwd pw;
-    struct passwd *found = NULL;
-    char block[4096];
+    const struct passwd *user = home == NULL ? getpwuid(geteuid()) : NULL;
 
-    if (home == NULL && getpwuid_r(geteuid(), &pw, block, sizeof(block), &found) == 0 &&
-        found != NULL) {
-        home = found->pw_dir;
-    }
+    home = user != NULL ? user->pw_dir : home;
     if (home == NULL || snprintf(out, PATH_MAX, "%s/.aws/%s", home, name) >= PATH_MAX) {
         return NULL;
     }

@@ -65,7 +65,7 @@ has_control_character(const char *s)
 static int
 check_request(const struct sigv4_request *r, const struct aws_credentials *c)
 {
-    const char *const parts[] = {r->method,       r->host,    r->path,  r->query,
+    const char *const parts[] = {r->method,       r->host,    r->target,
                                  r->content_type, r->service, r->region};
 
     if (has_control_character(c->access_key_id.data) ||
@@ -77,17 +77,19 @@ check_request(const struct sigv4_request *r, const struct aws_credentials *c)
             return -ERR_BUG;
         }
     }
-    return r->path[0] == '/' ? 0 : -ERR_BUG;
+    return r->target[0] == '/' ? 0 : -ERR_BUG;
 }
 
 /* Append several strings to a buffer. Unlike buf_addf(), this leaves no copies of secrets. */
-#define ADD(b, ...) add_strings((b), (const char *const[]){__VA_ARGS__, NULL})
+#define ADD(b, ...)                                                                                \
+    add_strings((b), (const char *const[]){__VA_ARGS__},                                           \
+                ARRAY_LEN(((const char *const[]){__VA_ARGS__})))
 
 static int
-add_strings(struct buf *b, const char *const *strings)
+add_strings(struct buf *b, const char *const *strings, size_t n)
 {
-    for (; *strings != NULL; strings++) {
-        buf_adds(b, *strings);
+    for (size_t i = 0; i < n; i++) {
+        buf_adds(b, strings[i]);
     }
     return b->overflowed ? -ERR_TOO_BIG : 0;
 }
@@ -95,20 +97,21 @@ add_strings(struct buf *b, const char *const *strings)
 /* Compute the digest of the canonical request. */
 static int
 digest_request(const struct sigv4_request *r, const char *date, const char *token,
-               const char *signed_headers, char ret[SHA256_HEX_SIZE])
+               const char *signed_headers, char ret_hex[SHA256_HEX_SIZE])
 {
     OCF_BUF struct buf text = BUF_INIT_SECRET(SIGV4_TEXT_MAX);
+    const char *query = strchrnul(r->target, '?');
     char body_digest[SHA256_HEX_SIZE];
 
     TRY(sha256_hex(r->body, r->body_len, body_digest));
     ADD(&text, r->method, "\n");
     /* All services except S3 encode the path again, so '%' becomes "%25", and sign "//" as "/". */
-    for (const char *p = r->path; *p != '\0'; p++) {
+    for (const char *p = r->target; p < query; p++) {
         if (p[0] != '/' || p[1] != '/') {
             buf_add_uri(&text, (const char[]){*p, '\0'}, "/");
         }
     }
-    ADD(&text, "\n", r->query, "\n");
+    ADD(&text, "\n", *query == '?' ? query + 1 : "", "\n");
     if (r->content_type != NULL) {
         ADD(&text, "content-type:", r->content_type, "\n");
     }
@@ -117,7 +120,7 @@ digest_request(const struct sigv4_request *r, const char *date, const char *toke
         ADD(&text, "x-amz-security-token:", token, "\n");
     }
     TRY(ADD(&text, "\n", signed_headers, "\n", body_digest));
-    return sha256_hex(text.data, text.len, ret);
+    return sha256_hex(text.data, text.len, ret_hex);
 }
 
 /*
@@ -126,7 +129,7 @@ digest_request(const struct sigv4_request *r, const char *date, const char *toke
  */
 static int
 compute_signature(const struct sigv4_request *r, const char *secret_access_key, const char *date,
-                  const char *string_to_sign, char ret[SHA256_HEX_SIZE])
+                  const char *string_to_sign, char ret_signature[SHA256_HEX_SIZE])
 {
     OCF_BUF struct buf key = BUF_INIT_SECRET(SECRET_KEY_MAX);
     const char *const messages[] = {r->region, r->service, TERMINATOR, string_to_sign};
@@ -139,7 +142,7 @@ compute_signature(const struct sigv4_request *r, const char *secret_access_key, 
         rc = hmac_sha256(mac, SHA256_LEN, messages[i], strlen(messages[i]), mac);
     }
     if (rc == 0) {
-        sha256_to_hex(mac, ret);
+        sha256_to_hex(mac, ret_signature);
     }
     explicit_bzero(mac, sizeof(mac));
     return rc;
@@ -169,7 +172,8 @@ sigv4_sign(const struct sigv4_request *r, const struct aws_credentials *c,
     buf_add(&scope, ret_date, DAY_LEN);
     TRY(ADD(&scope, "/", r->region, "/", r->service, "/", TERMINATOR));
     TRY(ADD(&to_sign, ALGORITHM, "\n", ret_date, "\n", buf_str(&scope), "\n", digest));
-    TRY(compute_signature(r, buf_str(&c->secret_access_key), ret_date, to_sign.data, signature));
+    TRY(compute_signature(r, buf_str(&c->secret_access_key), ret_date, buf_str(&to_sign),
+                          signature));
     return ADD(ret_authorization, ALGORITHM, " Credential=", buf_str(&c->access_key_id), "/",
                buf_str(&scope), ", SignedHeaders=", buf_str(&signed_headers),
                ", Signature=", signature);

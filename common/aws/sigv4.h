@@ -42,9 +42,12 @@ void aws_credentials_done(struct aws_credentials *c);
 /* The request to sign. All pointers point to memory of the caller. */
 struct sigv4_request {
     const char *method;
-    const char *host;  /* value of the Host header: ":port" only when it is not the default port */
-    const char *path;  /* percent-encoded as it is sent; begins with '/' and has no "." or ".." */
-    const char *query; /* "name=value&...", percent-encoded and sorted by name; "" when none */
+    const char *host; /* value of the Host header: ":port" only when it is not the default port */
+    /*
+     * Path and query string, percent-encoded as they are sent: "/PATH?name=value&...". The path has
+     * no "." or "..". The query string is optional, and sorted by name.
+     */
+    const char *target;
     const char *content_type; /* value of the Content-Type header; NULL: it is not sent */
     const char *body;         /* may be NULL when body_len is 0 */
     size_t body_len;

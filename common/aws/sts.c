@@ -11,23 +11,16 @@
 static const struct aws_service service = {
     .prefix = "sts", .env_name = "STS", .version = "2011-06-15"};
 
-/* Whether the date exists. timegm() accepts February 30, for example, and changes it to March 2. */
-static bool
-is_date(const struct tm *tm)
-{
-    struct tm date = {.tm_year = tm->tm_year, .tm_mon = tm->tm_mon, .tm_mday = tm->tm_mday};
-
-    (void)timegm(&date);
-    return date.tm_mday == tm->tm_mday;
-}
-
 int64_t
 sts_parse_time(const char *text)
 {
     struct tm tm = {0};
     const char *end = strptime(text, "%Y-%m-%dT%H:%M:%S", &tm);
+    struct tm date = {.tm_year = tm.tm_year, .tm_mon = tm.tm_mon, .tm_mday = tm.tm_mday};
 
-    if (end == NULL || !is_date(&tm)) {
+    /* timegm() changes a date that does not exist, such as February 30, to March 2. */
+    (void)timegm(&date);
+    if (end == NULL || date.tm_mday != tm.tm_mday) {
         return 0;
     }
     if (*end == '.') {

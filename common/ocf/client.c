@@ -24,8 +24,7 @@ ocf_ec2_instance(struct ocf_ctx *ctx, struct ec2_instance **ret, struct err *e)
             .proxy = p->proxy,
             .ca_file = p->ca_file != NULL ? p->ca_file : aws_getenv("AWS_CA_BUNDLE")};
 
-        TRY(http_new(&options, &c->http, e));
-        c->transport = http_transport(c->http);
+        TRY(http_open(&options, &c->transport, e));
     }
     if (c->instance.cache == NULL) {
         c->instance.cache = &ctx->cache;
@@ -217,6 +216,6 @@ ocf_client_done(struct ocf_client *c)
     credentials_done(&c->credentials);
     profile_files_done(&c->config);
     imds_done(&c->instance.imds);
-    http_free(OCF_STEAL(c->http));
+    http_close(&c->transport);
     buf_done(&c->region);
 }

@@ -13,7 +13,6 @@ struct ocf_ctx;
 struct ocf_remote; /* a session for another region or with another role */
 
 struct ocf_client {
-    struct http *http;               /* the libcurl client; NULL: not set up yet */
     struct http_transport transport; /* sends the requests; unit tests set another transport */
     struct ec2_instance instance;    /* this node's instance metadata */
     struct credential_chain credentials;
@@ -28,7 +27,7 @@ struct ocf_client {
  *
  * Sends no request yet.
  *
- * \return 0; errors as http_new()
+ * \return 0; errors as http_open()
  */
 int ocf_ec2_instance(struct ocf_ctx *ctx, struct ec2_instance **ret, struct err *e) OCF_MUST_CHECK;
 

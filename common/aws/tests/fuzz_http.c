@@ -78,7 +78,6 @@ fuzz_run(const char *text, size_t len, struct buf *trace)
                                           .fresh = true}};
     struct http_exchange *const all[] = {&x};
     struct http_transport transport;
-    struct http *h = NULL;
     struct err e = {0};
     pthread_t server;
 
@@ -87,14 +86,13 @@ fuzz_run(const char *text, size_t len, struct buf *trace)
     }
     raw = text;
     raw_len = len;
-    FUZZ_CHECK(http_new(&options, &h, &e) == 0);
+    FUZZ_CHECK(http_open(&options, &transport, &e) == 0);
     FUZZ_CHECK(pthread_create(&server, NULL, serve, NULL) == 0);
-    transport = http_transport(h);
     FUZZ_CHECK(transport.send(transport.arg, all, 1,
                               deadline_in(&clock_system, NULL, FUZZ_PATIENCE_MS, -1)) == 0);
     FUZZ_CHECK(x.error.code != -ERR_CONNECT);
     FUZZ_CHECK(pthread_join(server, NULL) == 0);
     check(&x, trace);
     http_exchange_done(&x);
-    http_free(h);
+    http_close(&transport);
 }

@@ -144,12 +144,8 @@ assert_signed_for_ec2(const struct fake_request *q, const char *region, int64_t 
                       const char *token)
 {
     char host[64];
-    const struct sigv4_request like = {.host = host,
-                                       .path = "/",
-                                       .query = "",
-                                       .service = "ec2",
-                                       .region = region,
-                                       .time_s = time_s};
+    const struct sigv4_request like = {
+        .host = host, .target = "/", .service = "ec2", .region = region, .time_s = time_s};
 
     (void)snprintf(host, sizeof(host), "ec2.%s.amazonaws.com", region);
     assert_signed(q, &like, token);
@@ -188,8 +184,8 @@ aws_call_rest_path_and_query_are_signed(void **state)
     assert_null(fake_header(&f->requests[0], "Content-Type"));
     assert_signed(&f->requests[0],
                   &(struct sigv4_request){.host = "lab:8080",
-                                          .path = "/base/2013-04-01/hostedzone/Z1/rrset",
-                                          .query = "name=a.example.com&type=A",
+                                          .target = "/base/2013-04-01/hostedzone/Z1/rrset?"
+                                                    "name=a.example.com&type=A",
                                           .service = "route53",
                                           .region = "us-east-1",
                                           .time_s = FAKE_WALL_S},

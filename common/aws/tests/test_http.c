@@ -476,7 +476,6 @@ ask(const struct once *o, struct http_exchange *x)
         deadline_in(&clock_system, NULL, 20000, o->cancel_fd == 0 ? -1 : o->cancel_fd);
     struct http_exchange *const all[] = {x};
     struct http_transport transport;
-    struct http *h = NULL;
     char url[256];
     int rc = 0;
 
@@ -496,10 +495,9 @@ ask(const struct once *o, struct http_exchange *x)
         x->request.headers[x->request.n_headers] = o->headers[x->request.n_headers];
         x->request.n_headers++;
     }
-    assert_int_equal(http_new(&o->options, &h, &x->error), 0);
-    transport = http_transport(h);
+    assert_int_equal(http_open(&o->options, &transport, &x->error), 0);
     rc = transport.send(transport.arg, all, 1, d);
-    http_free(h);
+    http_close(&transport);
     return rc;
 }
 
@@ -715,14 +713,12 @@ http_deadline_nearer_than_the_cap_wins(void **state)
     const struct http_options options = {.proxy = NULL};
     uint64_t begun_ms = now_ms();
     struct http_transport transport;
-    struct http *h = NULL;
     char url[100];
 
     (void)state;
     (void)snprintf(url, sizeof(url), "%s/silent", plain);
     x.request.url = url;
-    assert_int_equal(http_new(&options, &h, NULL), 0);
-    transport = http_transport(h);
+    assert_int_equal(http_open(&options, &transport, NULL), 0);
     assert_int_equal(
         transport.send(transport.arg, all, 1, deadline_in(&clock_system, NULL, 200, -1)), 0);
     assert_int_equal(x.error.code, -ERR_TIMEOUT);
@@ -732,7 +728,7 @@ http_deadline_nearer_than_the_cap_wins(void **state)
     assert_int_equal(x.error.code, -ERR_TIMEOUT);
     assert_true(now_ms() - begun_ms < 3000);
     http_exchange_done(&x);
-    http_free(h);
+    http_close(&transport);
 }
 
 static void
@@ -760,7 +756,6 @@ http_bodies_together_have_a_maximum(void **state)
     struct http_exchange *all[N];
     const struct http_options options = {.proxy = NULL};
     struct http_transport transport;
-    struct http *h = NULL;
     size_t kept = 0;
     char url[100];
 
@@ -771,8 +766,7 @@ http_bodies_together_have_a_maximum(void **state)
             .method = "GET", .url = url, .max_answer = BIG_BODY, .attempt_ms = 60000};
         all[i] = &x[i];
     }
-    assert_int_equal(http_new(&options, &h, NULL), 0);
-    transport = http_transport(h);
+    assert_int_equal(http_open(&options, &transport, NULL), 0);
     for (int round = 0; round < 2; round++) {
         kept = 0;
         assert_int_equal(
@@ -786,7 +780,7 @@ http_bodies_together_have_a_maximum(void **state)
     for (size_t i = 0; i < N; i++) {
         http_exchange_done(&x[i]);
     }
-    http_free(h);
+    http_close(&transport);
 }
 
 /* Who answers cannot make us keep more than a little, in no part of the answer. */
@@ -1165,7 +1159,6 @@ http_many_at_once_take_as_long_as_the_longest(void **state)
     const struct http_options options = {.proxy = NULL};
     uint64_t begun_ms = now_ms();
     struct http_transport transport;
-    struct http *h = NULL;
 
     (void)state;
     for (size_t i = 0; i < N; i++) {
@@ -1177,8 +1170,7 @@ http_many_at_once_take_as_long_as_the_longest(void **state)
             .method = "GET", .url = urls[i], .max_answer = 100, .attempt_ms = 4000};
         all[i] = &x[i];
     }
-    assert_int_equal(http_new(&options, &h, NULL), 0);
-    transport = http_transport(h);
+    assert_int_equal(http_open(&options, &transport, NULL), 0);
     assert_int_equal(
         transport.send(transport.arg, all, N, deadline_in(&clock_system, NULL, 60000, -1)), 0);
     assert_true(now_ms() - begun_ms < 19000); /* ten silent ones, one after the other, take 40 s */
@@ -1191,7 +1183,7 @@ http_many_at_once_take_as_long_as_the_longest(void **state)
         }
         http_exchange_done(&x[i]);
     }
-    http_free(h);
+    http_close(&transport);
 }
 
 static void
@@ -1201,12 +1193,10 @@ http_exchange_used_again_starts_afresh(void **state)
     struct http_exchange *const all[] = {&x};
     const struct http_options options = {.proxy = NULL};
     struct http_transport transport;
-    struct http *h = NULL;
     char url[100];
 
     (void)state;
-    assert_int_equal(http_new(&options, &h, NULL), 0);
-    transport = http_transport(h);
+    assert_int_equal(http_open(&options, &transport, NULL), 0);
     for (int i = 0; i < 2; i++) {
         (void)snprintf(url, sizeof(url), "%s%s", plain, i == 0 ? "/truncated" : "/ok");
         x.request.url = url;
@@ -1216,7 +1206,7 @@ http_exchange_used_again_starts_afresh(void **state)
     assert_int_equal(x.error.code, 0);
     assert_string_equal(buf_str(&x.answer.body), "hello");
     http_exchange_done(&x);
-    http_free(h);
+    http_close(&transport);
 }
 
 static void
@@ -1394,22 +1384,23 @@ http_ca_file_that_is_no_file_refused_at_once(void **state)
     static const char *const others[] = {"/dev/zero", "/"};
     char dir[] = P_tmpdir "/ocf-aws-fifo-XXXXXX";
     char fifo[64];
-    struct http *h = NULL;
+    struct http_transport transport = {0};
     struct err e = {0};
 
     (void)state;
     assert_non_null(mkdtemp(dir));
     (void)snprintf(fifo, sizeof(fifo), "%s/f", dir);
     assert_int_equal(mkfifo(fifo, 0600), 0);
-    assert_int_equal(http_new(&(struct http_options){.ca_file = fifo}, &h, &e), -ERR_PARAM_LOCAL);
+    assert_int_equal(http_open(&(struct http_options){.ca_file = fifo}, &transport, &e),
+                     -ERR_PARAM_LOCAL);
     assert_non_null(strstr(e.text, fifo));
     (void)unlink(fifo);
     (void)rmdir(dir);
     for (size_t i = 0; i < ARRAY_LEN(others); i++) {
-        assert_int_equal(http_new(&(struct http_options){.ca_file = others[i]}, &h, &e),
+        assert_int_equal(http_open(&(struct http_options){.ca_file = others[i]}, &transport, &e),
                          -ERR_PARAM_LOCAL);
     }
-    assert_null(h);
+    assert_null(transport.arg);
 }
 
 static void
@@ -1486,10 +1477,10 @@ http_url_parse_bad_urls_refused_untouched(void **state)
 }
 
 static void
-http_free_null_is_fine(void **state)
+http_close_of_an_unopened_transport_is_fine(void **state)
 {
     (void)state;
-    http_free(NULL);
+    http_close(&(struct http_transport){0});
 }
 
 #define SERVER_TEST(test) cmocka_unit_test_setup(test, forget)
@@ -1533,7 +1524,7 @@ main(void)
         cmocka_unit_test(http_ca_file_that_is_no_file_refused_at_once),
         cmocka_unit_test(http_url_parse_good_urls),
         cmocka_unit_test(http_url_parse_bad_urls_refused_untouched),
-        cmocka_unit_test(http_free_null_is_fine),
+        cmocka_unit_test(http_close_of_an_unopened_transport_is_fine),
     };
 
     return cmocka_run_group_tests_name("http", tests, start_server, stop_server);

@@ -236,21 +236,19 @@ ask_three_times(const struct wish *w)
 {
     const struct http_options options = {.proxy = w->proxy ? "http://aws.test:8080" : NULL};
     struct http_transport transport;
-    struct http *h = NULL;
 
     if (!isolate(w)) {
         return ISOLATED_NOT;
     }
     memset(n_connects, 0, sizeof(n_connects));
-    assert_int_equal(http_new(&options, &h, NULL), 0);
-    transport = http_transport(h);
+    assert_int_equal(http_open(&options, &transport, NULL), 0);
     assert_int_equal(ask(w, &transport), w->attempts);
     n_idle = 0;
     for (int i = 0; i < 2 && w->attempts > 0; i++) {
         assert_int_equal(ask(w, &transport), 1);
     }
     assert_true(n_idle == 0 || w->attempts == 0);
-    http_free(h);
+    http_close(&transport);
     print_message("    connects: %u %u %u\n", n_connects[0], n_connects[1], n_connects[2]);
     for (size_t i = 0; i < ADDRESSES; i++) {
         if (w->lives[i] != REFUSES && n_connects[i] != w->connects[i]) {

@@ -19,8 +19,7 @@
 static const struct sigv4_request ec2_call = {
     .method = "POST",
     .host = "ec2.ap-northeast-1.amazonaws.com",
-    .path = "/",
-    .query = "",
+    .target = "/",
     .content_type = "application/x-www-form-urlencoded; charset=utf-8",
     .body = BODY,
     .body_len = sizeof(BODY) - 1,
@@ -106,13 +105,13 @@ sigv4_sign_control_characters_and_bad_dates_refused(void **state)
     }
     bad[0].method = "GET\n";
     bad[1].host = "host\r";
-    bad[2].path = "/\n";
-    bad[3].query = "a=\x7f";
+    bad[2].target = "/\n";
+    bad[3].target = "/?a=\x7f";
     bad[4].content_type = "text\t";
     bad[5].service = "\nec2";
     bad[6].region = "\n";
-    bad[7].path = "a/b";
-    bad[8].path = "";
+    bad[7].target = "a/b";
+    bad[8].target = "";
     bad[9].time_s = 253402300800; /* the year 10000 */
     bad[10].time_s = INT64_MIN;
     for (size_t i = 0; i < ARRAY_LEN(bad); i++) {
@@ -132,7 +131,8 @@ sigv4_sign_oversized_text_is_told(void **state)
 
     (void)state;
     memset(text, 'q', sizeof(text) - 1);
-    r.query = text;
+    text[0] = '/';
+    r.target = text;
     assert_int_equal(sign(&r, "AKID", "s", ""), -ERR_TOO_BIG);
     assert_int_equal(sign(&ec2_call, "AKID", text, ""), -ERR_TOO_BIG);
 }

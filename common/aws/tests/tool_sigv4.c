@@ -39,11 +39,10 @@ answer_line(struct json_object *request)
         .secret_access_key = secret_of(request, "secret_access_key"),
         .session_token = secret_of(request, "session_token"),
     };
+    OCF_FREE char *target = NULL;
     struct sigv4_request r = {
         .method = text_of(request, "method"),
         .host = text_of(request, "host"),
-        .path = text_of(request, "path"),
-        .query = text_of(request, "query"),
         .content_type = json_object_object_get_ex(request, "content_type", NULL)
                             ? text_of(request, "content_type")
                             : NULL,
@@ -56,8 +55,13 @@ answer_line(struct json_object *request)
     struct json_object *answer = json_object_new_object();
     OCF_BUF struct buf authorization = BUF_INIT_SECRET(SIGV4_TEXT_MAX);
     char date[SIGV4_DATE_SIZE];
-    int rc = sigv4_sign(&r, &c, date, &authorization);
+    int rc = 0;
 
+    if (asprintf(&target, "%s?%s", text_of(request, "path"), text_of(request, "query")) < 0) {
+        no_memory();
+    }
+    r.target = target;
+    rc = sigv4_sign(&r, &c, date, &authorization);
     if (rc < 0) {
         json_object_object_add(answer, "error", json_object_new_string(err_text(rc)));
     } else {

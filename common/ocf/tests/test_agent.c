@@ -1324,7 +1324,7 @@ ocf_node_url_of_parameter_environment_and_default(void **state)
         assert_int_equal(ocf_ec2_instance(&ctx, &node, &e), 0);
         assert_string_equal(node->imds.base_url, cases[i].url);
         assert_ptr_equal(node->imds.transport, &ctx.client.transport);
-        assert_null(ctx.client.http); /* libcurl was not needed */
+        assert_ptr_equal(ctx.client.transport.arg, f); /* libcurl was not needed */
         /* It is set up once: the session token stays. */
         assert_int_equal(buf_adds(&node->imds.token, "token"), 0);
         assert_int_equal(ocf_ec2_instance(&ctx, &node, &e), 0);
