@@ -59,7 +59,7 @@ aws_call_param(struct aws_call *c, const char *value, const char *name, ...)
 
     va_start(args, name);
     if ((size_t)vsnprintf(field, sizeof(field), name, args) >= sizeof(field)) {
-        c->failed = -ERR_BUG;
+        c->body.overflowed = true;
     }
     va_end(args);
     buf_addf(&c->body, "&%s=", field);
@@ -194,10 +194,10 @@ prepare(void *arg, struct http_job *job)
     struct err no_slot;
     struct http_url to;
     const char *region = NULL;
-    int rc = c->body.overflowed ? -ERR_TOO_BIG : c->failed;
+    int rc = 0;
 
-    if (rc < 0) {
-        return err_set(e, ERR_BUG, "%s: request cannot be built: %s", c->action, err_text(rc));
+    if (c->body.overflowed) {
+        return err_set(e, ERR_BUG, "%s: request cannot be built: it is too large", c->action);
     }
     rc = c->service->is_paced ? route53_rate_wait(s->cache, job->deadline, &no_slot) : 0;
     if (rc == -ERR_DEADLINE && e->code < 0) {

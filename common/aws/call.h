@@ -85,8 +85,8 @@ struct aws_call {
     const char *method;  /* HTTP method */
     const char *path;    /* path and query string */
     const char *content_type; /* of the body */
-    struct buf body;          /* form of a Query call, or body of a REST call */
-    int failed;  /* error while the form was built, reported by aws_call_all(); 0: none */
+    struct buf
+        body; /* form of a Query call, or body of a REST call; aws_call_all() reports an overflow */
     bool write;  /* the call changes something in AWS: if the answer is lost, the error is
                     ERR_UNCERTAIN */
     bool secret; /* the answer contains a secret */

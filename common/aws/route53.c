@@ -365,7 +365,7 @@ route53_change_call(struct route53_batch *batch, struct aws_call *ret)
             buf_adds(out, CHANGE_END);
         }
     }
-    ret->failed = buf_adds(out, "</Changes></ChangeBatch></ChangeResourceRecordSetsRequest>");
+    buf_adds(out, "</Changes></ChangeBatch></ChangeResourceRecordSetsRequest>");
 }
 
 static int

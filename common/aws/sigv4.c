@@ -96,8 +96,8 @@ add_strings(struct buf *b, const char *const *strings, size_t n)
 
 /* Compute the digest of the canonical request. */
 static int
-digest_request(const struct sigv4_request *r, const char *date, const char *token,
-               const char *signed_headers, char ret_hex[SHA256_HEX_SIZE])
+digest_request(const struct sigv4_request *r, const char *amz_date, const char *token,
+               const char *signed_headers, char digest[SHA256_HEX_SIZE])
 {
     OCF_BUF struct buf text = BUF_INIT_SECRET(SIGV4_TEXT_MAX);
     const char *query = strchrnul(r->target, '?');
@@ -115,12 +115,12 @@ digest_request(const struct sigv4_request *r, const char *date, const char *toke
     if (r->content_type != NULL) {
         ADD(&text, "content-type:", r->content_type, "\n");
     }
-    ADD(&text, "host:", r->host, "\nx-amz-date:", date, "\n");
+    ADD(&text, "host:", r->host, "\nx-amz-date:", amz_date, "\n");
     if (token[0] != '\0') {
         ADD(&text, "x-amz-security-token:", token, "\n");
     }
     TRY(ADD(&text, "\n", signed_headers, "\n", body_digest));
-    return sha256_hex(text.data, text.len, ret_hex);
+    return sha256_hex(text.data, text.len, digest);
 }
 
 /*
