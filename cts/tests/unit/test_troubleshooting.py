@@ -23,12 +23,22 @@ SOURCES = {
 }
 STRING = re.compile(r'"((?:\\.|[^"\\])*)"')
 # Functions whose strings become the cause in a message. Of snprintf(), only calls that write one.
-MAKERS = ("err_set", "ocf_finding", "problem_note", "note_problem", "fence_print", "snprintf")
+MAKERS = (
+    "err_set",
+    "link_add",
+    "blame_parameter",
+    "ocf_finding",
+    "problem_note",
+    "note_problem",
+    "fence_print",
+    "snprintf",
+)
 OTHER_TEXT = re.compile(r"(?!e->text|problem\.what)")
 # What a call has if its strings need no row: findings that are right, defects of the agents, texts
 # that only introduce another error, and texts that only the log has.
 NEEDS_NO_ROW = re.compile(
     r"\bctx, 0,|\bERR_BUG\b|\berr_text\(|"
+    r"\bby_id\b|more problem|"
     "crm_resource returned|a monitor does not take over|nothing was written|finds no cluster"
 )
 
@@ -40,11 +50,7 @@ def strings(code: str) -> str:
 
 def advice() -> dict[str, str]:
     """Return the advice that result.c adds to errors, by their codes."""
-    classes = re.findall(r"X\((\w+), (\w+), ", SOURCES["common/base/error.h"])
-    texts = dict(
-        re.findall(r'case ERR_CLASS_(\w+):\s+return ("[^"]+")', SOURCES["common/ocf/result.c"])
-    )
-    return {f"ERR_{code}": texts[name] for code, name in classes if name in texts}
+    return dict(re.findall(r'\[(ERR_\w+)\] = ("[^"]+")', SOURCES["common/ocf/result.c"]))
 
 
 def causes() -> Iterator[tuple[str, str]]:
@@ -55,14 +61,18 @@ def causes() -> Iterator[tuple[str, str]]:
     for code in STRING.findall(not_found + conflict):
         yield path, code
     for path, code in SOURCES.items():
+        own_advice = list(calls(code, ["err_advise"]))
         for call in calls(code, MAKERS):
             arguments = call.arguments.strip()
             if call.name == "snprintf" and OTHER_TEXT.match(arguments):
                 continue
             added = [text for name, text in advised.items() if re.search(rf"\b{name}\b", arguments)]
+            end = call.line + call.arguments.count("\n")
+            added += [each.arguments for each in own_advice if end < each.line <= end + 2]
             text = strings(",".join([arguments, *added]))
             # A format without words inserts another cause.
-            if not NEEDS_NO_ROW.search(arguments) and re.search(r"(?<!%)[a-z]{3}", text):
+            has_words = re.search(r"(?<!%)[a-z]{3}", strings(arguments))
+            if has_words and not NEEDS_NO_ROW.search(arguments):
                 yield f"{path}:{call.line}", text
 
 
