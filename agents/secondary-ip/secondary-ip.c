@@ -98,8 +98,9 @@ preflight(struct ocf_ctx *ctx)
     vip_preflight_inside_subnet(ctx, &s->vip, &s->nic);
     vip_preflight_replies(ctx, s->vip.addresses.items, s->vip.addresses.n, &s->nic);
     link_try(ctx, LINK_TAKE);
-    link_try(ctx, LINK_RELEASE);
-    link_try(ctx, LINK_EVICT);
+    if (link_try(ctx, LINK_RELEASE)) {
+        link_try(ctx, LINK_EVICT); /* the same actions, on the interface of the other node */
+    }
 }
 
 int

@@ -418,10 +418,11 @@ report_dry_run(struct ocf_ctx *ctx, const struct link *l, const struct aws_call 
     ocf_finding_of(ctx, buf_str(&what), &c->error);
 }
 
-void
+bool
 link_try(struct ocf_ctx *ctx, enum link_change change)
 {
     OCF_BATCH struct batch b = send_changes(ctx, change, true, true);
+    bool is_allowed = true;
 
     for (size_t i = 0; i < b.n; i++) {
         size_t n = count_alike(&b, i, 0);
@@ -429,5 +430,7 @@ link_try(struct ocf_ctx *ctx, enum link_change change)
         if (count_alike(&b, i, i) == n) { /* the first of its kind */
             report_dry_run(ctx, b.links[i], &b.calls[i], n);
         }
+        is_allowed = is_allowed && b.calls[i].error.code == 0;
     }
+    return is_allowed;
 }

@@ -139,7 +139,9 @@ int link_release(struct ocf_ctx *ctx, struct err *e) OCF_MUST_CHECK;
  *
  * Links that lead to this node are tried, too: the next failover may need the permission. Calls
  * with the same result share one finding.
+ *
+ * \return whether AWS would allow all calls
  */
-void link_try(struct ocf_ctx *ctx, enum link_change change);
+bool link_try(struct ocf_ctx *ctx, enum link_change change);
 
 #endif

@@ -263,11 +263,12 @@ def test_stop_keeps_the_assignment_of_a_new_owner(
 @pytest.mark.parametrize(
     ("present", "missing", "calls"),
     [
-        (IP, LONGER, [ASSIGN]),
-        (LONGER, IP, [ASSIGN]),
+        # One call for each owner.
+        (IP, LONGER, [ASSIGN] * 2),
+        (LONGER, IP, [ASSIGN] * 2),
         (IP, IP6, [ASSIGN, ASSIGN6, UNASSIGN6]),
-        # EC2 refuses to assign the IPv6 address again, so the start reads and writes once more.
-        (IP6, IP, [ASSIGN, ASSIGN6] * 2),
+        # EC2 refuses to assign the IPv6 address again, and the metadata confirm that it is here.
+        (IP6, IP, [ASSIGN, ASSIGN6]),
     ],
 )
 def test_one_of_two_addresses_is_already_assigned(
