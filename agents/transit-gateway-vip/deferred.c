@@ -109,19 +109,19 @@ parse_line(const char **rest, struct deferred_writes *p)
 struct deferred_writes
 deferred_load(const struct ocf_ctx *ctx)
 {
-    OCF_BUF struct buf key = BUF_INIT(OCF_KEY_MAX);
+    OCF_FREE char *key = ocf_key(ctx, KEY);
     OCF_BUF struct buf text = BUF_INIT(CACHE_ENTRY_MAX);
     struct deferred_writes found = {0};
     struct err e = {0};
     const char *rest = NULL;
 
-    if (ocf_key(ctx, KEY, &key, &e) < 0 || state_has(&ctx->cache, buf_str(&key), &e) <= 0) {
+    if (state_has(&ctx->cache, key, &e) <= 0) {
         if (e.code < 0) {
             log_warning("cannot read the deferred writes: %s", e.text);
         }
         return found;
     }
-    (void)cache_get(&ctx->cache, buf_str(&key), &text);
+    (void)cache_get(&ctx->cache, key, &text);
     for (rest = buf_str(&text); *rest != '\0';) {
         if (!parse_line(&rest, &found)) {
             deferred_done(&found);
@@ -138,12 +138,11 @@ deferred_load(const struct ocf_ctx *ctx)
 static int
 store(const struct ocf_ctx *ctx, const struct deferred_writes *p, struct err *e)
 {
-    OCF_BUF struct buf key = BUF_INIT(OCF_KEY_MAX);
+    OCF_FREE char *key = ocf_key(ctx, KEY);
     OCF_BUF struct buf text = BUF_INIT(CACHE_ENTRY_MAX);
 
-    TRY(ocf_key(ctx, KEY, &key, e));
     if (deferred_is_empty(p)) {
-        return state_remove(&ctx->cache, buf_str(&key), e);
+        return state_remove(&ctx->cache, key, e);
     }
     buf_adds(&text, p->undiscovered_regions ? UNDISCOVERED "\n" : "");
     for (size_t i = 0; i < p->n; i++) {
@@ -156,11 +155,11 @@ store(const struct ocf_ctx *ctx, const struct deferred_writes *p, struct err *e)
                      CIDR_TEXT(&item->destination), fields_word(item->seen));
         }
     }
-    if (!text.overflowed && state_store(&ctx->cache, buf_str(&key), text.data, text.len, e) == 0) {
+    if (!text.overflowed && state_store(&ctx->cache, key, text.data, text.len, e) == 0) {
         return 0;
     }
-    cache_drop(&ctx->cache, buf_str(&key)); /* state_touch() would keep the old content */
-    return state_touch(&ctx->cache, buf_str(&key), e);
+    cache_drop(&ctx->cache, key); /* state_touch() would keep the old content */
+    return state_touch(&ctx->cache, key, e);
 }
 
 void

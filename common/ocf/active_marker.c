@@ -20,16 +20,15 @@ may_be_stopped(const struct ocf_ctx *ctx)
 enum ocf_state
 active_marker_state(const struct ocf_ctx *ctx, struct err *why)
 {
-    OCF_BUF struct buf key = BUF_INIT(OCF_KEY_MAX);
-    int rc = ocf_key(ctx, KEY, &key, why);
+    OCF_FREE char *key = ocf_key(ctx, KEY);
+    int rc = state_has(&ctx->cache, key, why);
 
-    rc = rc < 0 ? rc : state_has(&ctx->cache, buf_str(&key), why);
     if (rc == 0) {
         (void)err_set(why, ERR_NOT_FOUND, "not started on this node");
         return OCF_INACTIVE;
     }
     if (rc > 0 && may_be_stopped(ctx)) {
-        rc = state_check_removable(&ctx->cache, buf_str(&key), why);
+        rc = state_check_removable(&ctx->cache, key, why);
     }
     return rc < 0 ? OCF_UNKNOWN : OCF_ACTIVE;
 }
@@ -37,19 +36,18 @@ active_marker_state(const struct ocf_ctx *ctx, struct err *why)
 int
 active_marker_set(const struct ocf_ctx *ctx, struct err *e)
 {
-    OCF_BUF struct buf key = BUF_INIT(OCF_KEY_MAX);
-    int rc = ocf_key(ctx, KEY, &key, e);
+    OCF_FREE char *key = ocf_key(ctx, KEY);
 
-    return rc < 0 ? rc : state_touch(&ctx->cache, buf_str(&key), e);
+    return state_touch(&ctx->cache, key, e);
 }
 
 void
 active_marker_remove(const struct ocf_ctx *ctx)
 {
-    OCF_BUF struct buf key = BUF_INIT(OCF_KEY_MAX);
+    OCF_FREE char *key = ocf_key(ctx, KEY);
     struct err e = {0};
 
-    if (ocf_key(ctx, KEY, &key, NULL) == 0 && state_remove(&ctx->cache, buf_str(&key), &e) < 0) {
+    if (state_remove(&ctx->cache, key, &e) < 0) {
         ocf_warn(ctx, "stopped, but its state file remains", &e);
     }
 }
@@ -57,9 +55,5 @@ active_marker_remove(const struct ocf_ctx *ctx)
 void
 active_marker_drop(const struct ocf_ctx *ctx)
 {
-    OCF_BUF struct buf key = BUF_INIT(OCF_KEY_MAX);
-
-    if (ocf_key(ctx, KEY, &key, NULL) == 0) {
-        cache_drop(&ctx->cache, buf_str(&key));
-    }
+    ocf_entry_drop(ctx, KEY);
 }

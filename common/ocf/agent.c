@@ -65,19 +65,14 @@ static const struct handler handlers[] = {
 static void
 remove_wrong_tuning(const struct ocf_ctx *ctx)
 {
-    for (const struct param_table *t = ctx->agent->metadata.tables; t->rows != NULL; t++) {
-        for (const struct param *p = t->rows; p->name != NULL; p++) {
-            char name[128];
-            const char *value = NULL;
-            struct err wrong = {0};
+    for (struct param_walk w = {.table = ctx->agent->metadata.tables}; param_next(&w);) {
+        const char *value = (w.p->flags & PARAM_TUNING) == 0 ? NULL : getenv(w.variable);
+        struct err wrong = {0};
 
-            (void)snprintf(name, sizeof(name), PARAM_PREFIX "%s", p->name);
-            value = (p->flags & PARAM_TUNING) == 0 ? NULL : getenv(name);
-            if (value != NULL && *value != '\0' &&
-                param_set(p, value, (char *)ctx->params + t->base, &wrong) < 0) {
-                ocf_warn(ctx, "default used", &wrong);
-                (void)unsetenv(name);
-            }
+        if (value != NULL && *value != '\0' &&
+            param_set(w.p, value, (char *)ctx->params + w.table->base, &wrong) < 0) {
+            ocf_warn(ctx, "default used", &wrong);
+            (void)unsetenv(w.variable);
         }
     }
 }
@@ -216,25 +211,6 @@ action_deadline(const struct ocf_agent *agent, const char *action, int cancel_fd
                        cancel_fd);
 }
 
-static void
-close_all(struct ocf_ctx *ctx)
-{
-    if (ctx->agent->done != NULL) {
-        ctx->agent->done(ctx);
-    }
-    link_clear(ctx);
-    ocf_client_done(&ctx->client);
-    cache_close(&ctx->cache);
-}
-
-static bool
-is_role_stopped(void)
-{
-    const char *role = getenv("OCF_RESKEY_CRM_meta_role");
-
-    return role != NULL && strcmp(role, "Stopped") == 0;
-}
-
 /*
  * The name of the resource in the cluster. For an instance of an anonymous clone, Pacemaker's
  * executor sets "probe", and crm_resource sets "probe:0". Both mean the resource "probe", so this
@@ -257,8 +233,8 @@ instance_name(char *out, size_t size)
 
 /*
  * The exit code of an action that runs out of memory. Any other code than these would make
- * Pacemaker restart a healthy service. A stop chooses again when this host has released the
- * resource.
+ * Pacemaker restart a healthy service. A probe and a stop choose again when they know
+ * the state of this node.
  */
 static int
 exit_code_without_memory(const struct ocf_ctx *ctx)
@@ -272,13 +248,14 @@ exit_code_without_memory(const struct ocf_ctx *ctx)
 static int
 run_action(const struct ocf_agent *agent, const struct handler *handler, int cancel_fd)
 {
+    const char *role = getenv("OCF_RESKEY_CRM_meta_role");
     OCF_FREE void *params = NULL;
     char instance[256];
     struct ocf_ctx ctx = {.agent = agent,
                           .instance = instance_name(instance, sizeof(instance)),
                           .operation = handler->operation,
                           .depth = (unsigned)environment_number("OCF_CHECK_LEVEL", 0),
-                          .role_stopped = is_role_stopped(),
+                          .role_stopped = role != NULL && strcmp(role, "Stopped") == 0,
                           .deadline = action_deadline(agent, handler->name, cancel_fd)};
     char entity[256];
     int code = PCMK_OCF_UNKNOWN_ERROR;
@@ -300,7 +277,12 @@ run_action(const struct ocf_agent *agent, const struct handler *handler, int can
     no_memory_exits_with(code);
     ocf_end_repeated_warning(&ctx, code);
     ocf_end_past_warning(&ctx, code);
-    close_all(&ctx);
+    if (agent->done != NULL) {
+        agent->done(&ctx);
+    }
+    link_clear(&ctx);
+    ocf_client_done(&ctx.client);
+    cache_close(&ctx.cache);
     return code;
 }
 

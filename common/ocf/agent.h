@@ -129,37 +129,10 @@ bool ocf_is_active_monitor(const struct ocf_ctx *ctx);
 bool ocf_must_query_aws(const struct ocf_ctx *ctx);
 
 /*!
- * \brief Combine the state that AWS shows with the state that this node shows
- *
- * After a stop, AWS may still show the resource on this node. So if this node does not know whether
- * the resource is active here, AWS is trusted only if it shows the resource "on another node" or
- * "on no node".
- *
- * \param[in]  local        state that this node shows
- * \param[in]  local_error  the error if \p local is UNKNOWN
- * \param[in]  aws          state that AWS shows
- * \param[out] why          set to \p local_error if the result is UNKNOWN because \p local is
- *                          UNKNOWN
- */
-enum ocf_state ocf_resolve_by_aws(enum ocf_state local, const struct err *local_error,
-                                  enum ocf_state aws, struct err *why);
-
-/*!
  * \brief The result of acquire() after a write that returned \p rc: ACCEPTED, UNCONFIRMED or
  *        FAILED.
  */
 enum ocf_acquired ocf_write_result(int rc);
-
-/*!
- * \brief The result of acquire() after a write that only repeated what AWS already showed
- *
- * If AWS refuses such a write, the function prints a warning, and the resource counts as active. If
- * AWS does not answer, the start repeats the write until a read that was made at least
- * OCF_READ_LAG_MS after the start began shows that the resource is active.
- *
- * \param[in] e  the error of the write; e->code is 0 if there was no error
- */
-enum ocf_acquired ocf_rewrite_result(const struct ocf_ctx *ctx, const struct err *e);
 
 /*!
  * \brief Print and log a problem that does not make the action fail
@@ -187,14 +160,8 @@ void ocf_finding_of(struct ocf_ctx *ctx, const char *what, const struct err *e);
 
 /* --- the node's state directory --------------------------------------------------------------- */
 
-#define OCF_KEY_MAX 1024
-
-/*!
- * \brief Append the key of this resource's entry \p what in the state directory. Returns the same
- *        as buf_add().
- */
-int ocf_key(const struct ocf_ctx *ctx, const char *what, struct buf *ret,
-            struct err *e) OCF_MUST_CHECK;
+/*! \brief The key of this resource's entry \p what in the state directory. The caller frees it. */
+char *ocf_key(const struct ocf_ctx *ctx, const char *what);
 
 /*! \brief Append the content of this resource's entry \p what to \p ret; false: there is none. */
 bool ocf_entry_get(const struct ocf_ctx *ctx, const char *what, struct buf *ret);

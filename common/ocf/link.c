@@ -170,6 +170,10 @@ link_probe(struct ocf_ctx *ctx, bool stop_releases, struct ocf_probe *p)
         p->state = OCF_INACTIVE;
         return;
     }
+    if (ctx->operation == OCF_OP_PROBE) { /* a probe that fails restarts a healthy service */
+        no_memory_exits_with(
+            result_exit_code(OCF_UNKNOWN, OCF_OP_PROBE, p->local, ON_UNKNOWN_FAIL));
+    }
     p->why = (struct err){0};
     p->state = read_state(ctx, p);
     if (p->state == OCF_ELSEWHERE || p->state == OCF_INACTIVE) {

@@ -35,13 +35,9 @@ static bool
 remove_failure(const struct ocf_ctx *ctx, const char *interval)
 {
     const char *node = getenv("OCF_RESKEY_CRM_meta_on_node");
-    char program[] = "cibadmin";
-    char modify[] = "--modify";
-    char xpath_option[] = "--xpath";
-    char text_option[] = "--xml-text";
     char xpath[1024];
     char text[512];
-    char *const argv[] = {program, modify, xpath_option, xpath, text_option, text, NULL};
+    const char *const argv[] = {"cibadmin", "--modify", "--xpath", xpath, "--xml-text", text, NULL};
     struct err e = {0};
     int rc = 0;
 
@@ -59,50 +55,40 @@ remove_failure(const struct ocf_ctx *ctx, const char *interval)
                    "<lrm_rsc_op id=\"%s_last_failure_0\" op-digest=\"0\" call-id=\"1\" "
                    "last-rc-change=\"%lld\"/>",
                    ctx->instance, (long long)deadline_wall_s(ctx->deadline));
-    rc = program_run(argv, NULL, deadline_cap(ctx->deadline, LIMIT_MS), NULL, &e);
+    rc = program_run((char *const *)argv, NULL, deadline_cap(ctx->deadline, LIMIT_MS), NULL, &e);
     if (rc != 0 && rc != NO_MATCH) {
         log_debug("degraded result not removed: %s (%d)", e.text, rc);
     }
     return rc == NO_MATCH;
 }
 
-/*
- * Whether the monitor with this interval had a degraded result; "": any monitor. Stores the key of
- * the entry that says so.
- */
-static bool
-had_warning(const struct ocf_ctx *ctx, const char *interval, struct buf *ret_key)
-{
-    return buf_addf(ret_key, KEY "%s %s %s", interval, ctx->agent->metadata.name, ctx->instance) ==
-               0 &&
-           state_has(&ctx->cache, buf_str(ret_key), NULL) > 0;
-}
-
 void
 ocf_end_past_warning(const struct ocf_ctx *ctx, int exit_code)
 {
     const char *interval = getenv("OCF_RESKEY_CRM_meta_interval");
-    OCF_BUF struct buf any_key = BUF_INIT(OCF_KEY_MAX);
-    OCF_BUF struct buf key = BUF_INIT(OCF_KEY_MAX);
-    bool had_any = had_warning(ctx, "", &any_key);
+    OCF_FREE char *of_any_monitor = ocf_key(ctx, KEY);
+    OCF_FREE char *of_this_monitor = NULL;
+    char what[64];
 
-    if (ctx->operation == OCF_OP_STOP && exit_code == PCMK_OCF_OK && had_any) {
+    if (ctx->operation == OCF_OP_STOP && exit_code == PCMK_OCF_OK &&
+        state_has(&ctx->cache, of_any_monitor, NULL) > 0) {
         (void)remove_failure(ctx, NULL);
-        cache_drop(&ctx->cache, buf_str(&any_key));
+        cache_drop(&ctx->cache, of_any_monitor);
     }
     if (ctx->operation != OCF_OP_MONITOR || interval == NULL) {
         return;
     }
+    (void)snprintf(what, sizeof(what), KEY "%s", interval);
+    of_this_monitor = ocf_key(ctx, what);
     if (exit_code == PCMK_OCF_DEGRADED) {
-        (void)had_warning(ctx, interval, &key);
-        (void)!state_touch(&ctx->cache, buf_str(&any_key), NULL);
-        (void)!state_touch(&ctx->cache, buf_str(&key), NULL);
-    } else if (exit_code == PCMK_OCF_OK && had_warning(ctx, interval, &key) &&
+        (void)!state_touch(&ctx->cache, of_any_monitor, NULL);
+        (void)!state_touch(&ctx->cache, of_this_monitor, NULL);
+    } else if (exit_code == PCMK_OCF_OK && state_has(&ctx->cache, of_this_monitor, NULL) > 0 &&
                remove_failure(ctx, interval)) {
         /*
          * Keep the entry while there was something to remove: Pacemaker may record the last
          * degraded result only now, and the next monitor then removes it.
          */
-        cache_drop(&ctx->cache, buf_str(&key));
+        cache_drop(&ctx->cache, of_this_monitor);
     }
 }

@@ -2,42 +2,45 @@
 /* Name the entries of a resource in the node's state directory, and store times of events there. */
 #include "ocf/agent.h"
 
-int
-ocf_key(const struct ocf_ctx *ctx, const char *what, struct buf *ret, struct err *e)
-{
-    int rc = buf_addf(ret, "%s %s %s", what, ctx->agent->metadata.name, ctx->instance);
+#include <stdio.h>
 
-    return rc < 0 ? err_of(e, rc) : 0;
+char *
+ocf_key(const struct ocf_ctx *ctx, const char *what)
+{
+    char *key = NULL;
+
+    if (asprintf(&key, "%s %s %s", what, ctx->agent->metadata.name, ctx->instance) < 0) {
+        no_memory();
+    }
+    return key;
 }
 
 bool
 ocf_entry_get(const struct ocf_ctx *ctx, const char *what, struct buf *ret)
 {
-    OCF_BUF struct buf key = BUF_INIT(OCF_KEY_MAX);
+    OCF_FREE char *key = ocf_key(ctx, what);
 
-    return ocf_key(ctx, what, &key, NULL) == 0 && cache_get(&ctx->cache, buf_str(&key), ret);
+    return cache_get(&ctx->cache, key, ret);
 }
 
 void
 ocf_entry_put(const struct ocf_ctx *ctx, const char *what, const struct buf *text)
 {
-    OCF_BUF struct buf key = BUF_INIT(OCF_KEY_MAX);
+    OCF_FREE char *key = ocf_key(ctx, what);
 
     if (text->overflowed) {
-        ocf_entry_drop(ctx, what);
-    } else if (ocf_key(ctx, what, &key, NULL) == 0) {
-        cache_put(&ctx->cache, buf_str(&key), buf_str(text), text->len);
+        cache_drop(&ctx->cache, key);
+    } else {
+        cache_put(&ctx->cache, key, buf_str(text), text->len);
     }
 }
 
 void
 ocf_entry_drop(const struct ocf_ctx *ctx, const char *what)
 {
-    OCF_BUF struct buf key = BUF_INIT(OCF_KEY_MAX);
+    OCF_FREE char *key = ocf_key(ctx, what);
 
-    if (ocf_key(ctx, what, &key, NULL) == 0) {
-        cache_drop(&ctx->cache, buf_str(&key));
-    }
+    cache_drop(&ctx->cache, key);
 }
 
 void

@@ -50,28 +50,6 @@ result_exit_code_of_error(int code)
 }
 
 const char *
-result_state_name(enum ocf_state v)
-{
-    switch (v) {
-    case OCF_ACTIVE:
-        return "ACTIVE";
-    case OCF_PROPAGATING:
-        return "PROPAGATING";
-    case OCF_DEGRADED:
-        return "DEGRADED";
-    case OCF_FAILED:
-        return "FAILED";
-    case OCF_ELSEWHERE:
-        return "ELSEWHERE";
-    case OCF_INACTIVE:
-        return "INACTIVE";
-    case OCF_UNKNOWN:
-        return "UNKNOWN";
-    }
-    return "UNKNOWN";
-}
-
-const char *
 result_advice(const struct err *e)
 {
     static const char *const by_code[ERR_CODE_END] = {

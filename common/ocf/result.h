@@ -70,9 +70,6 @@ int result_exit_code(enum ocf_state v, enum ocf_operation operation, enum ocf_st
  */
 int result_exit_code_of_error(int code);
 
-/*! \brief The name of a state for the log, such as "ACTIVE"; static storage. */
-const char *result_state_name(enum ocf_state v);
-
 /*! \brief The advice of an error, or else the advice for its code; "": there is none. */
 const char *result_advice(const struct err *e);
 

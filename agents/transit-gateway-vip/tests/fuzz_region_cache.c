@@ -9,11 +9,10 @@
 static void
 put(const struct ocf_ctx *ctx, const char *what, const char *text, size_t len)
 {
-    OCF_BUF struct buf key = BUF_INIT(OCF_KEY_MAX);
-    struct err e = {0};
+    OCF_FREE char *key = NULL;
 
-    FUZZ_CHECK(ocf_key(ctx, what, &key, &e) == 0);
-    cache_put(&ctx->cache, buf_str(&key), text, len);
+    key = ocf_key(ctx, what);
+    cache_put(&ctx->cache, key, text, len);
 }
 
 static void

@@ -89,7 +89,7 @@ deferred_load_of_an_unreadable_file_defers_all_regions(void **state)
               " xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx"
               "xxxxxxxxxxxxxxxxxxx\n",
     };
-    OCF_BUF struct buf key = BUF_INIT(OCF_KEY_MAX);
+    OCF_FREE char *key = NULL;
     struct err e = {0};
     FAKE_INSTANCE ctx;
 
@@ -98,8 +98,8 @@ deferred_load_of_an_unreadable_file_defers_all_regions(void **state)
         assert_all_regions_deferred(load(&ctx, bad[i]));
     }
     deferred_drop(&ctx);
-    assert_int_equal(ocf_key(&ctx, "pending", &key, &e), 0);
-    assert_int_equal(state_touch(&ctx.cache, buf_str(&key), &e), 0);
+    key = ocf_key(&ctx, "pending");
+    assert_int_equal(state_touch(&ctx.cache, key, &e), 0);
     assert_all_regions_deferred(deferred_load(&ctx));
 }
 

@@ -95,6 +95,12 @@ read_network(struct network *w, const char *text)
     assert_int_equal(text[0], '\0');
 }
 
+static const char *const state_names[] = {[OCF_ACTIVE] = "ACTIVE",
+                                          [OCF_DEGRADED] = "DEGRADED",
+                                          [OCF_ELSEWHERE] = "ELSEWHERE",
+                                          [OCF_INACTIVE] = "INACTIVE",
+                                          [OCF_UNKNOWN] = "UNKNOWN"};
+
 /* Format a plan: its writes with the old targets, its problems, and the state with its reason. */
 static void
 write_plan(const struct network_plan *p, struct buf *ret)
@@ -118,7 +124,7 @@ write_plan(const struct network_plan *p, struct buf *ret)
                      seen == NULL ? "" : seen->target);
         }
     }
-    buf_addf(ret, "%s %s\n", result_state_name(state), why.text);
+    buf_addf(ret, "%s %s\n", state_names[state], why.text);
 }
 
 /* The ENI of the node is eni-1 in the VPC vpc-t in Tokyo. The arguments of each macro are the
@@ -155,7 +161,7 @@ write_plan(const struct network_plan *p, struct buf *ret)
     "! " region ": " table " has a wrong propagated route to " D4 CREATE(region, table, D4, target)
 #define NOT_ATTACHED(region, vpc)                                                                  \
     "! " region ": " vpc " is attached to no transit gateway: aws ec2 "                            \
-                         "create-transit-gateway-vpc-attachment --region " region " --vpc-id " vpc \
+    "create-transit-gateway-vpc-attachment --region " region " --vpc-id " vpc                      \
     " --transit-gateway-id TGW --subnet-ids SUBNET"
 #define NOT_ASSOCIATED(attachment)                                                                 \
     "! tokyo: " attachment                                                                         \

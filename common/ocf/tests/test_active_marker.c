@@ -187,7 +187,7 @@ active_marker_that_cannot_be_removed_proves_nothing(void **state)
 }
 
 static void
-active_marker_of_a_name_too_long_is_unknown_and_not_set(void **state)
+active_marker_tells_long_names_apart(void **state)
 {
     struct fake *f = *state;
     char name[1200];
@@ -198,11 +198,10 @@ active_marker_of_a_name_too_long_is_unknown_and_not_set(void **state)
     name[sizeof(name) - 1] = '\0';
     fake_instance_init(f, &ctx, NULL);
     ctx.instance = name;
-    assert_int_equal(active_marker_state(&ctx, &e), OCF_UNKNOWN);
-    assert_int_equal(e.code, -ERR_TOO_BIG);
-    assert_int_equal(active_marker_set(&ctx, &e), -ERR_TOO_BIG);
-    active_marker_remove(&ctx); /* there is no marker */
-    active_marker_drop(&ctx);
+    assert_int_equal(active_marker_set(&ctx, &e), 0);
+    assert_int_equal(active_marker_state(&ctx, &e), OCF_ACTIVE);
+    name[sizeof(name) - 2] = 'w';
+    assert_int_equal(active_marker_state(&ctx, &e), OCF_INACTIVE);
 }
 
 int
@@ -216,7 +215,7 @@ main(void)
         FAKE_TEST(active_marker_that_cannot_be_looked_for_is_unknown),
         FAKE_TEST(active_marker_in_a_directory_that_went_away_is_told),
         FAKE_TEST(active_marker_that_cannot_be_removed_proves_nothing),
-        FAKE_TEST(active_marker_of_a_name_too_long_is_unknown_and_not_set),
+        FAKE_TEST(active_marker_tells_long_names_apart),
     };
 
     return cmocka_run_group_tests_name("active_marker", tests, NULL, NULL);

@@ -3,6 +3,8 @@
 
 #include "aws/ec2.h"
 
+#include <sys/wait.h>
+
 #define FINE                                                                                       \
     {                                                                                              \
         .status = 200, .answer = "<R><return>true</return></R>"                                    \
@@ -414,12 +416,40 @@ link_try_prints_each_result_once(void **state)
     assert_int_equal(fake_count(f, "DryRun=true"), f->n_requests);
 }
 
+static int
+read_without_memory(struct ocf_ctx *ctx, struct err *e)
+{
+    (void)ctx;
+    (void)e;
+    no_memory();
+}
+
+static void
+link_probe_without_memory_believes_the_node(void **state)
+{
+    static const struct link_ops greedy = {.read = read_without_memory};
+    int status = -1;
+    pid_t pid = fork();
+
+    if (pid == 0) {
+        struct ocf_ctx ctx = {.agent = &(struct ocf_agent){.links = &greedy},
+                              .operation = OCF_OP_PROBE};
+
+        link_probe(&ctx, false, &(struct ocf_probe){.local = OCF_ACTIVE});
+        _exit(99);
+    }
+    (void)state;
+    assert_int_equal(waitpid(pid, &status, 0), pid);
+    assert_int_equal(status, 0);
+}
+
 int
 main(void)
 {
     static const struct CMUnitTest tests[] = {
         FAKE_TEST(link_state_names_the_first_link_that_is_not_right),
         FAKE_TEST(link_probe_asks_no_more_than_it_needs),
+        cmocka_unit_test(link_probe_without_memory_believes_the_node),
         FAKE_TEST(link_take_sums_up_the_writes),
         FAKE_TEST(link_take_without_rewrite_leaves_right_links_alone),
         FAKE_TEST(link_take_ended_by_a_signal_says_so),

@@ -130,18 +130,6 @@ result_exit_code_of_error_every_class(void **state)
 }
 
 static void
-result_name_of_each(void **state)
-{
-    (void)state;
-    assert_string_equal(result_state_name(OCF_ACTIVE), "ACTIVE");
-    assert_string_equal(result_state_name(OCF_PROPAGATING), "PROPAGATING");
-    assert_string_equal(result_state_name(OCF_DEGRADED), "DEGRADED");
-    assert_string_equal(result_state_name(OCF_ELSEWHERE), "ELSEWHERE");
-    assert_string_equal(result_state_name(OCF_INACTIVE), "INACTIVE");
-    assert_string_equal(result_state_name(OCF_UNKNOWN), "UNKNOWN");
-}
-
-static void
 result_reason_table_of_errors(void **state)
 {
     static const struct {
@@ -385,7 +373,6 @@ main(void)
         cmocka_unit_test(result_exit_code_unknown_monitor_by_policy_never_7),
         cmocka_unit_test(result_exit_code_unknown_probe_by_local_evidence),
         cmocka_unit_test(result_exit_code_of_error_every_class),
-        cmocka_unit_test(result_name_of_each),
         cmocka_unit_test(result_reason_table_of_errors),
         cmocka_unit_test(result_reason_long_texts_keep_the_advice),
         cmocka_unit_test(result_reason_names_no_half_command),

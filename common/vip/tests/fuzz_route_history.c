@@ -23,16 +23,15 @@ round_trip(const struct route_history *k)
 static void
 compare(const char *text, size_t len, const struct route_history *k, struct buf *trace)
 {
-    OCF_BUF struct buf key = BUF_INIT(OCF_KEY_MAX);
+    OCF_FREE char *key = NULL;
     static const struct route_history nothing = {.n = 0};
     struct route_history_input look = {.found = &nothing};
     struct route_history lost = {.n = 0};
-    struct err e = {0};
     FAKE_INSTANCE ctx;
 
     fuzz_node(&ctx);
-    FUZZ_CHECK(ocf_key(&ctx, "known-routes", &key, &e) == 0);
-    cache_put(&ctx.cache, buf_str(&key), text, len);
+    key = ocf_key(&ctx, "known-routes");
+    cache_put(&ctx.cache, key, text, len);
     if (k->n > 0) {
         look.destinations = &k->items[0].destination;
         look.n_destinations = 1;
@@ -41,7 +40,7 @@ compare(const char *text, size_t len, const struct route_history *k, struct buf 
     FUZZ_CHECK((lost.n > 0) == (k->n > 0) && lost.n <= k->n);
     fuzz_say(trace, "%zu\n", lost.n);
     route_history_done(&lost);
-    cache_drop(&ctx.cache, buf_str(&key));
+    cache_drop(&ctx.cache, key);
 }
 
 void

@@ -195,17 +195,16 @@ static void
 route_history_compare_without_a_list_that_can_be_read_misses_nothing(void **state)
 {
     struct fake *f = *state;
-    OCF_BUF struct buf key = BUF_INIT(OCF_KEY_MAX);
+    OCF_FREE char *key = NULL;
     HISTORY nothing = {.n = 0};
     HISTORY lost = {.n = 0};
     struct route_history_input look = {.found = &nothing};
-    struct err e = {0};
     FAKE_INSTANCE ctx;
 
     compare(f, OCF_OP_START, false, ONE_OF_TOKYO, NULL, "");
     fake_instance_init(f, &ctx, NULL);
-    assert_int_equal(ocf_key(&ctx, "known-routes", &key, &e), 0);
-    cache_put(&f->cache, buf_str(&key), "nonsense\n", strlen("nonsense\n"));
+    key = ocf_key(&ctx, "known-routes");
+    cache_put(&f->cache, key, "nonsense\n", strlen("nonsense\n"));
     compare(f, OCF_OP_MONITOR, false, "", NULL, "");
     ctx.cache = (struct cache){.dir_fd = -1, .dir = "/run/x/ocf-aws", .why = "no space"};
     route_history_update(&ctx, &look, &lost);
