@@ -10,7 +10,6 @@
 #include "ocf/node_attribute.h"
 
 #include <stdio.h>
-#include <string.h>
 
 #define DAY_MS  86400000
 #define LOOK_MS 5000  /* limit for a question to the daemon, and for a ping */
@@ -104,24 +103,32 @@ check(struct ocf_ctx *ctx, struct err *e)
     return 0;
 }
 
-/* Find the daemon and its connection. Returns NULL, with an error, if one of them is missing. */
-static const struct ipsec_daemon *
+static int
 find_connection(const struct ocf_ctx *ctx, struct connection *ret, struct err *e)
 {
     const struct params *p = ctx->params;
-    const struct ipsec_daemon *daemon = NULL;
-    bool known = false;
 
     *ret = (struct connection){.name = p->connection};
     (void)snprintf(ret->child, sizeof(ret->child), "%s",
                    p->child == NULL ? p->connection : p->child);
-    daemon = ipsec_daemon_find(ret, deadline_cap(ctx->deadline, LOOK_MS), &known, e);
-    if (daemon != NULL && !known) {
-        (void)err_set(e, ERR_PARAM_LOCAL, "connection=\"%s\": %s does not know it; run %s",
-                      p->connection, daemon->name, daemon->load);
-        return NULL;
+    return ipsec_find_connection(ret, deadline_cap(ctx->deadline, LOOK_MS), e);
+}
+
+/*
+ * Find the connection, and check that it has the configured child. Monitors do not insist on the
+ * child: they supervise the first child instead.
+ */
+static int
+find_child(const struct ocf_ctx *ctx, struct connection *ret, struct err *e)
+{
+    const struct params *p = ctx->params;
+
+    TRY(find_connection(ctx, ret, e));
+    if (p->child != NULL && strcmp(p->child, ret->child) != 0) {
+        return err_set(e, ERR_PARAM_LOCAL, "child=\"%s\": connection %s has no such child, but %s",
+                       p->child, p->connection, ret->child);
     }
-    return daemon;
+    return 0;
 }
 
 /* Set or delete the node attribute of the tunnel. */
@@ -135,61 +142,45 @@ set_attribute(const struct params *p, const char *value)
 }
 
 /*
- * Send three pings to an address. If `source` has no address, the kernel selects one. Returns 1 if
- * at least one ping was answered, 0 if not, or -ERR_CANCELLED.
+ * Send three pings to an address. Returns 1 if at least one was answered, 0 if not, or
+ * -ERR_CANCELLED. The kernel selects the source address if `source` is empty.
  */
 static int
 answers_ping(const struct addr *target, const struct addr *source, struct deadline d, struct err *e)
 {
-    char to[ADDR_TEXT_MAX];
-    char from[ADDR_TEXT_MAX];
-    char program[] = "ping";
-    char options[] = "-nqc3";
-    char interval[] = "-i0.3";
-    char timeout[] = "-W1";
-    char interface[] = "-I";
-    char *argv[] = {program, options, interval, timeout, NULL, NULL, NULL, NULL};
-    size_t n = 4;
-    int rc = 0;
+    const char *const plain[] = {"ping", "-nqc3", "-i0.3", "-W1", ADDR_TEXT(target), NULL};
+    const char *const from[] = {"ping", "-nqc3",           "-i0.3",           "-W1",
+                                "-I",   ADDR_TEXT(source), ADDR_TEXT(target), NULL};
+    struct err why = {0};
+    int rc = program_run((char *const *)(source->family == 0 ? plain : from), NULL,
+                         deadline_cap(d, LOOK_MS), NULL, &why);
 
-    if (source->family != 0) {
-        (void)addr_text(source, from);
-        argv[n++] = interface;
-        argv[n++] = from;
-    }
-    (void)addr_text(target, to);
-    argv[n] = to;
-    rc = program_run(argv, NULL, deadline_cap(d, LOOK_MS), NULL, e);
-    return rc == -ERR_CANCELLED ? rc : rc == 0;
+    return rc == -ERR_CANCELLED ? err_of(e, rc) : rc == 0;
 }
 
 /* Check whether the tunnel works. Returns 0, or an error with the reason. */
 static int
-check_tunnel(const struct ocf_ctx *ctx, const struct ipsec_daemon *daemon,
-             const struct connection *c, struct err *why)
+check_tunnel(const struct ocf_ctx *ctx, const struct connection *c, struct err *why)
 {
     const struct params *p = ctx->params;
-    int rc = daemon->check(c, deadline_cap(ctx->deadline, LOOK_MS), why);
-    char text[ADDR_TEXT_MAX];
     uint64_t ago_ms = 0;
+    int answers = 0;
 
-    if (rc < 0 || p->ping_target.family == 0) {
-        return rc;
+    TRY(c->daemon->check(c, deadline_cap(ctx->deadline, LOOK_MS), why));
+    if (p->ping_target.family == 0) {
+        return 0;
     }
-    rc = answers_ping(&p->ping_target, &p->ping_source, ctx->deadline, why);
-    if (rc < 0) {
-        return rc;
-    }
-    if (rc > 0) {
+    TRY(answers = answers_ping(&p->ping_target, &p->ping_source, ctx->deadline, why));
+    if (answers > 0) {
         ocf_time_note(ctx, PING_WORKED);
-        return 0;
+    } else if (ocf_time_since(ctx, PING_WORKED, &ago_ms)) {
+        return err_set(why, ERR_CONNECT, "%s does not answer through the tunnel",
+                       ADDR_TEXT(&p->ping_target));
+    } else {
+        log_info("%s has not answered a ping since the start: a firewall may block it",
+                 ADDR_TEXT(&p->ping_target));
     }
-    (void)addr_text(&p->ping_target, text);
-    if (!ocf_time_since(ctx, PING_WORKED, &ago_ms)) {
-        log_info("%s has not answered a ping since the start: a firewall may block it", text);
-        return 0;
-    }
-    return err_set(why, ERR_CONNECT, "%s does not answer through the tunnel", text);
+    return 0;
 }
 
 /*
@@ -197,51 +188,20 @@ check_tunnel(const struct ocf_ctx *ctx, const struct ipsec_daemon *daemon,
  * but does not carry the ping is deleted first.
  */
 static bool
-repair(const struct ocf_ctx *ctx, const struct ipsec_daemon *daemon, const struct connection *c)
+repair(const struct ocf_ctx *ctx, const struct connection *c)
 {
     const struct params *p = ctx->params;
     struct err e = {0};
 
-    if (daemon->check(c, deadline_cap(ctx->deadline, LOOK_MS), &e) == 0 &&
-        daemon->down(c, &p->ping_target, deadline_cap(ctx->deadline, LOOK_MS), &e) < 0) {
+    if (c->daemon->check(c, deadline_cap(ctx->deadline, LOOK_MS), &e) == 0 &&
+        c->daemon->down(c, &p->ping_target, deadline_cap(ctx->deadline, LOOK_MS), &e) < 0) {
         log_info("%s", e.text);
     }
-    if (daemon->up(c, deadline_cap(ctx->deadline, UP_MS), &e) < 0) {
+    if (c->daemon->up(c, deadline_cap(ctx->deadline, UP_MS), &e) < 0) {
         log_warning("%s", e.text);
         return false;
     }
-    return check_tunnel(ctx, daemon, c, &e) == 0;
-}
-
-/* Add to the error whether the other gateway answers a ping. */
-static void
-explain_peer(const struct ocf_ctx *ctx, struct err *why)
-{
-    static const struct addr any = {0};
-    const struct params *p = ctx->params;
-    char peer[ADDR_TEXT_MAX];
-    char text[ERR_TEXT_MAX];
-
-    if (p->peer.family != 0) {
-        struct err ignored = {0};
-        bool answers = answers_ping(&p->peer, &any, ctx->deadline, &ignored) > 0;
-
-        (void)snprintf(text, sizeof(text), "%s", why->text);
-        (void)err_set(why, ERR_CONNECT, "%s; gateway %s %s", text, addr_text(&p->peer, peer),
-                      answers ? "answers: check its IPsec" : "does not answer: check it");
-    }
-}
-
-/* Whether the tunnel has been down for longer than `limit_ms`. */
-static bool
-is_down_for(const struct ocf_ctx *ctx, uint64_t limit_ms)
-{
-    uint64_t ago_ms = 0;
-
-    if (!ocf_time_since(ctx, DOWN_SINCE, &ago_ms)) {
-        ocf_time_note(ctx, DOWN_SINCE);
-    }
-    return ago_ms >= limit_ms;
+    return check_tunnel(ctx, c, &e) == 0;
 }
 
 /*
@@ -260,25 +220,33 @@ supervise(const struct ocf_ctx *ctx, uint64_t repair_time_ms, struct err *why)
 {
     const struct params *p = ctx->params;
     struct connection c;
-    const struct ipsec_daemon *daemon = find_connection(ctx, &c, why);
-    int rc = daemon == NULL ? why->code : check_tunnel(ctx, daemon, &c, why);
-    uint64_t ago_ms = 0;
+    bool is_found = find_connection(ctx, &c, why) == 0;
+    int rc = is_found ? check_tunnel(ctx, &c, why) : why->code;
+    uint64_t down_ms = 0;
 
     if (rc == -ERR_CANCELLED) {
         return OCF_UNKNOWN;
     }
     if (rc < 0) {
         log_warning("%s; initiating the connection again", why->text);
-        set_attribute(p, is_down_for(ctx, repair_time_ms) ? "0" : "repairing");
+        if (!ocf_time_since(ctx, DOWN_SINCE, &down_ms)) {
+            ocf_time_note(ctx, DOWN_SINCE);
+        }
+        set_attribute(p, down_ms >= repair_time_ms ? "0" : "repairing");
     }
-    if (rc == 0 || (daemon != NULL && repair(ctx, daemon, &c))) {
-        bool had_given_up = ocf_time_since(ctx, DOWN_SINCE, &ago_ms) && ago_ms >= repair_time_ms;
+    if (rc == 0 || (is_found && repair(ctx, &c))) {
+        bool had_given_up = ocf_time_since(ctx, DOWN_SINCE, &down_ms) && down_ms >= repair_time_ms;
 
         ocf_entry_drop(ctx, DOWN_SINCE);
         set_attribute(p, had_given_up ? "repairing" : "1");
         return OCF_ACTIVE;
     }
-    explain_peer(ctx, why);
+    if (p->peer.family != 0 && why->advice[0] == '\0') {
+        bool answers = answers_ping(&p->peer, &(struct addr){0}, ctx->deadline, NULL) > 0;
+
+        (void)err_advise(why, "gateway %s %s", ADDR_TEXT(&p->peer),
+                         answers ? "answers: check its IPsec" : "does not answer: check it");
+    }
     why->effect = "tunnel down";
     return OCF_DEGRADED;
 }
@@ -295,20 +263,6 @@ probe(struct ocf_ctx *ctx, struct ocf_probe *ret)
 }
 
 /*
- * Check that the connection has the configured child. If it does not, monitors supervise its first
- * child.
- */
-static int
-check_child(const struct params *p, const struct connection *c, struct err *e)
-{
-    if (p->child != NULL && strcmp(p->child, c->child) != 0) {
-        return err_set(e, ERR_PARAM_LOCAL, "child=\"%s\": connection %s has no such child, but %s",
-                       p->child, p->connection, c->child);
-    }
-    return 0;
-}
-
-/*
  * A tunnel that cannot be established does not make the start fail: the other gateway may be down,
  * and later monitors initiate the connection again.
  */
@@ -317,25 +271,22 @@ acquire(struct ocf_ctx *ctx, bool rewrite, struct err *e)
 {
     struct err why = {0};
     struct connection c;
-    int rc = find_connection(ctx, &c, &why) == NULL ? why.code : check_child(ctx->params, &c, &why);
 
     (void)rewrite;
-    if (rc == -ERR_PARAM_LOCAL) {
-        *e = why;
-        return ocf_write_result(rc);
+    if (find_child(ctx, &c, e) == -ERR_PARAM_LOCAL || active_marker_set(ctx, e) < 0) {
+        return OCF_ACQUIRE_FAILED;
     }
-    rc = active_marker_set(ctx, e);
-    if (rc == 0 && supervise(ctx, 0, &why) != OCF_ACTIVE) {
+    *e = (struct err){0};
+    if (supervise(ctx, 0, &why) != OCF_ACTIVE) {
         log_warning("start: the tunnel is down: %s", why.text);
     }
-    return ocf_write_result(rc);
+    return OCF_ACQUIRE_ACCEPTED;
 }
 
 static int
 release_local(struct ocf_ctx *ctx, struct err *e)
 {
     const struct params *p = ctx->params;
-    const struct ipsec_daemon *daemon = NULL;
     struct connection c;
     struct err ignored = {0};
 
@@ -347,9 +298,8 @@ release_local(struct ocf_ctx *ctx, struct err *e)
         return 0;
     }
     set_attribute(p, NULL);
-    daemon = find_connection(ctx, &c, &ignored);
-    if (daemon != NULL &&
-        daemon->down(&c, NULL, deadline_cap(ctx->deadline, UP_MS), &ignored) < 0) {
+    if (find_connection(ctx, &c, &ignored) == 0 &&
+        c.daemon->down(&c, NULL, deadline_cap(ctx->deadline, UP_MS), &ignored) < 0) {
         ocf_warn(ctx, "stopped, but the tunnel may still be up", &ignored);
     }
     return 0;
@@ -361,10 +311,9 @@ preflight(struct ocf_ctx *ctx)
     const struct params *p = ctx->params;
     struct err e = {0};
     struct connection c;
-    const struct ipsec_daemon *daemon = find_connection(ctx, &c, &e);
 
-    if (daemon != NULL && check_child(p, &c, &e) == 0) {
-        (void)!check_tunnel(ctx, daemon, &c, &e);
+    if (find_child(ctx, &c, &e) == 0) {
+        (void)check_tunnel(ctx, &c, &e);
     }
     ocf_finding_of(ctx, p->connection, &e);
 }

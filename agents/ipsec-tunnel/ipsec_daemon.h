@@ -14,6 +14,7 @@
  * NAME/1x1 for each.
  */
 struct connection {
+    const struct ipsec_daemon *daemon; /* set by ipsec_find_connection() */
     const char *name;
     char child[CONNECTION_NAME_MAX]; /* strongSwan only */
 };
@@ -23,16 +24,6 @@ struct connection {
  * the configuration of the daemon.
  */
 struct ipsec_daemon {
-    const char *name;
-    const char *load; /* command that loads the configuration, for messages */
-
-    /*!
-     * Returns 1 if the daemon knows the connection, 0 if not, or an error if the daemon does not
-     * answer. If the connection does not have the child in \p c, this function sets the child to
-     * the first one of the connection.
-     */
-    int (*knows)(struct connection *c, struct deadline d, struct err *e);
-
     /*!
      * Check that the connection has all its IPsec SAs. Returns 0, or an error that names a missing
      * one.
@@ -56,12 +47,12 @@ extern const struct ipsec_daemon ipsec_libreswan;
 /*!
  * \brief Find the daemon that runs on this node, and the connection in it
  *
- * \param[in,out] c          as for knows()
- * \param[out]    ret_known  whether the daemon knows the connection
+ * \param[in,out] c  the function sets the daemon. If the connection does not have the child, its
+ *                   first child replaces it
  *
- * \return NULL, with an error in \p e, if no daemon answers
+ * \return 0; -ERR_PARAM_LOCAL if the daemon does not know the connection; -ERR_CONFLICT if no
+ * daemon answers; -ERR_CANCELLED
  */
-const struct ipsec_daemon *ipsec_daemon_find(struct connection *c, struct deadline d,
-                                             bool *ret_known, struct err *e);
+int ipsec_find_connection(struct connection *c, struct deadline d, struct err *e) OCF_MUST_CHECK;
 
 #endif

@@ -65,25 +65,31 @@ write_libreswan(const char *status, const char *traffic)
     fake_program("ipsec", script);
 }
 
+/* Each distribution has its own path for the daemon's socket, which its program knows. */
 static void
-daemons_know_their_connections(void **state)
+connection_is_found_in_the_daemon_that_answers(void **state)
 {
     const struct {
         const char *name;
-        const struct ipsec_daemon *daemon;
+        const struct ipsec_daemon *daemon; /* the one that runs */
         const char *text;
         const char *wanted;
-        int answer;
         const char *child;
+        int rc;
+        const char *reason;
     } cases[] = {
-        {"strongSwan", &ipsec_strongswan, CONNECTIONS, "net", 1, "net"},
-        {"strongSwan, first child", &ipsec_strongswan, CONNECTIONS, "own", 1, "own"},
-        {"strongSwan, no such child", &ipsec_strongswan, CONNECTIONS, "ne", 1, "own"},
-        {"strongSwan, child of another", &ipsec_strongswan, CONNECTIONS, "other", 1, "own"},
-        {"strongSwan, unknown", &ipsec_strongswan, "list-conns reply {}", "net", 0, "net"},
-        {"Libreswan", &ipsec_libreswan, STATUS, "", 1, ""},
-        {"Libreswan, several subnets", &ipsec_libreswan, STATUS_SUBNETS, "", 1, ""},
-        {"Libreswan, unknown", &ipsec_libreswan, "000 \"osaka2\": a...b; unrouted", "", 0, ""},
+        {"strongSwan", &ipsec_strongswan, CONNECTIONS, "net", "net", 0, ""},
+        {"strongSwan, first child", &ipsec_strongswan, CONNECTIONS, "own", "own", 0, ""},
+        {"strongSwan, no such child", &ipsec_strongswan, CONNECTIONS, "ne", "own", 0, ""},
+        {"strongSwan, child of another", &ipsec_strongswan, CONNECTIONS, "other", "own", 0, ""},
+        {"strongSwan, unknown", &ipsec_strongswan, "list-conns reply {}", "net", "net",
+         -ERR_PARAM_LOCAL, "connection=\"osaka\": strongSwan does not know it"},
+        {"Libreswan", &ipsec_libreswan, STATUS, "", "", 0, ""},
+        {"Libreswan, several subnets", &ipsec_libreswan, STATUS_SUBNETS, "", "", 0, ""},
+        {"Libreswan, unknown", &ipsec_libreswan, "000 \"osaka2\": a...b; unrouted", "", "",
+         -ERR_PARAM_LOCAL, "connection=\"osaka\": Libreswan does not know it"},
+        {"no daemon", NULL, "", "", "", -ERR_CONFLICT,
+         "no IPsec daemon answers: start strongSwan with its plugin vici, or Libreswan"},
     };
 
     (void)state;
@@ -93,10 +99,16 @@ daemons_know_their_connections(void **state)
 
         print_message("  %s\n", cases[i].name);
         (void)snprintf(c.child, sizeof(c.child), "%s", cases[i].wanted);
-        write_program("swanctl", cases[i].text, 0);
-        write_program("ipsec", cases[i].text, 0);
-        assert_int_equal(cases[i].daemon->knows(&c, soon(), &e), cases[i].answer);
+        write_program("swanctl", NO_STRONGSWAN, 111);
+        write_program("ipsec", NO_LIBRESWAN, 33);
+        if (cases[i].daemon != NULL) {
+            write_program(cases[i].daemon == &ipsec_strongswan ? "swanctl" : "ipsec", cases[i].text,
+                          0);
+        }
+        assert_int_equal(ipsec_find_connection(&c, soon(), &e), cases[i].rc);
+        assert_ptr_equal(c.daemon, cases[i].daemon);
         assert_string_equal(c.child, cases[i].child);
+        assert_string_equal(e.text, cases[i].reason);
     }
 }
 
@@ -259,39 +271,16 @@ libreswan_changes_only_what_is_needed(void **state)
     }
 }
 
-/* Each distribution has its own path for the daemon's socket, which its program knows. */
-static void
-daemon_that_answers_is_found(void **state)
-{
-    struct connection c = {.name = "osaka", .child = "net"};
-    struct err e = {0};
-    bool known = false;
-
-    (void)state;
-    write_program("swanctl", CONNECTIONS, 0);
-    write_program("ipsec", NO_LIBRESWAN, 33);
-    assert_ptr_equal(ipsec_daemon_find(&c, soon(), &known, &e), &ipsec_strongswan);
-    assert_true(known);
-    write_program("swanctl", NO_STRONGSWAN, 111);
-    assert_null(ipsec_daemon_find(&c, soon(), &known, &e));
-    assert_string_equal(
-        e.text, "no IPsec daemon answers: start strongSwan with its plugin vici, or Libreswan");
-    write_program("ipsec", "000 \"paris\": a...b; unrouted", 0);
-    assert_ptr_equal(ipsec_daemon_find(&c, soon(), &known, &e), &ipsec_libreswan);
-    assert_false(known);
-}
-
 int
 main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(daemons_know_their_connections),
+        cmocka_unit_test(connection_is_found_in_the_daemon_that_answers),
         cmocka_unit_test(strongswan_needs_the_sa_of_the_child),
         cmocka_unit_test(strongswan_initiates_the_child),
         cmocka_unit_test(strongswan_ends_the_ike_sa_only_if_no_other_child_uses_it),
         cmocka_unit_test(libreswan_needs_the_sas_of_all_subnets),
         cmocka_unit_test(libreswan_changes_only_what_is_needed),
-        cmocka_unit_test(daemon_that_answers_is_found),
     };
 
     return cmocka_run_group_tests(tests, fake_program_setup, fake_program_teardown);
