@@ -8,7 +8,6 @@
 #include "base/json.h"
 
 #include <stdio.h>
-#include <string.h>
 #include <time.h>
 
 #define SEPARATORS " ,\t\n"
@@ -46,43 +45,49 @@ events_parse_kinds(const char *text, unsigned *ret, struct err *e)
     return 0;
 }
 
-/*
- * Whether an event is due. A time that cannot be parsed counts as now, because waiting could be too
- * late.
- */
+/* Keep an event in `ret` if it is more urgent than the one that is there. */
+static void OCF_PRINTF(3, 4)
+    keep_if_urgent(struct event *ret, enum event_urgency urgency, const char *format, ...)
+{
+    va_list args;
+
+    if (urgency > ret->urgency) {
+        ret->urgency = urgency;
+        va_start(args, format);
+        (void)vsnprintf(ret->text, sizeof(ret->text), format, args);
+        va_end(args);
+    }
+}
+
+/* A time that cannot be parsed counts as now, because waiting could be too late. */
 static enum event_urgency
-urgency_at(const char *text, const char *format, uint64_t lead_ms, struct deadline d)
+urgency_at(const char *time, const char *format, int64_t due_s)
 {
     struct tm tm = {0};
-    int64_t lead_s = (int64_t)(lead_ms / MS_PER_S);
 
-    if (text == NULL || strptime(text, format, &tm) == NULL) {
-        return EVENT_DUE;
-    }
-    return deadline_wall_s(d) + lead_s >= timegm(&tm) ? EVENT_DUE : EVENT_LATER;
+    return strptime(time, format, &tm) != NULL && timegm(&tm) > due_s ? EVENT_LATER : EVENT_DUE;
 }
 
 static const char *
-or_unknown(const char *text)
+field(const struct json *j, const char *key, const char *otherwise)
 {
-    return text == NULL ? "unknown" : text;
+    const char *text = json_string(j, key);
+
+    return text == NULL ? otherwise : text;
 }
 
 /* {"action": "terminate", "time": "2027-01-21T08:22:00Z"} */
 static int
-read_spot(const struct buf *value, uint64_t lead_ms, struct deadline d, struct event *ret,
-          struct err *e)
+read_spot(const struct buf *value, int64_t due_s, struct event *ret, struct err *e)
 {
     OCF_JSON struct json *j = NULL;
-    int rc = json_parse(buf_str(value), value->len, &j, e);
-    const char *time = rc < 0 ? NULL : json_string(j, "time");
+    const char *time = NULL;
 
-    if (rc == 0) {
-        ret->urgency = urgency_at(time, "%Y-%m-%dT%H:%M:%SZ", lead_ms, d);
-        (void)snprintf(ret->text, sizeof(ret->text), "spot %s at %s",
-                       or_unknown(json_string(j, "action")), or_unknown(time));
-    }
-    return rc;
+    TRY(json_parse(buf_str(value), value->len, &j, e));
+    time = field(j, "time", "unknown");
+    keep_if_urgent(ret, urgency_at(time, "%Y-%m-%dT%H:%M:%SZ", due_s), "spot %s at %s",
+                   field(j, "action", "unknown"), time);
+    return 0;
 }
 
 /*
@@ -91,68 +96,45 @@ read_spot(const struct buf *value, uint64_t lead_ms, struct deadline d, struct e
  * Completed and cancelled events stay in the list for some time.
  */
 static int
-read_maintenance(const struct buf *value, uint64_t lead_ms, struct deadline d, struct event *ret,
-                 struct err *e)
+read_maintenance(const struct buf *value, int64_t due_s, struct event *ret, struct err *e)
 {
     OCF_JSON struct json *list = NULL;
-    int rc = json_parse_array(buf_str(value), value->len, &list, e);
     const struct json *j = NULL;
 
-    for (size_t i = 0; rc == 0 && (j = json_at(list, i)) != NULL; i++) {
-        const char *state = json_string(j, "State");
-        const char *time = json_string(j, "NotBefore");
-        enum event_urgency urgency = EVENT_NONE;
+    TRY(json_parse_array(buf_str(value), value->len, &list, e));
+    for (size_t i = 0; (j = json_at(list, i)) != NULL; i++) {
+        const char *time = field(j, "NotBefore", "unknown");
 
-        if (state != NULL && strcmp(state, "active") != 0) {
-            continue;
-        }
-        urgency = urgency_at(time, "%d %b %Y %H:%M:%S", lead_ms, d);
-        if (urgency > ret->urgency) {
-            ret->urgency = urgency;
-            (void)snprintf(ret->text, sizeof(ret->text), "maintenance %s at %s",
-                           or_unknown(json_string(j, "Code")), or_unknown(time));
-        }
-    }
-    return rc;
-}
-
-/*
- * The value is the state that the instance changes to, such as "InService". An instance in the
- * states Standby and Detached goes on running.
- */
-static int
-read_autoscaling(const struct buf *value, struct event *ret)
-{
-    static const char *const leaving[] = {"Terminated", "Warmed:Stopped", "Warmed:Hibernated",
-                                          "Warmed:Terminated"};
-
-    for (size_t i = 0; i < ARRAY_LEN(leaving); i++) {
-        if (strcmp(buf_str(value), leaving[i]) == 0) {
-            ret->urgency = EVENT_DUE;
-            (void)snprintf(ret->text, sizeof(ret->text), "autoscaling %s", leaving[i]);
+        if (strcmp(field(j, "State", "active"), "active") == 0) {
+            keep_if_urgent(ret, urgency_at(time, "%d %b %Y %H:%M:%S", due_s),
+                           "maintenance %s at %s", field(j, "Code", "unknown"), time);
         }
     }
     return 0;
 }
 
+/* Read the metadata of a kind. An event is due if its time is not after `due_s`. */
 static int
-read_event(enum event_kind kind, const struct buf *value, uint64_t lead_ms, struct deadline d,
-           struct event *ret, struct err *e)
+read_event(size_t kind, const struct buf *value, int64_t due_s, struct event *ret, struct err *e)
 {
-    *ret = (struct event){.kind = kind};
-    switch (kind) {
-    case EVENT_SPOT:
-        return read_spot(value, lead_ms, d, ret, e);
-    case EVENT_MAINTENANCE:
-        return read_maintenance(value, lead_ms, d, ret, e);
-    case EVENT_AUTOSCALING:
-        return read_autoscaling(value, ret);
-    case EVENT_REBALANCE:
-        ret->urgency = EVENT_RECOMMENDED;
-        (void)snprintf(ret->text, sizeof(ret->text), "rebalance recommended");
+    /* The states of Auto Scaling in which an instance stops. In Standby and Detached it runs on. */
+    static const char *const leaving[] = {"Terminated", "Warmed:Stopped", "Warmed:Hibernated",
+                                          "Warmed:Terminated"};
+
+    if (kind == EVENT_SPOT) {
+        return read_spot(value, due_s, ret, e);
+    }
+    if (kind == EVENT_MAINTENANCE) {
+        return read_maintenance(value, due_s, ret, e);
+    }
+    if (kind == EVENT_REBALANCE) {
+        keep_if_urgent(ret, EVENT_RECOMMENDED, "rebalance recommended");
         return 0;
-    case EVENT_KINDS:
-        break;
+    }
+    for (size_t i = 0; i < ARRAY_LEN(leaving); i++) {
+        if (strcmp(buf_str(value), leaving[i]) == 0) {
+            keep_if_urgent(ret, EVENT_DUE, "autoscaling %s", leaving[i]);
+        }
     }
     return 0;
 }
@@ -161,34 +143,31 @@ int
 events_read(struct ec2_instance *node, unsigned kinds, uint64_t lead_ms, struct deadline d,
             struct event *ret, struct err *e)
 {
+    int64_t due_s = deadline_wall_s(d) + (int64_t)(lead_ms / MS_PER_S);
     struct imds_item items[EVENT_KINDS] = {{0}};
-    enum event_kind kind_of[EVENT_KINDS] = {0};
+    size_t kind_of[EVENT_KINDS] = {0};
     size_t n = 0;
-    int first = 0;
+    int rc = 0;
 
     *ret = (struct event){0};
-    for (unsigned kind = 0; kind < EVENT_KINDS; kind++) {
+    for (size_t kind = 0; kind < EVENT_KINDS; kind++) {
         if ((kinds & 1U << kind) != 0) {
-            kind_of[n] = (enum event_kind)kind;
+            kind_of[n] = kind;
             items[n++].path = kinds_table[kind].path;
         }
     }
     (void)!imds_get(&node->imds, items, n, d); /* each item has its own error */
     for (size_t i = 0; i < n; i++) {
-        struct event event = {0};
-        struct err error = items[i].error;
+        struct err *error = &items[i].error;
 
-        if (error.code == 0 &&
-            read_event(kind_of[i], &items[i].value, lead_ms, d, &event, &error) < 0) {
-            (void)err_prefix(&error, "metadata service: %s", items[i].path);
+        if (error->code == 0 && read_event(kind_of[i], &items[i].value, due_s, ret, error) < 0) {
+            (void)err_prefix(error, "metadata service: %s", items[i].path);
         }
-        if (error.code == 0 && event.urgency > ret->urgency) {
-            *ret = event;
-        } else if (error.code < 0 && error.code != -ERR_NOT_FOUND && first == 0) {
-            first = error.code;
-            *e = error;
+        if (rc == 0 && error->code < 0 && error->code != -ERR_NOT_FOUND) {
+            *e = *error;
+            rc = error->code;
         }
     }
     imds_items_done(items, n);
-    return first;
+    return rc;
 }

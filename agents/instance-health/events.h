@@ -30,7 +30,6 @@ enum event_urgency {
 
 struct event {
     enum event_urgency urgency;
-    enum event_kind kind;
     char text[128]; /* "maintenance system-reboot at 21 Jan 2027 09:00:43 GMT" */
 };
 
@@ -50,8 +49,8 @@ int events_parse_kinds(const char *text, unsigned *ret, struct err *e) OCF_MUST_
  * \param[in]  lead_ms  an event is due so long before the time that AWS has announced
  * \param[out] ret      the most urgent event
  *
- * \return 0; an error of imds_get() if some kinds could not be read. \p ret then has the most
- * urgent event of the others
+ * \return 0; an error of imds_get() if some kinds could not be read. \p ret then has the
+ *         most urgent event of the others
  */
 int events_read(struct ec2_instance *node, unsigned kinds, uint64_t lead_ms, struct deadline d,
                 struct event *ret, struct err *e) OCF_MUST_CHECK;

@@ -1,22 +1,24 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Tells the cluster how this node stands with AWS: whether AWS has announced to stop the instance,
- * and whether the node could take over the AWS resources of the cluster.
+ * Tells the cluster how this node stands with AWS:
+ *
+ *   events.c             Has AWS announced to stop the instance?
+ *   evacuation.c         If so, would the services still run if they left this node?
+ *   standby_readiness.c  Could this node take over the AWS resources of the cluster?
  */
 #include "base/log.h"
+#include "evacuation.h"
 #include "events.h"
 #include "ocf/active_marker.h"
 #include "ocf/node_attribute.h"
-#include "readiness.h"
-#include "spare.h"
+#include "standby_readiness.h"
 
 #include <stdio.h>
-#include <string.h>
 
 #define DAY_MS 86400000
 /* The metadata service answers within milliseconds. Do not spend a whole monitor on waiting. */
 #define METADATA_MS 5000
-#define SPARE_MS    10000
+#define SIMULATE_MS 10000
 #define DEPTH_READY 10
 
 #define EVENT_ATTRIBUTE "aws-event"
@@ -79,25 +81,22 @@ check(struct ocf_ctx *ctx, struct err *e)
  * 1, 0, or -ERR_x if that is not known.
  */
 static int
-can_leave(const struct ocf_ctx *ctx, const char *announced, char *text, size_t size, struct err *e)
+can_leave(const struct ocf_ctx *ctx, const char *announced, struct buf *text, struct err *e)
 {
-    struct deadline d = deadline_cap(ctx->deadline, SPARE_MS);
-    char resource[SPARE_NAME_MAX] = "";
-    size_t len = strlen(text);
+    char resource[EVACUATION_NAME_MAX] = "";
     uint64_t ago_ms = 0;
     bool has_left = false;
-    int rc = spare_ask(announced, d, &has_left, resource, e);
+    int rc = evacuation_simulate(announced, deadline_cap(ctx->deadline, SIMULATE_MS), &has_left,
+                                 resource, e);
 
     if (rc == 0) {
-        (void)snprintf(text + len, size - len, "; services stay: no other node could run %s",
-                       resource);
+        buf_addf(text, "; services stay: no other node could run %s", resource);
         if (has_left) {
             ocf_time_note(ctx, RETURN_KEY);
         }
     } else if (rc > 0 && !has_left && ocf_time_since(ctx, RETURN_KEY, &ago_ms) &&
                ago_ms < RETURN_MS) {
-        (void)snprintf(text + len, size - len,
-                       "; services stay for 10min: no other node could run them");
+        buf_adds(text, "; services stay for 10min: no other node could run them");
         return 0;
     }
     return rc;
@@ -107,28 +106,28 @@ can_leave(const struct ocf_ctx *ctx, const char *announced, char *text, size_t s
 static void
 announce(const struct ocf_ctx *ctx, const struct event *event)
 {
-    const char *announced = event->urgency == EVENT_DUE           ? "red"
-                            : event->urgency == EVENT_RECOMMENDED ? "yellow"
-                                                                  : HEALTHY;
-    char text[NODE_ATTRIBUTE_MAX];
+    static const char *const health_of[] = {
+        [EVENT_LATER] = HEALTHY, [EVENT_RECOMMENDED] = "yellow", [EVENT_DUE] = "red"};
+    const char *health = health_of[event->urgency];
+    OCF_BUF struct buf text = BUF_INIT(NODE_ATTRIBUTE_MAX);
     struct err e = {0};
-    int rc = node_attribute_set(SPARE_ANNOUNCED, announced, &e);
+    int rc = node_attribute_set(ANNOUNCED_ATTRIBUTE, health, &e);
 
     ocf_time_note(ctx, EVENT_KEY);
-    (void)snprintf(text, sizeof(text), "%s", event->text);
+    buf_adds(&text, event->text);
     if (rc == 0 && event->urgency != EVENT_LATER) {
-        rc = can_leave(ctx, announced, text, sizeof(text), &e);
-        announced = rc == 0 ? HEALTHY : announced;
+        rc = can_leave(ctx, health, &text, &e);
+        health = rc == 0 ? HEALTHY : health;
     }
     if (event->urgency == EVENT_DUE) { /* other events may be announced for days */
-        log_notice("AWS has announced: %s", text);
+        log_notice("AWS has announced: %s", buf_str(&text));
     }
-    node_attribute_try(EVENT_ATTRIBUTE, text);
+    node_attribute_try(EVENT_ATTRIBUTE, buf_str(&text));
     if (rc < 0) {
         log_warning("cannot find out whether other nodes could run the services: %s", e.text);
         return;
     }
-    node_attribute_try(SPARE_HEALTH, announced);
+    node_attribute_try(HEALTH_ATTRIBUTE, health);
 }
 
 /* Say that no event is announced. Attributes are only deleted if an event may have set them. */
@@ -137,13 +136,25 @@ withdraw(const struct ocf_ctx *ctx)
 {
     uint64_t ago_ms = 0;
 
-    node_attribute_try(SPARE_HEALTH, HEALTHY);
+    node_attribute_try(HEALTH_ATTRIBUTE, HEALTHY);
     if (ctx->operation != OCF_OP_MONITOR || ocf_time_since(ctx, EVENT_KEY, &ago_ms)) {
         node_attribute_try(EVENT_ATTRIBUTE, NULL);
-        node_attribute_try(SPARE_ANNOUNCED, NULL);
+        node_attribute_try(ANNOUNCED_ATTRIBUTE, NULL);
         ocf_entry_drop(ctx, EVENT_KEY);
         ocf_entry_drop(ctx, RETURN_KEY);
     }
+}
+
+static int
+read_events(struct ocf_ctx *ctx, struct deadline d, struct event *ret, struct err *e)
+{
+    const struct params *p = ctx->params;
+    struct ec2_instance *node = NULL;
+    unsigned kinds = 0;
+
+    TRY(events_parse_kinds(p->events, &kinds, e));
+    TRY(ocf_ec2_instance(ctx, &node, e));
+    return events_read(node, kinds, p->lead_time_ms, d, ret, e);
 }
 
 /*
@@ -153,17 +164,9 @@ withdraw(const struct ocf_ctx *ctx)
 static int
 update_health(struct ocf_ctx *ctx, struct err *e)
 {
-    const struct params *p = ctx->params;
-    struct ec2_instance *node = NULL;
     struct event event = {0};
-    unsigned kinds = 0;
-    int rc = events_parse_kinds(p->events, &kinds, e);
+    int rc = read_events(ctx, deadline_cap(ctx->deadline, METADATA_MS), &event, e);
 
-    rc = rc < 0 ? rc : ocf_ec2_instance(ctx, &node, e);
-    if (rc == 0) {
-        rc = events_read(node, kinds, p->lead_time_ms, deadline_cap(ctx->deadline, METADATA_MS),
-                         &event, e);
-    }
     if (rc < 0 && event.urgency != EVENT_DUE) {
         return rc;
     }
@@ -222,18 +225,10 @@ release_local(struct ocf_ctx *ctx, struct err *e)
 static void
 preflight(struct ocf_ctx *ctx)
 {
-    const struct params *p = ctx->params;
-    struct ec2_instance *node = NULL;
     struct event event = {0};
     struct err e = {0};
-    int rc = ocf_ec2_instance(ctx, &node, &e);
 
-    if (rc == 0) {
-        unsigned kinds = 0;
-
-        rc = events_parse_kinds(p->events, &kinds, &e);
-        rc = rc < 0 ? rc : events_read(node, kinds, p->lead_time_ms, ctx->deadline, &event, &e);
-    }
+    (void)read_events(ctx, ctx->deadline, &event, &e);
     ocf_finding_of(ctx, "announced events", &e);
     if (event.urgency != EVENT_NONE) {
         ocf_finding(ctx, 0, "AWS has announced: %s", event.text);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-#ifndef OCF_AWS_READINESS_H
-#define OCF_AWS_READINESS_H
+#ifndef OCF_AWS_STANDBY_READINESS_H
+#define OCF_AWS_STANDBY_READINESS_H
 
 #include "ocf/agent.h"
 

@@ -2,7 +2,7 @@
 #include "tests/fake_program.h"
 #include "tests/harness.h"
 
-#include "../spare.h"
+#include "../evacuation.h"
 
 #include <stdio.h>
 
@@ -40,7 +40,7 @@ struct cluster {
     "</node_state>"
 
 static int
-ask(const struct cluster *c, bool *ret_has_left, char ret_name[SPARE_NAME_MAX])
+ask(const struct cluster *c, bool *ret_has_left, char ret_name[EVACUATION_NAME_MAX])
 {
     static const char form[] =
         "cat <<'END'\n"
@@ -62,7 +62,8 @@ ask(const struct cluster *c, bool *ret_has_left, char ret_name[SPARE_NAME_MAX])
                    c->second);
     fake_program("cibadmin", script);
     fake_program("crm_node", "echo n1");
-    rc = spare_ask("red", deadline_in(&clock_system, NULL, 20000, -1), ret_has_left, ret_name, &e);
+    rc = evacuation_simulate("red", deadline_in(&clock_system, NULL, 20000, -1), ret_has_left,
+                             ret_name, &e);
     if (rc < 0) {
         fail_msg("%s: %s", c->name, e.text);
     }
@@ -105,7 +106,7 @@ a_service_leaves_only_for_a_node_that_can_run_it(void **state)
 
     (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        char name[SPARE_NAME_MAX] = "";
+        char name[EVACUATION_NAME_MAX] = "";
         bool has_left = false;
 
         print_message("  %s\n", cases[i].name);
@@ -118,7 +119,7 @@ a_service_leaves_only_for_a_node_that_can_run_it(void **state)
 static void
 nothing_is_decided_before_the_cluster_knows_the_event(void **state)
 {
-    char name[SPARE_NAME_MAX] = "";
+    char name[EVACUATION_NAME_MAX] = "";
     bool has_left = false;
     struct err e = {0};
 
@@ -127,11 +128,11 @@ nothing_is_decided_before_the_cluster_knows_the_event(void **state)
     fake_program("cibadmin", "echo '<cib><status><node_state uname=\"n1\"/><node_state "
                              "uname=\"n2\">" RED "</node_state></status></cib>'");
     assert_int_equal(
-        spare_ask("red", deadline_in(&clock_system, NULL, 500, -1), &has_left, name, &e),
+        evacuation_simulate("red", deadline_in(&clock_system, NULL, 500, -1), &has_left, name, &e),
         -ERR_TIMEOUT);
     fake_program("cibadmin", "exit 102");
     assert_int_equal(
-        spare_ask("red", deadline_in(&clock_system, NULL, 5000, -1), &has_left, name, &e),
+        evacuation_simulate("red", deadline_in(&clock_system, NULL, 5000, -1), &has_left, name, &e),
         -ERR_SYSTEM);
     assert_string_equal(e.text, "cibadmin returned 102");
 }

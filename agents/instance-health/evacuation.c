@@ -1,0 +1,265 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * Ask Pacemaker's scheduler whether the services would still run if they left this node. Give it a
+ * copy of the CIB, so nothing in the cluster changes.
+ */
+#include "evacuation.h"
+
+#include "base/program.h"
+#include "ocf/cib.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <sys/mman.h>
+
+#define CIB_MAX (16 * 1024 * 1024)
+#define POLL_MS 200
+
+/*
+ * The names of node attributes as the CIB contains them. All have the same length, so an attribute
+ * can be renamed in place. Quotes in values are escaped, so no value contains such a text.
+ */
+#define HEALTH    " name=\"" HEALTH_ATTRIBUTE "\""
+#define ANNOUNCED " name=\"" ANNOUNCED_ATTRIBUTE "\""
+#define IGNORED   " name=\"#aws-unused\""
+_Static_assert(sizeof(HEALTH) == sizeof(ANNOUNCED) && sizeof(HEALTH) == sizeof(IGNORED),
+               "attributes are renamed in place");
+
+/* The element <node_state> of a node in the text of the CIB. */
+struct node_text {
+    char *begin; /* NULL: there is no such node */
+    char *end;
+    char name[256];
+};
+
+/* --- the copy of the CIB ---------------------------------------------------------------------- */
+
+static struct node_text
+next_node(char *from)
+{
+    struct node_text n = {.begin = from == NULL ? NULL : strstr(from, "<node_state ")};
+    const char *uname = NULL;
+
+    if (n.begin == NULL) {
+        return n;
+    }
+    n.end = n.begin + strcspn(n.begin, ">");
+    uname = strstr(n.begin, " uname=\"");
+    if (uname != NULL && uname < n.end) {
+        (void)!sscanf(uname, " uname=\"%255[^\"]", n.name);
+    }
+    if (n.end[-1] != '/' && strstr(n.end, "</node_state>") != NULL) {
+        n.end = strstr(n.end, "</node_state>");
+    }
+    return n;
+}
+
+/* Find the node whose name is the first word of a text. */
+static struct node_text
+find_node(char *cib, const char *text)
+{
+    size_t len = strcspn(text, " \"\n");
+    struct node_text n = next_node(cib);
+
+    while (n.begin != NULL && (strlen(n.name) != len || strncmp(n.name, text, len) != 0)) {
+        n = next_node(n.end);
+    }
+    return n;
+}
+
+/* Overwrite each text `from` between `begin` and `end` with the text `to` of the same length. */
+static void
+overwrite(char *begin, const char *end, const char *from, const char *to)
+{
+    size_t len = strlen(from);
+
+    while ((begin = memmem(begin, (size_t)(end - begin), from, len)) != NULL) {
+        memcpy(begin, to, len);
+    }
+}
+
+static bool
+has_value(const struct node_text *n, const char *name, const char *value)
+{
+    char pair[128];
+
+    (void)snprintf(pair, sizeof(pair), "%s value=\"%s\"", name, value);
+    return memmem(n->begin, (size_t)(n->end - n->begin), pair, strlen(pair)) != NULL;
+}
+
+/* Whether the configuration has an element with this id. */
+static bool
+is_configured(const char *cib, const char *id)
+{
+    char text[512];
+    const char *found = NULL;
+
+    (void)snprintf(text, sizeof(text), " id=\"%s\"", id);
+    found = strstr(cib, text);
+    return found != NULL && found < strstr(cib, "<status");
+}
+
+/*
+ * Ban from a node the resources that it could not take over, see standby_readiness.h.
+ *
+ * The scheduler refuses a constraint for a resource that does not exist any more. A reason that
+ * begins with the name of a node, as in "n1 cannot be fenced", does not count: services can leave a
+ * node that cannot be fenced, and Spot Instances often are such nodes.
+ */
+static void
+add_bans(const struct node_text *n, char *cib, struct buf *bans)
+{
+    static const char ready[] = " name=\"ready-";
+
+    for (const char *at = strstr(n->begin, ready); at != NULL && at < n->end;
+         at = strstr(at + 1, ready)) {
+        char resource[256];
+        char reason[256];
+
+        if (sscanf(at, " name=\"ready-%255[^\"]\" value=\"0: %255s", resource, reason) == 2 &&
+            is_configured(cib, resource) && find_node(cib, reason).begin == NULL) {
+            buf_addf(
+                bans,
+                "<rsc_location id=\"not-ready-%zu\" rsc=\"%s\" node=\"%s\" score=\"-INFINITY\"/>",
+                bans->len, resource, n->name);
+        }
+    }
+}
+
+/* Write a CIB with further constraints to a file. Returns a negative number if that fails. */
+static int
+write_cib(int fd, const char *cib, const struct buf *bans)
+{
+    const char *tag = strstr(cib, "<constraints");
+    const char *tag_end = tag == NULL ? NULL : strchr(tag, '>');
+
+    if (tag_end == NULL) {
+        return -1;
+    }
+    return dprintf(fd, "%.*s<constraints>%s%s%s", (int)(tag - cib), cib, buf_str(bans),
+                   tag_end[-1] == '/' ? "</constraints>" : "", tag_end + 1);
+}
+
+/* --- Pacemaker's programs --------------------------------------------------------------------- */
+
+static int
+read_output(const char *const argv[], struct deadline d, struct buf *ret, struct err *e)
+{
+    int rc = 0;
+
+    buf_clear(ret);
+    rc = program_run((char *const *)argv, NULL, d, ret, e);
+    return rc <= 0 ? rc : err_set(e, ERR_SYSTEM, "%s returned %d", argv[0], rc);
+}
+
+/* Read the CIB until it shows that this node has announced its health. */
+static int
+read_cib(const char *announced, struct deadline d, struct buf *ret, struct node_text *ret_own,
+         struct err *e)
+{
+    OCF_BUF struct buf name = BUF_INIT(256);
+
+    TRY(read_output((const char *[]){"crm_node", "--name", NULL}, d, &name, e));
+    do {
+        TRY(read_output((const char *[]){"cibadmin", "--query", NULL}, d, ret, e));
+        *ret_own = find_node(ret->data, buf_str(&name));
+        if (ret_own->begin != NULL && has_value(ret_own, ANNOUNCED, announced)) {
+            return 0;
+        }
+    } while (deadline_sleep(d, POLL_MS) == 0);
+    (void)err_set(e, ERR_TIMEOUT, "the CIB does not show " ANNOUNCED_ATTRIBUTE);
+    return -ERR_TIMEOUT;
+}
+
+/*
+ * Append "<ID>" for each running resource below an element, and "<ID promoted>" for each promoted
+ * one. All instances of a clone have the same ID. Fence devices do not count, because each node may
+ * run only those of the other nodes.
+ */
+static void
+list_running(const struct xml_node *parent, struct buf *ret)
+{
+    for (const struct xml_node *n = xml_first(parent); n != NULL; n = xml_next(n)) {
+        const char *id = cib_attribute(n, "id");
+        int len = (int)strcspn(id, ":");
+
+        if (strcmp(xml_name(n), "resource") != 0) {
+            list_running(n, ret);
+        } else if (strcmp(cib_attribute(n, "active"), "true") == 0 &&
+                   strncmp(cib_attribute(n, "resource_agent"), "stonith:", 8) != 0) {
+            buf_addf(ret, "<%.*s>", len, id);
+            if (strcmp(cib_attribute(n, "role"), "Promoted") == 0) {
+                buf_addf(ret, "<%.*s promoted>", len, id);
+            }
+        }
+    }
+}
+
+/* Let the scheduler simulate a recovery of the cluster, and list the resources that run after it.
+ */
+static int
+simulate(const char *cib, const struct buf *bans, struct deadline d, struct buf *ret, struct err *e)
+{
+    OCF_CLOSE int fd = memfd_create("cib", 0); /* NOLINT(android-cloexec-*): inherited */
+    OCF_BUF struct buf output = BUF_INIT(CIB_MAX);
+    OCF_XML struct xml_document *result = NULL;
+    const struct xml_node *resources = NULL;
+    const char *text = NULL;
+    char file[64];
+
+    if (fd < 0 || write_cib(fd, cib, bans) < 0) {
+        return err_set(e, ERR_SYSTEM, "cannot copy the CIB: %s", strerror(errno));
+    }
+    (void)snprintf(file, sizeof(file), "--xml-file=/proc/self/fd/%d", fd);
+    TRY(read_output((const char *[]){"crm_simulate", file, "--simulate", "--output-as=xml", NULL},
+                    d, &output, e));
+    text = strstr(buf_str(&output), "<pacemaker-result"); /* after warnings */
+    if (text == NULL) {
+        return err_set(e, ERR_MALFORMED, "crm_simulate prints no result");
+    }
+    TRY(xml_parse(text, strlen(text), &result, e));
+    resources = xml_find(xml_root(result, NULL), "revised_cluster_status/resources");
+    if (resources == NULL) {
+        return err_set(e, ERR_MALFORMED, "crm_simulate shows no resources");
+    }
+    list_running(resources, ret);
+    return 0;
+}
+
+int
+evacuation_simulate(const char *announced, struct deadline d, bool *ret_has_left,
+                    char ret_name[EVACUATION_NAME_MAX], struct err *e)
+{
+    OCF_BUF struct buf cib = BUF_INIT(CIB_MAX);
+    OCF_BUF struct buf bans = BUF_INIT(CIB_MAX);
+    OCF_BUF struct buf with = BUF_INIT(CIB_MAX);    /* what runs if this node stays healthy */
+    OCF_BUF struct buf without = BUF_INIT(CIB_MAX); /* what runs if it does not */
+    struct node_text own = {0};
+
+    TRY(read_cib(announced, d, &cib, &own, e));
+    /* An unmanaged resource stays where it is, but must not have to stop when it is managed again.
+     */
+    overwrite(cib.data, cib.data + cib.len, " name=\"is-managed\"", " name=\"is-ignored\"");
+    *ret_has_left = has_value(&own, HEALTH, announced);
+    for (struct node_text n = next_node(cib.data); n.begin != NULL; n = next_node(n.end)) {
+        /* The announced health of other nodes counts only until the services have moved there. */
+        if (n.begin == own.begin || !*ret_has_left) {
+            overwrite(n.begin, n.end, HEALTH, IGNORED);
+            overwrite(n.begin, n.end, ANNOUNCED, HEALTH);
+        }
+        if (n.begin != own.begin) {
+            add_bans(&n, cib.data, &bans);
+        }
+    }
+    TRY(simulate(cib.data, &bans, d, &without, e));
+    overwrite(own.begin, own.end, HEALTH, IGNORED);
+    TRY(simulate(cib.data, &bans, d, &with, e));
+    for (const char *id = buf_str(&with); *id != '\0'; id += strcspn(id, ">") + 1) {
+        if (memmem(buf_str(&without), without.len, id, strcspn(id, ">") + 1) == NULL) {
+            (void)snprintf(ret_name, EVACUATION_NAME_MAX, "%.*s", (int)strcspn(id + 1, " >"),
+                           id + 1);
+            return 0;
+        }
+    }
+    return 1;
+}
