@@ -2,6 +2,7 @@
 /* Read the health checks and the targets of a target group. Nothing is changed there. */
 #include "aws/elbv2.h"
 
+#include "base/array.h"
 #include "base/parse.h"
 
 #include <stdio.h>
@@ -28,40 +29,19 @@ copy_text(const struct xml_node *n, const char *path, char *ret, size_t size)
 }
 
 static int
-read_target(const struct xml_node *n, struct elbv2_target *ret)
+add_target(const struct xml_node *n, struct elbv2_targets *all)
 {
-    *ret = (struct elbv2_target){0};
-    copy_text(n, "Target/Id", ret->id, sizeof(ret->id));
-    copy_text(n, "Target/Port", ret->port, sizeof(ret->port));
-    copy_text(n, "TargetHealth/State", ret->state, sizeof(ret->state));
-    copy_text(n, "TargetHealth/Reason", ret->reason, sizeof(ret->reason));
-    copy_text(n, "TargetHealth/Description", ret->description, sizeof(ret->description));
-    return ret->id[0] == '\0' || ret->state[0] == '\0' ? -ERR_MALFORMED : 0;
-}
+    struct elbv2_target t = {0};
 
-static int
-read_targets(const struct xml_node *set, struct elbv2_targets *all)
-{
-    size_t n = 0;
-
-    for (const struct xml_node *m = xml_first(set); m != NULL; m = xml_next(m)) {
-        n++;
+    copy_text(n, "Target/Id", t.id, sizeof(t.id));
+    copy_text(n, "Target/Port", t.port, sizeof(t.port));
+    copy_text(n, "TargetHealth/State", t.state, sizeof(t.state));
+    copy_text(n, "TargetHealth/Reason", t.reason, sizeof(t.reason));
+    copy_text(n, "TargetHealth/Description", t.description, sizeof(t.description));
+    if (t.id[0] == '\0' || t.state[0] == '\0') {
+        return -ERR_MALFORMED;
     }
-    if (n > ELBV2_TARGETS_MAX) {
-        return -ERR_TOO_BIG;
-    }
-    all->items = calloc(n + 1, sizeof(*all->items));
-    if (all->items == NULL) {
-        return -ERR_NOMEM;
-    }
-    for (const struct xml_node *m = xml_first(set); m != NULL; m = xml_next(m)) {
-        int rc = read_target(m, &all->items[all->n++]);
-
-        if (rc < 0) {
-            return rc;
-        }
-    }
-    return 0;
+    return ARRAY_ADD(&all->items, &all->n, ELBV2_TARGETS_MAX, &t);
 }
 
 /* Read a setting of a health check: a number of seconds or of checks. */
@@ -85,15 +65,10 @@ elbv2_describe_health_check(struct aws_session *s, const char *target_group_arn,
     OCF_AWS_CALL struct aws_call c;
     const struct xml_node *group = NULL;
     struct elbv2_health_check check = {0};
-    int rc = 0;
 
     aws_call_init(&c, &service, "DescribeTargetGroups");
     aws_call_param(&c, target_group_arn, "TargetGroupArns.member.1");
-    rc = aws_call_all(s, &c, 1, d);
-    if (rc < 0) {
-        *e = c.error;
-        return rc;
-    }
+    TRY(aws_call_one(s, &c, d, e));
     group = xml_find(xml_root(c.answer, "DescribeTargetGroupsResponse"),
                      "DescribeTargetGroupsResult/TargetGroups/member");
     if (group == NULL || !read_number(group, "HealthCheckIntervalSeconds", &check.interval_s) ||
@@ -111,24 +86,22 @@ elbv2_describe_target_health(struct aws_session *s, const char *target_group_arn
     OCF_AWS_CALL struct aws_call c;
     struct elbv2_targets all = {0};
     const struct xml_node *set = NULL;
-    int rc = 0;
 
     aws_call_init(&c, &service, "DescribeTargetHealth");
     aws_call_param(&c, target_group_arn, "TargetGroupArn");
-    rc = aws_call_all(s, &c, 1, d);
-    if (rc < 0) {
-        *e = c.error;
-        return rc;
-    }
+    TRY(aws_call_one(s, &c, d, e));
     set = xml_find(xml_root(c.answer, "DescribeTargetHealthResponse"),
                    "DescribeTargetHealthResult/TargetHealthDescriptions");
     if (set == NULL) {
         return err_set(e, ERR_MALFORMED, "DescribeTargetHealth: answer is not from AWS");
     }
-    rc = read_targets(set, &all);
-    if (rc < 0) {
-        elbv2_targets_done(&all);
-        return err_set(e, (enum err_code) - rc, "DescribeTargetHealth: %s", err_text(rc));
+    for (const struct xml_node *n = xml_first(set); n != NULL; n = xml_next(n)) {
+        int rc = add_target(n, &all);
+
+        if (rc < 0) {
+            elbv2_targets_done(&all);
+            return err_set(e, (enum err_code) - rc, "DescribeTargetHealth: %s", err_text(rc));
+        }
     }
     *ret = all;
     return 0;
