@@ -5,14 +5,19 @@
 #include "base/deadline.h"
 #include "base/error.h"
 
+#include <sys/socket.h>
+
 /*
- * The control protocol between the agent and its listener. Each connection carries one request and
- * one answer. The protocol uses a unix socket (SOCK_SEQPACKET) in the node's state directory, which
- * only root can enter.
+ * The control protocol between the agent and its listener. Each connection to the listener's unix
+ * socket (SOCK_SEQPACKET) carries one request and one answer.
  *
- * The IPC of libqb is not used. Its sockets are open to every user of the host. Its server
- * allocates files and buffers before it checks the client, and the client sets the size of the
- * buffers.
+ * The name of the socket is in the abstract namespace, where every user of the host can connect to
+ * it, and can take a name that is free. So each side checks the user of the other side.
+ *
+ * The IPC of libqb is not used. Its server allocates files and buffers before it checks the client,
+ * and the client sets the size of the buffers.
+ *
+ * Source: unix(7), "Abstract sockets" and SO_PEERCRED.
  */
 
 /*
@@ -24,11 +29,10 @@
 /* Version of the answer. Increase the version if struct control_status changes. */
 #define CONTROL_VERSION 1U
 
-/*
- * Number of the control socket's descriptor in the listener. Never change it: other agent versions
- * use the same number.
- */
-#define CONTROL_FD 4
+#define CONTROL_NAME_MAX 108 /* size of sun_path in struct sockaddr_un */
+
+/* Mode of the socket. It grants nothing, but it tells a control socket from all other sockets. */
+#define CONTROL_MODE 0600
 
 enum control_command { CONTROL_STATUS = 1, CONTROL_DRAIN };
 
@@ -56,42 +60,36 @@ struct control_status {
 };
 
 /*!
- * \brief Create the listener's control socket, and replace an old socket of the same name
+ * \brief Open a control socket and take its name. The listener calls listen()
  *
- * Only the user of this process can access the socket.
+ * \param[in] name  a path, or '@' and a name in the abstract namespace
  *
- * \param[in] dir_fd  descriptor of the state directory
- * \param[in] dir     path of the state directory, for messages
- *
- * \return 0 or -ERR_SYSTEM
+ * \return 0; -ERR_SYSTEM, for example if another process has the name
  */
-int control_listen(int dir_fd, const char *dir, const char *name, int *ret_fd,
-                   struct err *e) OCF_MUST_CHECK;
+int control_bind(const char *name, int *ret_fd, struct err *e) OCF_MUST_CHECK;
+
+/*!
+ * \brief Connect to a control socket of this user, without waiting
+ *
+ * \return the descriptor; -1 if nobody listens, another user listens, or the queue is full
+ */
+int control_connect(const char *name);
 
 /*!
  * \brief Send a command to the listener, which answers with its counters
  *
- * If the socket was removed from the state directory, the agent connects to the socket through the
- * listener's process.
+ * \param[in]  fd   a result of control_connect(), which can be used only once
+ * \param[out] ret  all 0 if the answer has another version; the command was executed anyway
  *
- * \param[in] pidfd  pidfd of the listener's process; -1: connect only by the name of the socket
- *
- * \return 0; -ERR_NOT_FOUND if the socket was removed and cannot be reached; -ERR_CONNECT if the
- *         listener closes the connection; -ERR_TIMEOUT; -ERR_CANCELLED; -ERR_SYSTEM; -ERR_MALFORMED
- *         if another agent version started the listener: the listener has executed the command, but
- *         \p ret is not set
+ * \return 0; -ERR_CONNECT; -ERR_TIMEOUT; -ERR_CANCELLED; -ERR_SYSTEM
  */
-int control_ask(int dir_fd, const char *name, int pidfd, enum control_command command,
-                struct deadline d, struct control_status *ret, struct err *e) OCF_MUST_CHECK;
+int control_ask(int fd, enum control_command command, struct deadline d, struct control_status *ret,
+                struct err *e) OCF_MUST_CHECK;
 
-/*!
- * \brief In the listener: read the request from an accepted connection
- *
- * \return the command; 0 if the request is invalid
- */
+/*! \brief The process at the other end of a connection; its uid is -1 if it is not known. */
+struct ucred control_peer(int fd);
+
+/*! \brief In the listener: read the command of a request. Returns 0 if the request is invalid. */
 uint32_t control_read_request(int fd);
-
-/*! \brief In the listener: send the answer. Ignores the error if the agent has disconnected. */
-void control_answer(int fd, const struct control_status *status);
 
 #endif

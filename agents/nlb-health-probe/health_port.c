@@ -1,28 +1,28 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
  * Start, check and stop the listener for the agent. The listener itself is in listener.c, and
- * process.c finds and ends its process.
+ * listener_process.c lets it survive the agent.
  */
 #include "health_port.h"
 
 #include "base/log.h"
 #include "listener.h"
+#include "listener_process.h"
 #include "tcp_port.h"
 
+#include <inttypes.h>
 #include <poll.h>
-#include <stdio.h>
+#include <sys/wait.h>
 
 #define PATH_MAX_LEN    255
 #define HOUR_MS         3600000
-#define CHECK_MS        5000    /* timeout for the answers of the listener */
-#define START_MS        20000   /* timeout for the first answers of a new listener */
-#define EXIT_MS         500     /* wait for a new listener to exit after it closed its sockets */
-#define END_MS          3000    /* time reserved to end the listener */
-#define CONTROL_SUFFIX  ".sock" /* suffix of the control socket's name; never change it */
-#define DRAIN_MARGIN_MS 5000    /* time that a stop needs in addition to the parameter `drain` */
+#define CHECK_MS        5000  /* timeout for the answers of the listener */
+#define START_MS        20000 /* timeout for the first answers of a new listener */
+#define EXIT_MS         500   /* wait for a new listener to exit after it closed its sockets */
+#define END_MS          3000  /* time reserved to end the listener */
+#define DRAIN_MARGIN_MS 5000  /* time that a stop needs in addition to the parameter `drain` */
 
 _Static_assert(PARAM_LIST_MAX <= LISTENER_PORTS_MAX, "one socket for each address");
-_Static_assert(PROCESS_FD_LOCK == 3 && LISTENER_FD_CONTROL == 4, "on-disk format");
 
 enum protocol { PROTOCOL_TCP, PROTOCOL_HTTP };
 
@@ -89,16 +89,6 @@ const struct param health_port_rows[] = {
     {0},
 };
 
-/* The files, the arguments and the ports of this resource's listener. */
-struct listener_paths {
-    struct process process;
-    const char *argv[3]; /* LISTENER_NAME, name of the resource, NULL; never change them */
-    struct process_file control;
-    struct tcp_port ports[LISTENER_PORTS_MAX];
-    size_t n_ports;
-    const char *path; /* path of HTTP health checks; NULL: TCP health checks */
-};
-
 int
 health_port_check(const struct ocf_ctx *ctx, const struct health_port_params *p, struct err *e)
 {
@@ -112,33 +102,32 @@ health_port_check(const struct ocf_ctx *ctx, const struct health_port_params *p,
     if (ctx->operation == OCF_OP_VALIDATE &&
         p->drain_ms + DRAIN_MARGIN_MS > stop->timeout_s * MS_PER_S) {
         (void)err_set(&warning, ERR_PARAM, "%llus needs op stop timeout=%llus or more",
-                      (unsigned long long)(p->drain_ms / MS_PER_S),
-                      (unsigned long long)((p->drain_ms + DRAIN_MARGIN_MS) / MS_PER_S));
+                      p->drain_ms / MS_PER_S, (p->drain_ms + DRAIN_MARGIN_MS) / MS_PER_S);
         ocf_warn(ctx, "drain", &warning);
     }
     return 0;
 }
 
-static int
-make_paths(const struct ocf_ctx *ctx, const struct health_port_params *p,
-           struct listener_paths *ret, struct err *e)
+/* Without the parameter `bind`, there is one port for all addresses. */
+static size_t
+count_ports(const struct health_port_params *p)
 {
-    char key[256];
-    int rc = 0;
+    return p->bind.n == 0 ? 1 : p->bind.n;
+}
 
-    *ret = (struct listener_paths){.argv = {LISTENER_NAME, ctx->instance},
-                                   .path = p->protocol == PROTOCOL_HTTP ? p->path : NULL,
-                                   .n_ports = 1};
-    ret->ports[0].port = p->port;
-    for (size_t i = 0; i < p->bind.n; i++) {
-        ret->ports[i] = (struct tcp_port){.address = p->bind.items[i], .port = p->port};
-        ret->n_ports = i + 1;
-    }
-    /* Never change this key: later agent versions must find the same listener. */
-    (void)snprintf(key, sizeof(key), "listener %s %s", ctx->agent->metadata.name, ctx->instance);
-    rc = process_init(&ret->process, &ctx->cache, key, ret->argv, e);
-    ret->control = process_file(&ret->process, CONTROL_SUFFIX);
-    return rc;
+static struct tcp_port
+port_at(const struct health_port_params *p, size_t i)
+{
+    static const struct addr all = {0};
+
+    return (struct tcp_port){.address = p->bind.n == 0 ? all : p->bind.items[i], .port = p->port};
+}
+
+/* Returns NULL for TCP health checks. */
+static const char *
+http_path(const struct health_port_params *p)
+{
+    return p->protocol == PROTOCOL_HTTP ? p->path : NULL;
 }
 
 /*
@@ -154,63 +143,42 @@ to_system_error(int rc, struct err *e)
     return rc;
 }
 
-/*
- * Send a command to the listener, and get the listener's counters.
- *
- * The counters are unknown if another agent version started the listener, or if the listener's
- * socket was removed. This is no error, because the listener still answers health checks.
- */
+/* Send a health check to each port. */
 static int
-send_command(const struct listener_paths *paths, const struct process_id *id,
-             enum control_command command, struct deadline d, struct control_status *ret,
-             struct err *e)
+check_ports(const struct health_port_params *p, struct deadline d, struct err *e)
 {
-    struct err why = {0};
-    int rc =
-        control_ask(paths->process.dir_fd, paths->control.name, id->pidfd, command, d, ret, &why);
+    for (size_t i = 0; i < count_ports(p); i++) {
+        struct tcp_port port = port_at(p, i);
 
-    if (rc == -ERR_MALFORMED || (rc == -ERR_NOT_FOUND && command == CONTROL_STATUS)) {
-        log_debug("%s; counters are unknown until the next start", why.text);
-        *ret = (struct control_status){.version = 0};
-        return 0;
+        TRY(tcp_port_check(&port, http_path(p), d, e));
     }
-    if (rc < 0) {
-        *e = why;
-    }
-    return to_system_error(rc, e);
+    return 0;
 }
 
-/* Get the listener's counters, and send a health check to each of its ports. */
+/* A listener whose control socket cannot be reached still works if its ports answer. */
 static int
-check_listener(const struct listener_paths *paths, const struct process_id *id, struct deadline d,
-               struct control_status *ret, struct err *e)
+check_listener(const struct health_port_params *p, const struct listener_process *listener,
+               struct deadline d, struct control_status *ret, struct err *e)
 {
-    int rc = send_command(paths, id, CONTROL_STATUS, d, ret, e);
-
-    if (rc == 0 && ret->draining != 0) {
+    *ret = (struct control_status){.version = 0};
+    if (listener->control_fd >= 0) {
+        TRY(control_ask(listener->control_fd, CONTROL_STATUS, d, ret, e));
+    }
+    if (ret->draining != 0) {
         return err_set(e, ERR_SYSTEM,
                        "refuses health checks since an interrupted stop: stop the resource again");
     }
-    for (size_t i = 0; rc == 0 && i < paths->n_ports; i++) {
-        rc = tcp_port_check(&paths->ports[i], paths->path, d, e);
-    }
-    return to_system_error(rc, e);
+    return check_ports(p, d, e);
 }
 
 enum ocf_state
 health_port_state(struct ocf_ctx *ctx, const struct health_port_params *p,
                   struct control_status *ret, struct err *why)
 {
-    struct deadline d = deadline_cap(ctx->deadline, CHECK_MS);
-    struct process_id id OCF_PROCESS_ID = {.pidfd = -1};
-    struct listener_paths paths;
-    int rc = make_paths(ctx, p, &paths, why);
+    OCF_LISTENER_PROCESS struct listener_process listener = LISTENER_PROCESS_INIT;
+    int rc = listener_find(ctx->instance, ctx->cache.dir_fd, &listener, why);
 
-    rc = rc < 0 ? rc : process_find(&paths.process, d, &id, why);
     if (rc < 0) {
-        if (rc == -ERR_TIMEOUT) {
-            why->code = -ERR_CONFLICT; /* -ERR_TIMEOUT would add advice about the network */
-        }
         return OCF_UNKNOWN;
     }
     if (rc == 0) {
@@ -218,70 +186,104 @@ health_port_state(struct ocf_ctx *ctx, const struct health_port_params *p,
                       "the agent's listener is not running, so health checks of this node fail");
         return OCF_INACTIVE;
     }
-    rc = check_listener(&paths, &id, d, ret, why);
-    if (rc < 0) {
-        (void)err_prefix(why, "the agent's listener (pid %d)", (int)id.pid);
+    rc = check_listener(p, &listener, deadline_cap(ctx->deadline, CHECK_MS), ret, why);
+    if (to_system_error(rc, why) < 0) {
+        (void)err_prefix(why, "the agent's listener (pid %d)", (int)listener.pid);
         return rc == -ERR_CANCELLED ? OCF_UNKNOWN : OCF_FAILED;
     }
-    log_debug("listener (pid %d): %llu connections, %llu from this host, %llu successful checks, "
-              "%llu refused, %llu dropped, %llu open",
-              (int)id.pid, (unsigned long long)ret->accepted, (unsigned long long)ret->own,
-              (unsigned long long)ret->checks, (unsigned long long)ret->refused,
-              (unsigned long long)ret->dropped, (unsigned long long)ret->open);
+    log_debug("listener (pid %d): %" PRIu64 " connections, %" PRIu64 " from this host, %" PRIu64
+              " successful checks, %" PRIu64 " refused, %" PRIu64 " dropped, %" PRIu64 " open",
+              (int)listener.pid, ret->accepted, ret->own, ret->checks, ret->refused, ret->dropped,
+              ret->open);
     return OCF_ACTIVE;
+}
+
+/* --- stop ------------------------------------------------------------------------------------- */
+
+/*
+ * Refuse health checks for the time in the parameter `drain`, or for a shorter time if the deadline
+ * is too near. Fails only if a signal cancels the stop.
+ */
+static int
+drain(const struct ocf_ctx *ctx, uint64_t drain_ms, const struct listener_process *listener,
+      struct err *e)
+{
+    struct control_status status = {0};
+    struct err warning = {0};
+    uint64_t left_ms = 0;
+    uint64_t wait_ms = 0;
+    int rc = control_ask(listener->control_fd, CONTROL_DRAIN, deadline_cap(ctx->deadline, CHECK_MS),
+                         &status, &warning);
+
+    if (rc == -ERR_CANCELLED) {
+        return err_set(e, ERR_CANCELLED, "draining: %s", err_text(rc));
+    }
+    if (to_system_error(rc, &warning) < 0) {
+        ocf_warn(ctx, "not drained", &warning);
+        return 0;
+    }
+    left_ms = deadline_left_ms(ctx->deadline);
+    left_ms = left_ms > END_MS ? left_ms - END_MS : 0;
+    /* An earlier stop may already have begun to refuse health checks. */
+    wait_ms = drain_ms > status.draining_ms ? drain_ms - status.draining_ms : 0;
+    if (wait_ms > left_ms) {
+        (void)err_set(&warning, ERR_PARAM, "shortened to %llus of %llus: increase the stop timeout",
+                      left_ms / MS_PER_S, wait_ms / MS_PER_S);
+        ocf_warn(ctx, "drain", &warning);
+        wait_ms = left_ms;
+    }
+    rc = deadline_poll(deadline_cap(ctx->deadline, wait_ms), listener->pidfd, POLLIN);
+    return rc == -ERR_CANCELLED ? err_set(e, ERR_CANCELLED, "draining: %s", err_text(rc)) : 0;
+}
+
+/*
+ * End all listeners of this resource, and drain the first one. Several may run, because the first
+ * release started another listener if the files of the running one had been removed.
+ */
+static int
+end_listeners(const struct ocf_ctx *ctx, uint64_t drain_ms, struct err *e)
+{
+    OCF_LISTENER_PROCESS struct listener_process listener = LISTENER_PROCESS_INIT;
+    int rc = listener_find(ctx->instance, ctx->cache.dir_fd, &listener, e);
+
+    if (rc > 0 && drain_ms > 0) {
+        TRY(drain(ctx, drain_ms, &listener, e));
+    }
+    while (rc > 0) {
+        TRY(listener_end(&listener, ctx->deadline, e));
+        rc = listener_find(ctx->instance, ctx->cache.dir_fd, &listener, e);
+    }
+    return rc;
+}
+
+int
+health_port_stop(struct ocf_ctx *ctx, const struct health_port_params *p, struct err *e)
+{
+    return to_system_error(end_listeners(ctx, p->drain_ms, e), e);
 }
 
 /* --- start ------------------------------------------------------------------------------------ */
 
-/*
- * End all listeners of this resource. Several listeners may run, because an older agent version
- * started another listener if the files of the first listener had been removed.
- */
+/* Open the ports, and start a listener that inherits them. */
 static int
-end_listeners(const struct ocf_ctx *ctx, const struct listener_paths *paths, struct err *e)
+spawn_on_ports(const struct ocf_ctx *ctx, const struct health_port_params *p,
+               struct listener_process *ret, struct err *e)
 {
-    for (;;) {
-        struct process_id id OCF_PROCESS_ID = {.pidfd = -1};
-        int rc = process_find(&paths->process, ctx->deadline, &id, e);
+    int fds[LISTENER_PORTS_MAX];
+    size_t n = 0;
+    int rc = 0;
 
-        if (rc <= 0) {
-            return rc;
-        }
-        rc = process_end(&id, ctx->deadline, e);
-        if (rc < 0) {
-            return rc;
-        }
+    while (rc == 0 && n < count_ports(p)) {
+        struct tcp_port port = port_at(p, n);
+
+        rc = tcp_port_listen(&port, &fds[n], e);
+        n += rc == 0;
     }
-}
-
-/* Open all sockets, and start a listener that inherits them. */
-static int
-spawn_listener(const struct ocf_ctx *ctx, const struct listener_paths *paths,
-               struct process_id *ret, struct err *e)
-{
-    char name[] = LISTENER_NAME;
-    OCF_FREE char *instance = strdup(ctx->instance);
-    OCF_FREE char *path = strdup(paths->path == NULL ? "" : paths->path);
-    char *argv[] = {name, instance, path, NULL};
-    int fds[1 + LISTENER_PORTS_MAX];
-    struct process_program program = {.argv = argv, .fds = fds, .n_fds = 1};
-    int rc = instance == NULL || path == NULL ? err_set(e, ERR_NOMEM, "out of memory") : 0;
-
-    fds[0] = -1;
-    for (size_t i = 1; rc == 0 && i <= paths->n_ports; i++) {
-        rc = tcp_port_listen(&paths->ports[i - 1], &fds[i], e);
-        program.n_fds += rc == 0;
+    if (rc == 0) {
+        rc = listener_spawn(ctx->instance, http_path(p), fds, n, ret, e);
     }
-    /*
-     * Open the ports first. If another listener uses the ports, the function fails before
-     * control_listen() replaces the control socket of that listener.
-     */
-    rc = rc < 0 ? rc
-                : control_listen(paths->process.dir_fd, paths->process.dir, paths->control.name,
-                                 &fds[0], e);
-    rc = rc < 0 ? rc : process_spawn(&paths->process, &program, ret, e);
-    for (size_t i = 0; i < program.n_fds; i++) {
-        base_close_p(&fds[i]);
+    for (size_t i = 0; i < n; i++) {
+        (void)close(fds[i]);
     }
     return rc;
 }
@@ -291,17 +293,18 @@ spawn_listener(const struct ocf_ctx *ctx, const struct listener_paths *paths,
  * replaced by the reason for the exit.
  */
 static int
-end_failed_listener(struct deadline d, const struct process_id *id, struct err *e)
+end_failed_listener(struct deadline d, const struct listener_process *listener, struct err *e)
 {
-    char how[32];
+    siginfo_t how = {0};
 
     d.cancel_fd = -1; /* end the listener even if a signal has cancelled the action */
-    if (deadline_poll(deadline_cap(d, EXIT_MS), id->pidfd, POLLIN) == 0) {
-        process_reap(id, how, sizeof(how));
-        return err_set(e, ERR_SYSTEM, "the listener exited at once: %s", how);
+    if (deadline_poll(deadline_cap(d, EXIT_MS), listener->pidfd, POLLIN) == 0) {
+        (void)waitid(P_PID, (id_t)listener->pid, &how, WEXITED | WNOHANG);
+        return err_set(e, ERR_SYSTEM, "the listener exited at once: %s %d",
+                       how.si_code == CLD_EXITED ? "exit code" : "signal", how.si_status);
     }
-    if (process_end(id, deadline_cap(d, END_MS), NULL) < 0) {
-        log_error("process %d does not exit", (int)id->pid);
+    if (listener_end(listener, deadline_cap(d, END_MS), NULL) < 0) {
+        log_error("process %d does not exit", (int)listener->pid);
     }
     return e->code;
 }
@@ -309,85 +312,15 @@ end_failed_listener(struct deadline d, const struct process_id *id, struct err *
 int
 health_port_start(struct ocf_ctx *ctx, const struct health_port_params *p, struct err *e)
 {
-    struct deadline d = deadline_cap(ctx->deadline, START_MS);
-    struct process_id id OCF_PROCESS_ID = {.pidfd = -1};
-    struct control_status status;
-    struct listener_paths paths;
-    int rc = make_paths(ctx, p, &paths, e);
+    OCF_LISTENER_PROCESS struct listener_process listener = LISTENER_PROCESS_INIT;
 
-    /* End an old listener first, because it may run without answering. */
-    rc = rc < 0 ? rc : end_listeners(ctx, &paths, e);
-    rc = rc < 0 ? rc : spawn_listener(ctx, &paths, &id, e);
-    if (rc < 0) {
-        return rc;
+    /* An old listener may run without answering. */
+    TRY(end_listeners(ctx, 0, e));
+    TRY(spawn_on_ports(ctx, p, &listener, e));
+    if (to_system_error(check_ports(p, deadline_cap(ctx->deadline, START_MS), e), e) < 0) {
+        return end_failed_listener(ctx->deadline, &listener, e);
     }
-    rc = check_listener(&paths, &id, d, &status, e);
-    return rc < 0 ? end_failed_listener(ctx->deadline, &id, e) : 0;
-}
-
-/* --- stop ------------------------------------------------------------------------------------- */
-
-/*
- * Refuse health checks for the time in the parameter `drain`, or for a shorter time if the deadline
- * is too near.
- */
-static int
-drain(const struct ocf_ctx *ctx, const struct health_port_params *p,
-      const struct listener_paths *paths, const struct process_id *id, struct err *e)
-{
-    struct control_status status = {0};
-    struct err warning = {0};
-    uint64_t left_ms = 0;
-    uint64_t wait_ms = p->drain_ms;
-    int rc = send_command(paths, id, CONTROL_DRAIN, deadline_cap(ctx->deadline, CHECK_MS), &status,
-                          &warning);
-
-    if (rc == -ERR_CANCELLED) {
-        *e = warning;
-        return rc;
-    }
-    if (rc < 0) {
-        ocf_warn(ctx, "not drained", &warning);
-        return 0;
-    }
-    left_ms = deadline_left_ms(ctx->deadline);
-    left_ms = left_ms > END_MS ? left_ms - END_MS : 0;
-    /*
-     * An earlier stop may already have begun to refuse health checks. Subtract the time since then.
-     */
-    wait_ms = wait_ms > status.draining_ms ? wait_ms - status.draining_ms : 0;
-    if (wait_ms > left_ms) {
-        (void)err_set(&warning, ERR_PARAM, "shortened to %llus of %llus: increase the stop timeout",
-                      (unsigned long long)(left_ms / MS_PER_S),
-                      (unsigned long long)(wait_ms / MS_PER_S));
-        ocf_warn(ctx, "drain", &warning);
-        wait_ms = left_ms;
-    }
-    rc = deadline_poll(deadline_cap(ctx->deadline, wait_ms), id->pidfd, POLLIN);
-    return rc == -ERR_CANCELLED || rc == -ERR_SYSTEM
-               ? err_set(e, (enum err_code) - rc, "draining: %s", err_text(rc))
-               : 0;
-}
-
-int
-health_port_stop(struct ocf_ctx *ctx, const struct health_port_params *p, struct err *e)
-{
-    struct process_id id OCF_PROCESS_ID = {.pidfd = -1};
-    struct listener_paths paths;
-    int rc = make_paths(ctx, p, &paths, e);
-
-    rc = rc < 0 ? rc : process_find(&paths.process, ctx->deadline, &id, e);
-    if (rc < 0) {
-        return to_system_error(rc, e);
-    }
-    if (rc > 0) {
-        rc = p->drain_ms > 0 ? drain(ctx, p, &paths, &id, e) : 0;
-        rc = rc < 0 ? rc : end_listeners(ctx, &paths, e);
-    }
-    if (rc == 0) {
-        (void)unlinkat(paths.process.dir_fd, paths.control.name, 0);
-    }
-    return to_system_error(rc, e);
+    return 0;
 }
 
 /* --- validate-all ----------------------------------------------------------------------------- */
@@ -397,26 +330,19 @@ health_port_preflight(struct ocf_ctx *ctx, const struct health_port_params *p)
 {
     struct control_status status;
     struct err e = {0};
-    struct listener_paths paths;
-    enum ocf_state v = health_port_state(ctx, p, &status, &e);
 
-    if (v != OCF_INACTIVE) {
+    if (health_port_state(ctx, p, &status, &e) != OCF_INACTIVE) {
         ocf_finding_of(ctx, "the listener runs on this node", &e);
         return;
     }
-    if (make_paths(ctx, p, &paths, &e) < 0) {
-        ocf_finding(ctx, e.code, "%s", e.text);
-        return;
-    }
-    for (size_t i = 0; i < paths.n_ports; i++) {
-        char where[TCP_PORT_TEXT_MAX];
+    for (size_t i = 0; i < count_ports(p); i++) {
+        struct tcp_port port = port_at(p, i);
         OCF_CLOSE int fd = -1;
 
-        e = (struct err){0};
-        if (tcp_port_listen(&paths.ports[i], &fd, &e) < 0) {
-            ocf_finding(ctx, e.code, "%s", e.text);
+        if (tcp_port_listen(&port, &fd, &e) < 0) {
+            ocf_finding(ctx, e.code, "%s%s%s", e.text, e.advice[0] == '\0' ? "" : "; ", e.advice);
         } else {
-            ocf_finding(ctx, 0, "%s is free", tcp_port_text(&paths.ports[i], where));
+            ocf_finding(ctx, 0, "%s is free", TCP_PORT_TEXT(&port));
         }
     }
 }

@@ -41,8 +41,8 @@ int health_port_check(const struct ocf_ctx *ctx, const struct health_port_params
  * \brief Get the counters of the listener, and send a health check to each address of the listener
  *
  * \param[out] ret  the counters, if the result is ACTIVE; all 0 if the counters are unknown,
- *                  because another agent version started the listener or the control socket was
- *                  removed
+ *                  because another agent version started the listener or its control socket cannot
+ *                  be reached
  * \param[out] why  the reason, unless the result is ACTIVE
  *
  * \return ACTIVE if the listener answers; FAILED if the listener runs, but does not answer or is
@@ -58,8 +58,8 @@ enum ocf_state health_port_state(struct ocf_ctx *ctx, const struct health_port_p
  * An old listener is ended first, because it may run without answering.
  *
  * \return 0; -ERR_PARAM_LOCAL if an address in the parameter `bind` is not on this node;
- *         -ERR_SYSTEM, for example if another process uses the port; -ERR_TIMEOUT, -ERR_CONNECT or
- *         -ERR_SERVICE if the new listener does not answer
+ *         -ERR_SYSTEM, for example if another process uses the port, or the new listener does not
+ *         answer; -ERR_TIMEOUT if the old listener does not exit; -ERR_CANCELLED
  */
 int health_port_start(struct ocf_ctx *ctx, const struct health_port_params *p,
                       struct err *e) OCF_MUST_CHECK;

@@ -16,8 +16,8 @@
 /*!
  * \brief Return the HTTP status of the answer to the bytes that were received so far
  *
- * Bytes that cannot begin a request are refused at once. All other requests are answered only when
- * they are complete, because closing a socket with unread bytes could discard the answer.
+ * Bytes that cannot begin a health check are refused at once. All other requests are answered only
+ * when they are complete, because closing a socket with unread bytes could discard the answer.
  *
  * A proxy protocol header (version 2) before the request is skipped. Load balancers also send this
  * header with health checks if the target group has proxy_protocol_v2.enabled.
@@ -27,8 +27,8 @@
  * \param[out] ret_head_only  true if the method is HEAD, so that the answer must have no body; not
  *                            valid if the function returns 0
  *
- * \return 0 if the request is not complete yet; else the status: 200, 400, 404 (another path), 405
- *         (neither GET nor HEAD), 431 (too long), 505 (not HTTP/1)
+ * \return 0 if the request is not complete yet; 200; 404 for another path; 400 for all that is no
+ *         GET or HEAD of HTTP/1, or is too long
  *
  * Source: RFC 9112, sections 2.2, 3 and 3.2; the proxy protocol, section 2.2.
  */

@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* Answers the health checks of a load balancer, but only on the active node. */
+/*
+ * Answers the health checks of a load balancer, but only on the active node. A start leaves a
+ * process behind for this, the listener: see listener_process.c. This file has the callbacks of the
+ * agent, and the checks of the target group at AWS.
+ */
 #include "aws/elbv2.h"
 #include "base/log.h"
 #include "health_port.h"
 #include "listener.h"
-
-#include <stdio.h>
 
 #define DAY_MS        86400000
 #define DEPTH_AWS     20
@@ -72,53 +74,40 @@ is_this_node(struct ocf_ctx *ctx, const struct elbv2_target *t, struct err *e)
     OCF_BUF struct buf id = BUF_INIT(AWS_ID_MAX);
     struct ec2_instance *node = NULL;
     struct addr address;
-    int rc = 0;
 
     if (addr_parse(t->id, &address)) {
         return netif_has_addr(&address, 0, NULL, e);
     }
-    rc = ocf_ec2_instance(ctx, &node, e);
-    rc = rc < 0 ? rc : instance_id(node, ctx->deadline, &id, e);
-    return rc < 0 ? rc : strcmp(buf_str(&id), t->id) == 0;
+    TRY(ocf_ec2_instance(ctx, &node, e));
+    TRY(instance_id(node, ctx->deadline, &id, e));
+    return strcmp(buf_str(&id), t->id) == 0;
 }
 
 /* Write why a target gets no traffic, and what the user can do. */
 static void
-blame_target(const struct elbv2_target *t, struct err *why)
+explain_target(const struct elbv2_target *t, struct err *why)
 {
-    static const struct {
-        const char *code;
-        const char *text;
-    } reasons[] = {
-        {"Target.FailedHealthChecks", "its health checks fail"},
-        {"Target.Timeout", "its health checks time out"},
-    };
-    static const struct {
-        const char *state;
-        const char *advice;
-    } advised[] = {
-        {"unused", "; use the target group in a listener"},
-        {"draining", "; register the target again"},
-        /* After a failover, the load balancer needs some health checks before it uses the target.
-         */
-        {"unhealthy", "; after a move wait a minute, else check security group"},
-    };
+    bool is_wrong_status = strcmp(t->reason, "Target.ResponseCodeMismatch") == 0;
     const char *reason = t->reason[0] == '\0' ? t->state : t->reason;
-    const char *advice = "";
 
-    for (size_t i = 0; i < ARRAY_LEN(reasons); i++) {
-        reason = strcmp(t->reason, reasons[i].code) == 0 ? reasons[i].text : reason;
-    }
-    for (size_t i = 0; i < ARRAY_LEN(advised); i++) {
-        advice = strcmp(t->state, advised[i].state) == 0 ? advised[i].advice : advice;
-    }
-    if (strcmp(t->reason, "Target.ResponseCodeMismatch") == 0) {
+    if (is_wrong_status) {
         reason = t->description; /* it has the HTTP status, which says more than the code */
-        advice = "";
+    } else if (strcmp(t->reason, "Target.FailedHealthChecks") == 0) {
+        reason = "its health checks fail";
+    } else if (strcmp(t->reason, "Target.Timeout") == 0) {
+        reason = "its health checks time out";
     }
     log_info("target %s: %s %s: %s", t->id, t->state, t->reason, t->description);
-    (void)err_set(why, ERR_CONFLICT, "target %s:%s: %s%s", t->id, t->port, reason, advice);
+    (void)err_set(why, ERR_CONFLICT, "target %s:%s: %s", t->id, t->port, reason);
     why->effect = "not serving";
+    if (strcmp(t->state, "unused") == 0) {
+        (void)err_advise(why, "use the target group in a listener");
+    } else if (strcmp(t->state, "draining") == 0) {
+        (void)err_advise(why, "register the target again");
+    } else if (strcmp(t->state, "unhealthy") == 0 && !is_wrong_status) {
+        /* After a failover, the load balancer needs some health checks before it uses a target. */
+        (void)err_advise(why, "after a move wait a minute, else check security group");
+    }
 }
 
 /*
@@ -126,47 +115,36 @@ blame_target(const struct elbv2_target *t, struct err *why)
  * node are healthy.
  */
 static enum ocf_state
-classify_targets(struct ocf_ctx *ctx, const struct elbv2_targets *targets, struct err *why)
+check_target_health(struct ocf_ctx *ctx, struct err *why)
 {
+    const struct params *p = ctx->params;
+    OCF_CLEANUP(elbv2_targets_done) struct elbv2_targets targets = {0};
+    struct aws_session *session = NULL;
     bool is_registered = false;
 
-    for (size_t i = 0; i < targets->n; i++) {
-        const struct elbv2_target *t = &targets->items[i];
+    if (ocf_aws(ctx, &session, why) < 0 ||
+        elbv2_describe_target_health(session, p->target_group_arn, &targets, ctx->deadline, why) <
+            0) {
+        return why->code == -ERR_NOT_FOUND ? OCF_DEGRADED : OCF_UNKNOWN;
+    }
+    for (size_t i = 0; i < targets.n; i++) {
+        const struct elbv2_target *t = &targets.items[i];
         int rc = is_this_node(ctx, t, why);
 
         if (rc < 0) {
             return OCF_UNKNOWN;
         }
-        is_registered = is_registered || rc > 0;
         if (rc > 0 && strcmp(t->state, "healthy") != 0) {
-            blame_target(t, why);
+            explain_target(t, why);
             return OCF_DEGRADED;
         }
+        is_registered = is_registered || rc > 0;
     }
     if (!is_registered) {
         (void)err_set(why, ERR_NOT_FOUND,
                       "this node is not registered in the target group: register it");
     }
     return is_registered ? OCF_ACTIVE : OCF_DEGRADED;
-}
-
-static enum ocf_state
-check_target_health(struct ocf_ctx *ctx, struct err *why)
-{
-    const struct params *p = ctx->params;
-    struct elbv2_targets targets = {0};
-    struct aws_session *session = NULL;
-    enum ocf_state v = OCF_UNKNOWN;
-    int rc = ocf_aws(ctx, &session, why);
-
-    rc = rc < 0 ? rc
-                : elbv2_describe_target_health(session, p->target_group_arn, &targets,
-                                               ctx->deadline, why);
-    if (rc == 0) {
-        v = classify_targets(ctx, &targets, why);
-    }
-    elbv2_targets_done(&targets);
-    return rc == -ERR_NOT_FOUND ? OCF_DEGRADED : v;
 }
 
 /*
@@ -187,7 +165,7 @@ probe(struct ocf_ctx *ctx, struct ocf_probe *ret)
     if (p->probe_timeout_ms > 0 && status.since_last_check_ms > p->probe_timeout_ms) {
         (void)err_set(&ret->why, ERR_NOT_FOUND,
                       "no health check for %llu s: check target group, security group and network",
-                      (unsigned long long)(status.since_last_check_ms / MS_PER_S));
+                      status.since_last_check_ms / MS_PER_S);
         ret->state = OCF_DEGRADED;
     } else if (ctx->depth >= DEPTH_AWS && p->target_group_arn != NULL) {
         ret->state = check_target_health(ctx, &ret->why);
@@ -222,23 +200,19 @@ check_drain(struct ocf_ctx *ctx)
     struct elbv2_health_check check = {0};
     struct aws_session *session = NULL;
     struct err e = {0};
-    uint64_t unhealthy_s = 0;
-    uint64_t recommended_s = 0;
-    int rc = ocf_aws(ctx, &session, &e);
+    unsigned unhealthy_s = 0;
 
-    rc = rc < 0
-             ? rc
-             : elbv2_describe_health_check(session, p->target_group_arn, &check, ctx->deadline, &e);
+    if (ocf_aws(ctx, &session, &e) == 0) {
+        (void)!elbv2_describe_health_check(session, p->target_group_arn, &check, ctx->deadline, &e);
+    }
     ocf_finding_of(ctx, "elasticloadbalancing:DescribeTargetGroups", &e);
-    unhealthy_s = (uint64_t)check.interval_s * check.unhealthy_threshold;
-    recommended_s = unhealthy_s + DRAIN_SPARE_S;
-    if (rc == 0 && p->listen.drain_ms < unhealthy_s * MS_PER_S) {
-        (void)err_set(
-            &e, ERR_PARAM,
-            "%llus is too short: the target group needs %llus to mark this node as unhealthy "
-            "(%us x %u); set drain=%llus",
-            (unsigned long long)(p->listen.drain_ms / MS_PER_S), (unsigned long long)unhealthy_s,
-            check.interval_s, check.unhealthy_threshold, (unsigned long long)recommended_s);
+    unhealthy_s = check.interval_s * check.unhealthy_threshold; /* 0 after an error */
+    if (p->listen.drain_ms < unhealthy_s * MS_PER_S) {
+        (void)err_set(&e, ERR_PARAM,
+                      "%llus is too short: the target group needs %us to mark this node as "
+                      "unhealthy (%us x %u); set drain=%us",
+                      p->listen.drain_ms / MS_PER_S, unhealthy_s, check.interval_s,
+                      check.unhealthy_threshold, unhealthy_s + DRAIN_SPARE_S);
         ocf_warn(ctx, "drain", &e);
     }
 }
@@ -288,6 +262,6 @@ main(int argc, char **argv)
         .release_local = release_local,
         .preflight = preflight};
 
-    /* A start executes this program again as the listener, see process_spawn(). */
+    /* A start executes this program again as the listener, see listener_spawn(). */
     return listener_is(argc, argv) ? listener_main(argv) : ocf_main(&agent, argc, argv);
 }

@@ -19,13 +19,16 @@ struct tcp_port {
 /*! \brief Write "10.0.2.10:5432", "[2001:db8::1]:5432" or "*:5432" into \p out. Returns \p out. */
 const char *tcp_port_text(const struct tcp_port *t, char out[TCP_PORT_TEXT_MAX]);
 
+/* The same text in memory that lasts until the end of the enclosing block. */
+#define TCP_PORT_TEXT(t) tcp_port_text((t), (char[TCP_PORT_TEXT_MAX]){""})
+
 /*!
  * \brief Open a listening socket
  *
  * \param[out] ret_fd  the socket, which is non-blocking; the caller closes it
  *
  * \return 0; -ERR_PARAM_LOCAL if this host does not have the address; -ERR_SYSTEM, for example if
- *         the port is in use (the message names the process that uses it)
+ *         the port is in use (the message names the process that uses it, if ss shows it)
  */
 int tcp_port_listen(const struct tcp_port *t, int *ret_fd, struct err *e) OCF_MUST_CHECK;
 

@@ -38,8 +38,7 @@
  *
  * Entries of fence_ec2_instance: see its operator.c.
  *
- * The listener of nlb-health-probe keeps files of its own in this directory: see its process.h and
- * control.h.
+ * Early releases of nlb-health-probe kept more files here: see its listener_process.c.
  */
 
 #define CACHE_ENTRY_MAX 262144 /* maximum length of the content of an entry, in bytes */

@@ -493,7 +493,7 @@ _unwritten = partial(
     no_repair_says=("Read-only file system",),
 )
 READ_ONLY: dict[str, Loss | str] = {
-    **dict.fromkeys((ROUTES, SECOND, REGIONS), Loss(_unharmed, OK, (), _on(HOME))),
+    **dict.fromkeys((ROUTES, SECOND, REGIONS, PORT), Loss(_unharmed, OK, (), _on(HOME))),
     ELASTIC: _unwritten(_unharmed, OK, (), _on(HOME), stop_warns=True),
     # The name points here before and after a stop, and the stop cannot remove the marker, so a
     # probe cannot see a difference.
@@ -506,5 +506,4 @@ READ_ONLY: dict[str, Loss | str] = {
         stop_warns=True,
         stopped=FAILED,
     ),
-    PORT: _unwritten(_unharmed, OK, (), _on(HOME)),
 }

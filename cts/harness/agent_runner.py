@@ -356,7 +356,8 @@ class Runner:
         found = []
         for process in processes_of(self.lab, where):
             with contextlib.suppress(FileNotFoundError, ProcessLookupError):
-                if os.readlink(PROC / str(process.pid) / "exe") == self.program:
+                program = os.readlink(PROC / str(process.pid) / "exe")
+                if program.removesuffix(" (deleted)") == self.program:  # deleted by an upgrade
                     found.append(process)
         return found
 

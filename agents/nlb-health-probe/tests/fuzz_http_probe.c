@@ -29,8 +29,7 @@ fuzz_run(const char *text, size_t len, struct buf *trace)
     int first = 0;
     bool first_head_only = false;
 
-    FUZZ_CHECK(status == 0 || status == 200 || status == 400 || status == 404 || status == 405 ||
-               status == 431 || status == 505);
+    FUZZ_CHECK(status == 0 || status == 200 || status == 400 || status == 404);
     FUZZ_CHECK(status != 0 || whole < HTTP_PROBE_HEAD_MAX);
     for (size_t n = 1; n < whole && first == 0; n += 1 + n / 16) {
         /* Allocate the exact size, so that AddressSanitizer finds reads beyond it. */

@@ -4,7 +4,7 @@
 #include "../control.h"
 #include "../http_probe.h"
 #include "../listener.h"
-#include "../tcp_port.h"
+#include "listeners.h"
 
 #include <arpa/inet.h>
 #include <netinet/tcp.h>
@@ -19,9 +19,8 @@
  * process that executes this program, as the agent executes itself.
  */
 
-#define PATH    "/healthz"
-#define CONTROL "control"
-#define CHECKS  4 /* simultaneous clients */
+#define PATH   "/healthz"
+#define CHECKS 4 /* simultaneous clients */
 
 struct check {
     int fd;
@@ -31,7 +30,7 @@ struct check {
 };
 
 static struct tcp_port port;
-static struct process_id listener = {.pid = -1};
+static struct listener_process listener = {.pid = -1};
 static uint64_t n_accepted;
 
 int LLVMFuzzerInitialize(int *argc, char ***argv);
@@ -65,27 +64,11 @@ watch(void)
 static void
 start(void)
 {
-    char name[] = LISTENER_NAME;
-    char instance[] = "fuzz";
-    char path[] = PATH;
-    char *argv[] = {name, instance, path, NULL};
-    const char *const arguments[] = {name, instance, NULL};
-    struct sockaddr_in local;
-    socklen_t len = sizeof(local);
-    struct err e = {0};
-    struct process daemon;
-    int fds[2];
-    const struct process_program program = {.argv = argv, .fds = fds, .n_fds = 2};
+    OCF_CLOSE int fd = -1;
 
-    port.address = (struct addr){.family = AF_INET, .prefix_len = 32};
-    port.address.ip.v4.s_addr = htonl(INADDR_LOOPBACK);
-    FUZZ_CHECK(process_init(&daemon, fuzz_cache(), "listener", arguments, &e) == 0);
-    FUZZ_CHECK(control_listen(fuzz_cache()->dir_fd, fuzz_cache()->dir, CONTROL, &fds[0], &e) == 0);
-    FUZZ_CHECK(tcp_port_listen(&port, &fds[1], &e) == 0);
-    FUZZ_CHECK(getsockname(fds[1], (struct sockaddr *)&local, &len) == 0);
-    port.port = ntohs(local.sin_port);
-    FUZZ_CHECK(process_spawn(&daemon, &program, &listener, &e) == 0);
-    FUZZ_CHECK(close(fds[0]) == 0 && close(fds[1]) == 0);
+    port = loopback();
+    fd = listen_somewhere(&port);
+    FUZZ_CHECK(listener_spawn(own_instance(), PATH, &fd, 1, &listener, &(struct err){0}) == 0);
     watch();
 }
 
@@ -145,8 +128,7 @@ end_check(struct check *c, struct buf *trace)
 
     FUZZ_CHECK(c->ended || status != 0 || shutdown(c->fd, SHUT_WR) == 0);
     while (n > 0) {
-        FUZZ_CHECK(deadline_poll(deadline_in(&clock_system, NULL, FUZZ_PATIENCE_MS, -1), c->fd,
-                                 POLLIN) == 0);
+        FUZZ_CHECK(deadline_poll(in(FUZZ_PATIENCE_MS), c->fd, POLLIN) == 0);
         FUZZ_CHECK(len < sizeof(got));
         n = recv(c->fd, got + len, sizeof(got) - len, 0);
         len += n > 0 ? (size_t)n : 0;
@@ -160,11 +142,11 @@ end_check(struct check *c, struct buf *trace)
 static void
 check_counts(void)
 {
+    OCF_LISTENER_PROCESS struct listener_process found = LISTENER_PROCESS_INIT;
     struct control_status s = {.version = 0};
-    struct err e = {0};
 
-    FUZZ_CHECK(control_ask(fuzz_cache()->dir_fd, CONTROL, -1, CONTROL_STATUS,
-                           deadline_in(&clock_system, NULL, FUZZ_PATIENCE_MS, -1), &s, &e) == 0);
+    FUZZ_CHECK(listener_find(own_instance(), -1, &found, NULL) == 1);
+    FUZZ_CHECK(control_ask(found.control_fd, CONTROL_STATUS, in(FUZZ_PATIENCE_MS), &s, NULL) == 0);
     FUZZ_CHECK(s.accepted == n_accepted && s.own == n_accepted);
     FUZZ_CHECK(s.checks == 0 && s.open == 0 && s.draining == 0);
     FUZZ_CHECK(s.refused + s.dropped <= n_accepted);

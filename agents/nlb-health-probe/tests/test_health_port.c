@@ -3,371 +3,331 @@
 
 #include "../health_port.h"
 #include "../listener.h"
-#include "../tcp_port.h"
+#include "base/sha256.h"
+#include "listeners.h"
 
-#include <arpa/inet.h>
 #include <poll.h>
-#include <signal.h>
-#include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 
-/* The listeners are child processes that execute this program. */
-#define LATER "later-listener" /* a listener of a later version */
-#define DYING "/die"           /* with this path the listener exits at once */
+/* The listeners are child processes that execute this program. These paths change what they do. */
+#define LATER    "/later"    /* a listener of a later version, for TCP health checks */
+#define DYING    "/die"      /* exits at once */
+#define STUBBORN "/stubborn" /* ignores SIGTERM */
 
-#define WAIT_MS  20000
 #define DRAIN_MS 200
-#define AGENT    "nlb-health-probe"
-#define INSTANCE "vip"
 #define HTTP     1
 
-/* The later listener reports the commands that it receives on this descriptor. */
-#define LATER_FD_TOLD (LISTENER_FD_PORTS + 1)
-
 static struct ocf_ctx
-context(const struct cache *cache)
+context(const struct fake *f)
 {
-    static const struct ocf_agent agent = {.metadata = {.name = AGENT}};
-
-    return (struct ocf_ctx){.agent = &agent,
-                            .instance = INSTANCE,
+    return (struct ocf_ctx){.instance = own_instance(),
                             .operation = OCF_OP_MONITOR,
-                            .deadline = deadline_in(&clock_system, NULL, WAIT_MS, -1),
-                            .cache = *cache};
+                            .deadline = in(WAIT_MS),
+                            .cache = f->cache};
 }
 
-static struct addr
-loopback(void)
-{
-    struct addr a;
-
-    assert_true(addr_parse("127.0.0.1", &a));
-    return a;
-}
-
-static uint16_t
-port_of(int fd)
-{
-    struct sockaddr_in local;
-    socklen_t len = sizeof(local);
-
-    assert_int_equal(getsockname(fd, (struct sockaddr *)&local, &len), 0);
-    return ntohs(local.sin_port);
-}
-
-/* Open a listening socket, and return parameters with its port. */
+/* Open a listening socket, and return parameters with its port. NULL: TCP health checks. */
 static struct health_port_params
-open_port(int *ret_fd)
+open_port(const char *path, int *ret_fd)
 {
-    struct health_port_params p = {.bind = {.items = {loopback()}, .n = 1}, .path = "/"};
-    const struct tcp_port any = {.address = p.bind.items[0]};
+    struct tcp_port t = loopback();
 
-    assert_int_equal(tcp_port_listen(&any, ret_fd, NULL), 0);
-    p.port = port_of(*ret_fd);
-    return p;
+    *ret_fd = listen_somewhere(&t);
+    assert_true(*ret_fd >= 0);
+    return (struct health_port_params){.port = t.port,
+                                       .bind = {.items = {t.address}, .n = 1},
+                                       .protocol = path == NULL ? 0 : HTTP,
+                                       .path = path};
 }
 
-/* Return parameters with a free port. */
 static struct health_port_params
-free_port(void)
+free_port(const char *path)
 {
-    int fd = -1;
-    struct health_port_params p = open_port(&fd);
+    OCF_CLOSE int fd = -1;
 
-    (void)close(fd);
-    return p;
-}
-
-static struct process
-listener_process(struct fake *f)
-{
-    static const char *const arguments[] = {LISTENER_NAME, INSTANCE, NULL};
-    struct process p;
-
-    assert_int_equal(process_init(&p, &f->cache, "listener " AGENT " " INSTANCE, arguments, NULL),
-                     0);
-    return p;
-}
-
-/* --- a listener that was started by another agent version ------------------------------------ */
-
-struct later {
-    struct process_id id;
-    struct health_port_params params;
-    int told; /* descriptor with one byte for each received command */
-};
-
-/* Start the later listener. Without has_port its port does not answer. */
-static struct later
-start_later(struct fake *f, bool has_port)
-{
-    struct process process = listener_process(f);
-    struct process_file control = process_file(&process, ".sock");
-    char name[] = LATER;
-    char *argv[] = {name, NULL};
-    struct later l;
-    int port_fd = -1;
-    int control_fd = -1;
-    int ends[2];
-
-    l.params = open_port(&port_fd);
-    assert_int_equal(control_listen(f->cache.dir_fd, f->cache.dir, control.name, &control_fd, NULL),
-                     0);
-    assert_int_equal(pipe2(ends, O_CLOEXEC), 0);
-    {
-        const int fds[] = {control_fd, has_port ? port_fd : ends[1], ends[1]};
-        const struct process_program program = {.argv = argv, .fds = fds, .n_fds = ARRAY_LEN(fds)};
-
-        assert_int_equal(process_spawn(&process, &program, &l.id, NULL), 0);
-    }
-    (void)close(control_fd);
-    (void)close(port_fd);
-    (void)close(ends[1]);
-    l.told = ends[0];
-    return l;
+    return open_port(path, &fd);
 }
 
 static void
-end_later(struct later *l)
+wait_for_answer(const struct health_port_params *p)
 {
-    (void)kill(l->id.pid, SIGKILL);
-    (void)waitpid(l->id.pid, NULL, 0);
-    process_id_done(&l->id);
-    (void)close(l->told);
+    const struct tcp_port t = {.address = p->bind.items[0], .port = p->port};
+
+    assert_int_equal(tcp_port_check(&t, NULL, in(WAIT_MS), NULL), 0);
 }
 
-/* Run the later listener. Its answers are longer, and have an unknown version. */
+static enum ocf_state
+state_of(struct ocf_ctx *ctx, const struct health_port_params *p)
+{
+    return health_port_state(ctx, p, &(struct control_status){0}, &(struct err){0});
+}
+
+/* Stop the resource, and check that it is stopped. Returns the signal that has ended a listener. */
 static int
-be_later(void)
+stop(struct ocf_ctx *ctx, const struct health_port_params *p)
 {
-    const uint32_t answer[64] = {CONTROL_VERSION + 1};
-    struct pollfd p[] = {{.fd = LISTENER_FD_CONTROL, .events = POLLIN},
-                         {.fd = LISTENER_FD_PORTS, .events = POLLIN}};
+    int status = 0;
 
-    if (process_lock() < 0) {
-        return 4;
+    assert_int_equal(health_port_stop(ctx, p, &(struct err){0}), 0);
+    assert_int_equal(state_of(ctx, p), OCF_INACTIVE);
+    while (waitpid(-1, &status, WNOHANG) > 0) {
     }
-    while (poll(p, ARRAY_LEN(p), -1) > 0) {
-        int client = p[0].revents == 0 ? -1 : accept4(p[0].fd, NULL, NULL, SOCK_CLOEXEC);
-        int checker = p[1].revents == 0 ? -1 : accept4(p[1].fd, NULL, NULL, SOCK_CLOEXEC);
-
-        if (client >= 0) {
-            unsigned char command = (unsigned char)control_read_request(client);
-
-            (void)!write(LATER_FD_TOLD, &command, 1);
-            (void)!send(client, answer, sizeof(answer), MSG_NOSIGNAL);
-            (void)close(client);
-        }
-        base_close_p(&checker);
-    }
-    return 5;
+    return WTERMSIG(status);
 }
 
-static void
-health_port_state_at_a_listener_of_another_version_goes_by_its_port(void **state)
+/* The name of the control socket, which no release may change. */
+static const char *
+socket_name(const char *prefix, const char *suffix)
 {
-    struct fake *f = *state;
+    static char name[CONTROL_NAME_MAX];
+    char hash[SHA256_HEX_SIZE];
 
-    for (unsigned has_port = 0; has_port <= 1; has_port++) {
-        struct later l = start_later(f, has_port != 0);
-        struct ocf_ctx ctx = context(&f->cache);
-        struct control_status status = {.checks = 7};
-        struct err why = {0};
-        enum ocf_state v = health_port_state(&ctx, &l.params, &status, &why);
-
-        end_later(&l);
-        assert_int_equal(v, has_port != 0 ? OCF_ACTIVE : OCF_FAILED);
-        assert_int_equal(status.checks, 0);
-        assert_int_equal(why.code, has_port != 0 ? 0 : -ERR_SYSTEM);
-    }
+    (void)snprintf(name, sizeof(name), "listener nlb-health-probe %s", own_instance());
+    assert_int_equal(sha256_hex(name, strlen(name), hash), 0);
+    (void)snprintf(name, sizeof(name), "%s%s%s", prefix, hash, suffix);
+    return name;
 }
 
-static void
-health_port_stop_drains_a_listener_of_another_version(void **state)
-{
-    struct fake *f = *state;
-    struct later l = start_later(f, true);
-    struct ocf_ctx ctx = context(&f->cache);
-    struct err e = {0};
-    unsigned char command = 0;
-    int rc = 0;
-
-    l.params.drain_ms = DRAIN_MS;
-    rc = health_port_stop(&ctx, &l.params, &e);
-    assert_int_equal(waitpid(l.id.pid, NULL, 0), l.id.pid);
-    assert_int_equal(rc, 0);
-    assert_int_equal(read(l.told, &command, 1), 1);
-    assert_int_equal(command, CONTROL_DRAIN);
-    /* The time of an earlier drain is unknown, so the stop waits for the whole time. */
-    assert_true(deadline_left_ms(ctx.deadline) <= WAIT_MS - DRAIN_MS);
-    process_id_done(&l.id);
-    (void)close(l.told);
-}
-
-/* --- a listener of this version -------------------------------------------------------------- */
+/* --- a listener of this version --------------------------------------------------------------- */
 
 static void
 health_port_start_look_and_stop(void **state)
 {
-    struct fake *f = *state;
-    struct health_port_params p = free_port();
-    struct ocf_ctx ctx = context(&f->cache);
+    struct health_port_params p = free_port(NULL);
+    struct ocf_ctx ctx = context(*state);
+    struct ocf_ctx other = context(*state);
     struct control_status status;
     struct err e = {0};
 
-    assert_int_equal(health_port_state(&ctx, &p, &status, &e), OCF_INACTIVE);
+    ctx.cache.dir_fd = -1; /* the listener needs no state directory */
+    other.instance = "test-";
+    assert_int_equal(state_of(&ctx, &p), OCF_INACTIVE);
     assert_int_equal(health_port_start(&ctx, &p, &e), 0);
     assert_int_equal(health_port_state(&ctx, &p, &status, &e), OCF_ACTIVE);
     assert_int_equal(status.version, CONTROL_VERSION);
     assert_int_equal(status.own, 1); /* only the check of start: this one came after the counters */
-    assert_int_equal(health_port_stop(&ctx, &p, &e), 0);
-    assert_int_equal(health_port_state(&ctx, &p, &status, &e), OCF_INACTIVE);
-    assert_int_equal(health_port_stop(&ctx, &p, &e), 0);
-}
-
-/* Remove the listener's files from the state directory. */
-static void
-remove_files(struct fake *f)
-{
-    static const char *const suffixes[] = {".lock", ".sock"};
-    struct process process = listener_process(f);
-
-    for (size_t i = 0; i < ARRAY_LEN(suffixes); i++) {
-        struct process_file file = process_file(&process, suffixes[i]);
-
-        assert_int_equal(unlinkat(f->cache.dir_fd, file.name, 0), 0);
-    }
-}
-
-static void
-health_port_state_and_stop_without_the_files(void **state)
-{
-    struct fake *f = *state;
-    struct health_port_params p = free_port();
-    struct ocf_ctx ctx = context(&f->cache);
-    struct control_status status;
-    struct err e = {0};
-
-    assert_int_equal(health_port_start(&ctx, &p, &e), 0);
-    remove_files(f);
-    assert_int_equal(health_port_state(&ctx, &p, &status, &e), OCF_ACTIVE);
-    assert_int_equal(status.version,
-                     CONTROL_VERSION); /* the socket was reached through the process */
+    assert_int_equal(state_of(&other, &p), OCF_INACTIVE);
     p.drain_ms = DRAIN_MS;
-    assert_int_equal(health_port_stop(&ctx, &p, &e), 0);
+    assert_int_equal(stop(&ctx, &p), SIGTERM);
     assert_true(deadline_left_ms(ctx.deadline) <= WAIT_MS - DRAIN_MS);
-    assert_int_equal(health_port_state(&ctx, &p, &status, &e), OCF_INACTIVE);
+    (void)stop(&ctx, &p);
 }
 
-/* Older agents could start a second listener, also after a change of the port. */
+/* Of two simultaneous starts, the second one fails and leaves the first listener alone. */
 static void
-health_port_stop_ends_both_of_two_listeners(void **state)
+listener_spawn_beside_another_is_refused(void **state)
 {
-    struct fake *f = *state;
-    struct health_port_params p = free_port();
-    struct ocf_ctx ctx = context(&f->cache);
-    struct later second;
-    struct control_status status;
+    struct health_port_params p = free_port(NULL);
+    struct listener_process second = LISTENER_PROCESS_INIT;
+    struct ocf_ctx ctx = context(*state);
     struct err e = {0};
 
     assert_int_equal(health_port_start(&ctx, &p, &e), 0);
-    remove_files(f);
-    second = start_later(f, true);
-    assert_int_equal(health_port_stop(&ctx, &p, &e), 0);
-    assert_int_equal(health_port_state(&ctx, &p, &status, &e), OCF_INACTIVE);
-    end_later(&second);
-}
-
-/* Of two simultaneous starts only one gets the port. The other must keep its control socket. */
-static void
-health_port_start_without_the_port_leaves_the_socket_of_who_has_it(void **state)
-{
-    struct fake *f = *state;
-    struct process process = listener_process(f);
-    struct process_file control = process_file(&process, ".sock");
-    struct ocf_ctx ctx = context(&f->cache);
-    struct stat before;
-    struct stat after;
-    struct err e = {0};
-    int port_fd = -1;
-    int control_fd = -1;
-    struct health_port_params p = open_port(&port_fd);
-
-    assert_int_equal(control_listen(f->cache.dir_fd, f->cache.dir, control.name, &control_fd, NULL),
-                     0);
-    assert_int_equal(fstatat(f->cache.dir_fd, control.name, &before, 0), 0);
-    assert_int_equal(health_port_start(&ctx, &p, &e), -ERR_SYSTEM);
-    assert_int_equal(e.code, -ERR_SYSTEM);
+    assert_int_equal(listener_spawn(ctx.instance, NULL, &(int){0}, 0, &second, &e), -ERR_SYSTEM);
     assert_non_null(strstr(e.text, "in use"));
-    assert_int_equal(fstatat(f->cache.dir_fd, control.name, &after, 0), 0);
-    assert_int_equal(after.st_ino, before.st_ino);
-    (void)close(port_fd);
-    (void)close(control_fd);
+    assert_int_equal(state_of(&ctx, &p), OCF_ACTIVE);
+    (void)stop(&ctx, &p);
 }
 
 static void
 health_port_start_of_one_that_ends_at_once_says_how(void **state)
 {
-    struct fake *f = *state;
-    struct health_port_params p = free_port();
-    struct ocf_ctx ctx = context(&f->cache);
+    struct health_port_params p = free_port(DYING);
+    struct ocf_ctx ctx = context(*state);
     struct err e = {0};
-    int rc = 0;
 
-    p.protocol = HTTP;
-    p.path = DYING;
-    rc = health_port_start(&ctx, &p, &e);
-    assert_int_equal(rc, -ERR_SYSTEM);
-    assert_int_equal(e.code, rc);
-    assert_non_null(strstr(e.text, "exit code 3"));
+    assert_int_equal(health_port_start(&ctx, &p, &e), -ERR_SYSTEM);
+    assert_int_equal(e.code, -ERR_SYSTEM);
+    assert_string_equal(e.text, "the listener exited at once: exit code 3");
 }
 
-/* If /run is not writable and no listener runs, a stop must not fail. */
 static void
-health_port_without_a_state_directory(void **state)
+listener_end_of_one_that_ignores_sigterm_or_has_ended(void **state)
 {
-    struct health_port_params p = free_port();
+    OCF_LISTENER_PROCESS struct listener_process found = LISTENER_PROCESS_INIT;
+    struct health_port_params p = free_port(STUBBORN);
+    struct ocf_ctx ctx = context(*state);
+
+    assert_int_equal(health_port_start(&ctx, &p, &(struct err){0}), 0);
+    assert_int_equal(listener_find(ctx.instance, -1, &found, NULL), 1);
+    assert_int_equal(stop(&ctx, &p), SIGKILL);
+    assert_int_equal(listener_end(&found, in(WAIT_MS), NULL), 0);
+}
+
+/* Any user can fill the queue of the control socket. */
+static void
+health_port_with_a_full_queue_is_active_and_stops(void **state)
+{
+    OCF_LISTENER_PROCESS struct listener_process found = LISTENER_PROCESS_INIT;
+    OCF_CLOSE int port_fd = -1;
+    struct health_port_params p = open_port(NULL, &port_fd);
+    struct ocf_ctx ctx = context(*state);
+    int fd = -1;
+
+    /* Without a second descriptor, the later listener does not accept control connections. */
+    assert_int_equal(listener_spawn(ctx.instance, LATER, &port_fd, 1, &found, &(struct err){0}), 0);
+    wait_for_answer(&p);
+    while ((fd = control_connect(socket_name("@ocf-aws/", ""))) >= 0) {
+        (void)close(fd);
+    }
+    assert_int_equal(errno, EAGAIN);
+    assert_int_equal(state_of(&ctx, &p), OCF_ACTIVE);
+    assert_int_equal(stop(&ctx, &p), SIGTERM);
+}
+
+/* --- a listener of a later version ------------------------------------------------------------ */
+
+/*
+ * Run the later listener. Its answers are longer, and have an unknown version. It writes each
+ * command to the descriptor after its port.
+ */
+static int
+be_later(void)
+{
+    const uint32_t answer[64] = {CONTROL_VERSION + 1};
+    const int told = LISTENER_FD_PORTS + 1;
+    struct pollfd p[] = {
+        {.fd = LISTENER_FD_CONTROL, .events = fcntl(told, F_GETFD) < 0 ? 0 : POLLIN},
+        {.fd = LISTENER_FD_PORTS, .events = POLLIN}};
+
+    while (setuid(listener_user()) == 0 && poll(p, ARRAY_LEN(p), WAIT_MS) > 0) {
+        OCF_CLOSE int client = p[0].revents == 0 ? -1 : accept4(p[0].fd, NULL, NULL, SOCK_CLOEXEC);
+        OCF_CLOSE int checker = p[1].revents == 0 ? -1 : accept4(p[1].fd, NULL, NULL, SOCK_CLOEXEC);
+
+        if (client >= 0) {
+            unsigned char command = (unsigned char)control_read_request(client);
+
+            (void)!write(told, &command, 1);
+            (void)!send(client, answer, sizeof(answer), MSG_NOSIGNAL);
+        }
+    }
+    return 5;
+}
+
+static void
+health_port_of_a_later_version_goes_by_its_port_and_drains(void **state)
+{
+    OCF_LISTENER_PROCESS struct listener_process later = LISTENER_PROCESS_INIT;
+    OCF_CLOSE int port_fd = -1;
+    struct health_port_params p = open_port(NULL, &port_fd);
+    struct health_port_params closed = free_port(NULL);
+    struct ocf_ctx ctx = context(*state);
+    struct control_status status = {.checks = 7};
+    struct err e = {0};
+    unsigned char commands[8];
+    int told[2];
+
+    assert_int_equal(pipe2(told, O_CLOEXEC), 0);
+    assert_int_equal(listener_spawn(ctx.instance, LATER, (int[]){port_fd, told[1]}, 2, &later, &e),
+                     0);
+    wait_for_answer(&p);
+    assert_int_equal(health_port_state(&ctx, &p, &status, &e), OCF_ACTIVE);
+    assert_int_equal(status.checks, 0);
+    assert_int_equal(health_port_state(&ctx, &closed, &status, &e), OCF_FAILED);
+    assert_int_equal(e.code, -ERR_SYSTEM);
+    /* The time of an earlier drain is unknown, so the stop waits for the whole time. */
+    p.drain_ms = DRAIN_MS;
+    ctx.deadline = in(WAIT_MS);
+    assert_int_equal(stop(&ctx, &p), SIGTERM);
+    assert_true(deadline_left_ms(ctx.deadline) <= WAIT_MS - DRAIN_MS);
+    assert_int_equal(read(told[0], commands, sizeof(commands)), 3);
+    assert_int_equal(commands[2], CONTROL_DRAIN);
+    (void)close(told[0]);
+    (void)close(told[1]);
+}
+
+/* --- listeners of early releases -------------------------------------------------------------- */
+
+/* Start a listener whose control socket is a file in the state directory, and has this mode. */
+static pid_t
+start_released(const struct fake *f, mode_t mode, struct health_port_params *ret)
+{
+    OCF_CLOSE int control_fd = -1;
+    OCF_CLOSE int port_fd = -1;
+    const char *instance = own_instance();
+    char directory[32];
+    pid_t pid = 0;
+
+    *ret = open_port(NULL, &port_fd);
+    (void)snprintf(directory, sizeof(directory), "/proc/self/fd/%d/", f->cache.dir_fd);
+    assert_int_equal(control_bind(socket_name(directory, ".sock"), &control_fd, &(struct err){0}),
+                     0);
+    assert_int_equal(fchmod(control_fd, mode), 0);
+    assert_int_equal(listen(control_fd, 8), 0);
+    pid = harness_fork();
+    if (pid == 0) {
+        int high = fcntl(port_fd, F_DUPFD_CLOEXEC, 10);
+
+        (void)dup2(fcntl(control_fd, F_DUPFD_CLOEXEC, 10), LISTENER_FD_CONTROL);
+        (void)dup2(high, LISTENER_FD_PORTS);
+        (void)close(LISTENER_FD_PORTS + 1);
+        (void)execl("/proc/self/exe", LISTENER_NAME, instance, "", NULL);
+        _exit(127);
+    }
+    wait_for_answer(ret);
+    return pid;
+}
+
+/* The first release started a second listener if the files of the first one had been removed. */
+static void
+health_port_finds_and_ends_released_listeners_without_their_files(void **state)
+{
+    struct fake *f = *state;
+    struct ocf_ctx ctx = context(f);
+    struct health_port_params p;
     struct control_status status;
-    struct cache missing;
-    struct ocf_ctx ctx;
     struct err e = {0};
 
-    (void)state;
-    cache_open(&missing, "/proc/none");
-    ctx = context(&missing);
-    assert_int_equal(health_port_state(&ctx, &p, &status, &e), OCF_INACTIVE);
-    assert_int_equal(health_port_stop(&ctx, &p, &e), 0);
-    assert_int_equal(health_port_start(&ctx, &p, &e), -ERR_SYSTEM);
-    assert_non_null(strstr(e.text, "/proc/none"));
+    for (unsigned i = 0; i < 2; i++) {
+        (void)start_released(f, CONTROL_MODE, &p);
+        assert_int_equal(health_port_state(&ctx, &p, &status, &e), OCF_ACTIVE);
+        assert_int_equal(status.version, CONTROL_VERSION);
+        assert_int_equal(unlinkat(f->cache.dir_fd, socket_name("", ".sock"), 0), 0);
+        assert_int_equal(health_port_state(&ctx, &p, &status, &e), OCF_ACTIVE);
+        assert_int_equal(status.version, 0);
+    }
+    (void)stop(&ctx, &p);
+    assert_int_equal(waitpid(-1, NULL, WNOHANG), -1); /* no child process is left */
+}
+
+/* A process of the listener's user may have the arguments of the listener. */
+static void
+health_port_takes_no_process_without_a_control_socket(void **state)
+{
+    struct fake *f = *state;
+    struct ocf_ctx ctx = context(f);
+    struct health_port_params p;
+    pid_t pid = start_released(f, ACCESSPERMS, &p);
+
+    (void)stop(&ctx, &p);
+    assert_int_equal(waitpid(pid, NULL, WNOHANG), 0);
+    assert_int_equal(kill(pid, SIGKILL), 0);
+    assert_int_equal(waitpid(pid, NULL, 0), pid);
+    assert_int_equal(unlinkat(f->cache.dir_fd, socket_name("", ".sock"), 0), 0);
 }
 
 int
 main(int argc, char **argv)
 {
-    static const struct CMUnitTest without[] = {
-        FAKE_TEST(health_port_start_without_the_port_leaves_the_socket_of_who_has_it),
-        FAKE_TEST(health_port_without_a_state_directory),
-    };
-    static const struct CMUnitTest processes[] = {
+    static const struct CMUnitTest tests[] = {
         FAKE_TEST(health_port_start_look_and_stop),
-        FAKE_TEST(health_port_state_and_stop_without_the_files),
-        FAKE_TEST(health_port_stop_ends_both_of_two_listeners),
+        FAKE_TEST(listener_spawn_beside_another_is_refused),
         FAKE_TEST(health_port_start_of_one_that_ends_at_once_says_how),
-        FAKE_TEST(health_port_state_at_a_listener_of_another_version_goes_by_its_port),
-        FAKE_TEST(health_port_stop_drains_a_listener_of_another_version),
+        FAKE_TEST(listener_end_of_one_that_ignores_sigterm_or_has_ended),
+        FAKE_TEST(health_port_with_a_full_queue_is_active_and_stops),
+        FAKE_TEST(health_port_of_a_later_version_goes_by_its_port_and_drains),
+        FAKE_TEST(health_port_finds_and_ends_released_listeners_without_their_files),
+        FAKE_TEST(health_port_takes_no_process_without_a_control_socket),
     };
-    int failed = 0;
 
-    if (listener_is(argc, argv)) {
-        return strcmp(argv[LISTENER_ARG_PATH], DYING) == 0 ? 3 : listener_main(argv);
+    if (!listener_is(argc, argv)) {
+        return harness_has_pidfd() ? cmocka_run_group_tests_name("health_port", tests, NULL, NULL)
+                                   : 0;
     }
-    if (argc > 0 && strcmp(argv[0], LATER) == 0) {
+    if (strcmp(argv[2], LATER) == 0) {
         return be_later();
     }
-    failed = cmocka_run_group_tests_name("health_port", without, NULL, NULL);
-    if (harness_has_pidfd()) {
-        failed += cmocka_run_group_tests_name("health_port processes", processes, NULL, NULL);
-    }
-    return failed;
+    (void)signal(SIGTERM, strcmp(argv[2], STUBBORN) == 0 ? SIG_IGN : SIG_DFL);
+    return strcmp(argv[2], DYING) == 0 ? 3 : listener_main(argv);
 }

@@ -36,12 +36,12 @@ http_probe_status_of_whole_requests(void **state)
         {"GET /HEALTH HTTP/1.1\r\n\r\n", 404, false},
         {"GET ?/health HTTP/1.1\r\n\r\n", 404, false},
         {"HEAD / HTTP/1.1\r\n\r\n", 404, true},
-        {"POST /health HTTP/1.1\r\n\r\n", 405, false},
-        {"GETS /health HTTP/1.1\r\n\r\n", 405, false},
-        {"OPTIONS * HTTP/1.1\r\n\r\n", 405, false},
-        {"GET /health HTTP/2.0\r\n\r\n", 505, false},
-        {"GET /health HTTP/1.10\r\n\r\n", 505, false},
-        {"GET /health HTTP/\r\n\r\n", 505, false},
+        {"POST /health HTTP/1.1\r\n\r\n", 400, false},
+        {"GETS /health HTTP/1.1\r\n\r\n", 400, false},
+        {"OPTIONS * HTTP/1.1\r\n\r\n", 400, false},
+        {"GET /health HTTP/2.0\r\n\r\n", 400, false},
+        {"GET /health HTTP/1.10\r\n\r\n", 400, false},
+        {"GET /health HTTP/\r\n\r\n", 400, false},
         {"GET /health\r\n\r\n", 400, false},
         {"GET\r\n\r\n", 400, false},
         {"GET /health  HTTP/1.1\r\n\r\n", 400, false},
@@ -145,7 +145,7 @@ http_probe_status_refuses_noise_at_its_first_byte(void **state)
 }
 
 static void
-http_probe_status_of_a_head_that_does_not_end_is_431(void **state)
+http_probe_status_of_a_head_that_does_not_end_is_400(void **state)
 {
     char text[HTTP_PROBE_HEAD_MAX];
     bool head_only = false;
@@ -154,7 +154,7 @@ http_probe_status_of_a_head_that_does_not_end_is_431(void **state)
     memset(text, 'x', sizeof(text));
     memcpy(text, "GET /", strlen("GET /"));
     assert_int_equal(http_probe_status(text, sizeof(text) - 1, PATH, &head_only), 0);
-    assert_int_equal(http_probe_status(text, sizeof(text), PATH, &head_only), 431);
+    assert_int_equal(http_probe_status(text, sizeof(text), PATH, &head_only), 400);
     memcpy(text + sizeof(text) - 4, "\r\n\r\n", 4);
     assert_int_equal(http_probe_status(text, sizeof(text), PATH, &head_only), 400);
 }
@@ -178,8 +178,7 @@ http_probe_status_of_random_bytes(void **state)
             text[i] = some[(size_t)rand_r(&seed) % (sizeof(some) - 1)];
         }
         status = http_probe_status(text, len, PATH, &head_only);
-        assert_true(status == 0 || status == 200 || status == 400 || status == 404 ||
-                    status == 405 || status == 505);
+        assert_true(status == 0 || status == 200 || status == 400 || status == 404);
         free(text);
     }
 }
@@ -187,7 +186,7 @@ http_probe_status_of_random_bytes(void **state)
 static void
 http_probe_answer_is_whole(void **state)
 {
-    static const int statuses[] = {200, 400, 404, 405, 431, 503, 505};
+    static const int statuses[] = {200, 400, 404, 503};
     char text[HTTP_PROBE_ANSWER_MAX];
 
     (void)state;
@@ -206,7 +205,6 @@ http_probe_answer_is_whole(void **state)
         (void)snprintf(length, sizeof(length), "Content-Length: %zu\r\n", strlen(content + 4));
         assert_non_null(strstr(text, length));
         assert_non_null(strstr(text, "\r\nConnection: close\r\n"));
-        assert_int_equal(strstr(text, "\r\nAllow: GET, HEAD\r\n") != NULL, statuses[i] == 405);
     }
 }
 
@@ -241,7 +239,7 @@ main(void)
         cmocka_unit_test(http_probe_status_byte_by_byte_waits_for_the_end),
         cmocka_unit_test(http_probe_status_behind_a_proxy_header),
         cmocka_unit_test(http_probe_status_refuses_noise_at_its_first_byte),
-        cmocka_unit_test(http_probe_status_of_a_head_that_does_not_end_is_431),
+        cmocka_unit_test(http_probe_status_of_a_head_that_does_not_end_is_400),
         cmocka_unit_test(http_probe_status_of_random_bytes),
         cmocka_unit_test(http_probe_answer_is_whole),
         cmocka_unit_test(http_probe_answer_to_head_has_no_content),

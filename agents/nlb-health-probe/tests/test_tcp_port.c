@@ -1,23 +1,14 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
+#include "tests/fake_program.h"
 #include "tests/harness.h"
 
-#include "../tcp_port.h"
-#include "base/error.h"
+#include "listeners.h"
 
-#include <arpa/inet.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
 
-#define WAIT_MS  20000
-#define SHORT_MS 50
-#define PATH     "/health"
-#define OK_TEXT  "HTTP/1.1 200 OK\r\nConnection: close\r\n\r\n"
-
-static struct deadline
-in(uint64_t ms)
-{
-    return deadline_in(&clock_system, NULL, ms, -1);
-}
+#define PATH    "/health"
+#define OK_TEXT "HTTP/1.1 200 OK\r\nConnection: close\r\n\r\n"
 
 static struct tcp_port
 port_of(const char *address)
@@ -26,23 +17,6 @@ port_of(const char *address)
 
     assert_true(address == NULL || addr_parse(address, &t.address));
     return t;
-}
-
-/* Listen on a port that the kernel chooses, and store it in *t. */
-static int
-listen_somewhere(struct tcp_port *t)
-{
-    struct sockaddr_in6 local;
-    socklen_t len = sizeof(local);
-    struct err e = {0};
-    int fd = -1;
-
-    if (tcp_port_listen(t, &fd, &e) < 0) {
-        fail_msg("%s", e.text);
-    }
-    assert_int_equal(getsockname(fd, (struct sockaddr *)&local, &len), 0);
-    t->port = ntohs(local.sin6_port); /* at the same offset for IPv4 and IPv6 */
-    return fd;
 }
 
 /* Answer one connection from a child process. NULL: close it without an answer. */
@@ -140,6 +114,21 @@ tcp_port_listen_in_use_says_by_whom(void **state)
     }
 }
 
+static void
+tcp_port_listen_in_use_without_ss_says_how_to_find_out(void **state)
+{
+    struct tcp_port t = loopback();
+    OCF_CLOSE int fd = listen_somewhere(&t);
+    struct err e = {0};
+    int second = -1;
+
+    (void)state;
+    fake_program("ss", "exit 127");
+    assert_int_equal(tcp_port_listen(&t, &second, &e), -ERR_SYSTEM);
+    assert_non_null(strstr(e.text, "Address already in use"));
+    assert_string_equal(e.advice, "find the process with ss -ltnp");
+}
+
 /* 0.0.0.0 and :: can be open at the same time. */
 static void
 tcp_port_listen_on_both_families_by_name(void **state)
@@ -179,14 +168,13 @@ tcp_port_text_forms(void **state)
         const char *text;
     } cases[] = {
         {NULL, "*:80"}, {"10.0.2.10", "10.0.2.10:80"}, {"2001:db8::1", "[2001:db8::1]:80"}};
-    char text[TCP_PORT_TEXT_MAX];
 
     (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         struct tcp_port t = port_of(cases[i].address);
 
         t.port = 80;
-        assert_string_equal(tcp_port_text(&t, text), cases[i].text);
+        assert_string_equal(TCP_PORT_TEXT(&t), cases[i].text);
     }
 }
 
@@ -197,6 +185,8 @@ main(void)
         cmocka_unit_test(tcp_port_check_of_an_answer),
         cmocka_unit_test(tcp_port_check_of_a_process_that_hangs_is_no_answer),
         cmocka_unit_test(tcp_port_listen_in_use_says_by_whom),
+        cmocka_unit_test_setup_teardown(tcp_port_listen_in_use_without_ss_says_how_to_find_out,
+                                        fake_program_setup, fake_program_teardown),
         cmocka_unit_test(tcp_port_listen_on_both_families_by_name),
         cmocka_unit_test(tcp_port_listen_on_an_address_of_another_host),
         cmocka_unit_test(tcp_port_text_forms),

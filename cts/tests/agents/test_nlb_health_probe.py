@@ -48,6 +48,7 @@ FLOOD_S = 600
 IDLE, SLOW, NOISY = 10000, 1000, 50
 SLOW_BYTES = 6 * SLOW
 NOBODY = 65534
+WITHOUT_PTRACE = ("setpriv", "--bounding-set", "-sys_ptrace")
 ROLE = "ocf-aws-node"
 
 pytestmark = pytest.mark.usefixtures("probe")
@@ -195,7 +196,7 @@ def test_listener_inherits_nothing_from_the_start(here: Runner) -> None:
     assert status_of(process, "SigBlk") == "0" * 16
     assert os.getsid(process.pid) == process.pid
     targets = [os.readlink(link) for link in (directory / "fd").iterdir()]
-    known = re.compile(r"/dev/null|socket:.*|.*\.lock|anon_inode:\[eventpoll\]|pipe:.*")
+    known = re.compile(r"/dev/null|socket:.*|anon_inode:\[eventpoll\]|pipe:.*")
     assert [target for target in targets if not known.fullmatch(target)] == []
     assert sum(target.startswith("socket:") for target in targets) == 2, "control and port"
 
@@ -224,9 +225,9 @@ def test_listens_only_on_the_given_addresses(probe: Runner, machines: Lab, bind:
         ("/health?from=nlb", [], "200"),
         ("/healthy", [], "404"),
         ("/", [], "404"),
-        ("/health", ["-X", "DELETE"], "405"),
-        ("/health", ["-d", "x=1"], "405"),
-        ("/health", ["-H", "X: " + "x" * 3000], "431"),
+        ("/health", ["-X", "DELETE"], "400"),
+        ("/health", ["-d", "x=1"], "400"),
+        ("/health", ["-H", "X: " + "x" * 3000], "400"),
     ],
 )
 def test_http(web: Runner, machines: Lab, path: str, options: list[str], status: str) -> None:
@@ -286,11 +287,10 @@ def test_preflight_of_a_free_port_and_of_one_in_use_by_itself(here: Runner) -> N
 
 
 def test_state_directory_of_another_user(probe: Runner, machines: Lab) -> None:
+    """The agent does not use the directory, and does not need it."""
     machines.exec("n1", "install", "-d", "-m", "777", f"{RSCTMP}/ocf-aws")
-    started = probe.start("n1")
-    assert started.code == FAILED
-    assert f"{RSCTMP}/ocf-aws" in started.reason
-    assert probe.processes("n1") == []
+    for action in (probe.start, probe.monitor, probe.stop):
+        assert action("n1").code == OK
     machines.exec("n1", "rmdir", f"{RSCTMP}/ocf-aws")
 
 
@@ -330,7 +330,7 @@ def test_stop_ends_a_listener_that_hangs(here: Runner) -> None:
     assert not first.alive
 
 
-# Ways to lose the listener's files: removed by an administrator or by systemd-tmpfiles (which
+# Ways to lose the state directory: removed by an administrator or by systemd-tmpfiles (which
 # spares sockets in use), hidden by a mount, and on a full or read-only file system.
 LOST = {
     "directory removed": f"rm -rf {RSCTMP}/ocf-aws",
@@ -353,8 +353,8 @@ def lost(lab: Lab, way: str) -> Iterator[None]:
 
 
 @pytest.mark.parametrize("way", LOST)
-def test_listener_without_its_files(here: Runner, machines: Lab, way: str) -> None:
-    """Monitor, start, drain and stop work as with the files."""
+def test_listener_without_the_state_directory(here: Runner, machines: Lab, way: str) -> None:
+    """Monitor, start, drain and stop work as usual."""
     process = listener(here)
     with lost(machines, way):
         assert here.probe("n1").code == OK
@@ -366,51 +366,83 @@ def test_listener_without_its_files(here: Runner, machines: Lab, way: str) -> No
         assert here.monitor("n1").code == NOT_RUNNING
 
 
-@pytest.mark.parametrize("action", ["start", "stop"])
-def test_listener_that_hangs_without_its_files(here: Runner, machines: Lab, action: str) -> None:
-    process = listener(here)
-    process.signal(signal.SIGSTOP)
-    with lost(machines, "directory removed"):
-        assert here("n1", action).code == OK
-    assert not process.alive
-    assert is_open(machines) == (action == "start")
+def test_without_permission_to_inspect_processes(here: Runner) -> None:
+    """Containers lack this capability."""
+    for action in ("monitor", "stop"):
+        assert here.end(here.begin("n1", action, wrapper=WITHOUT_PTRACE)).code == OK
+    assert here.processes("n1") == []
 
 
-def test_lost_listener_without_permission_to_inspect_it(here: Runner, machines: Lab) -> None:
-    """Containers lack the capability to identify the process, so the stop must fail."""
-    process = listener(here)
-    without = ("setpriv", "--bounding-set", "-sys_ptrace")
-    assert here.end(here.begin("n1", "monitor", wrapper=without)).code == OK
-    with lost(machines, "directory removed"):
-        stopped = here.end(here.begin("n1", "stop", wrapper=without))
-        assert stopped.code == FAILED
-        assert "CAP_SYS_PTRACE" in stopped.reason
-        assert process.alive
-        other = here.end(here.begin("n1", "stop", wrapper=without, instance="other"))
-        assert other.code == OK
+def test_listener_of_another_network_namespace_does_not_count(here: Runner) -> None:
+    """A container may have a resource of the same name."""
+    for action, code in [("monitor", NOT_RUNNING), ("stop", OK)]:
+        assert here.end(here.begin("n1", action, wrapper=("unshare", "--net"))).code == code
+    assert here.monitor("n1").code == OK
 
 
-def lock_files(lab: Lab) -> list[str]:
-    return lab.exec("n1", "find", f"{RSCTMP}/ocf-aws", "-name", "*.lock").stdout.split()
+def as_user(uid: int) -> list[str]:
+    """Return the prefix of a command for another user. The command ends with its parent."""
+    return ["setpriv", f"--reuid={uid}", f"--regid={uid}", "--clear-groups", "--pdeathsig=KILL"]
 
 
-@pytest.mark.parametrize("listener_is", ["alive", "dead"])
-def test_pid_of_another_process_is_never_signalled(
-    here: Runner, machines: Lab, listener_is: str
+@pytest.mark.parametrize(("uid", "wrapper"), [(NOBODY, ()), (NOBODY - 1, WITHOUT_PTRACE)])
+def test_process_with_the_arguments_of_the_listener_is_never_signalled(
+    probe: Runner, machines: Lab, uid: int, wrapper: tuple[str, ...]
 ) -> None:
-    first = listener(here)
-    with running(machines, "n1", "sh", "-c", "echo $$; exec sleep 600", stdout=-1, text=True) as it:
-        other = it.stdout.readline().strip()
-        if listener_is == "dead":
-            first.signal(signal.SIGKILL)
-            until(lambda: not first.alive, WAIT_S, "the listener to end")
-        (file,) = lock_files(machines)
-        machines.exec("n1", "sh", "-c", f"echo {other} > {file}")
-        assert here.monitor("n1").code == (OK if listener_is == "alive" else NOT_RUNNING)
-        assert here.stop("n1").code == OK
-        assert not first.alive
-        machines.exec("n1", "kill", "-0", other)
-        assert it.poll() is None
+    argv = [*as_user(uid), "bash", "-c", "exec -a probe-listener yes vip"]
+    with running(machines, "n1", *argv, stdout=-1) as other:
+        assert other.stdout.readline() == b"vip\n"
+        for action, code in [("monitor", NOT_RUNNING), ("stop", OK)]:
+            assert probe.end(probe.begin("n1", action, wrapper=wrapper)).code == code
+        assert other.poll() is None
+
+
+# Begins each program below, which uses the name of the listener's control socket.
+CONTROL = """
+import hashlib, signal, socket, sys
+name = "\\0ocf-aws/" + hashlib.sha256(b"listener nlb-health-probe vip").hexdigest()
+control = socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET)
+"""
+
+TAKE_NAME = f"""{CONTROL}
+control.bind(name)
+control.listen(0)
+if sys.argv[1] == "full":
+    socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET).connect(name)
+print("taken", flush=True)
+signal.pause()
+"""
+
+
+@pytest.mark.parametrize("queue", ["empty", "full"])
+def test_name_taken_by_another_user(probe: Runner, machines: Lab, queue: str) -> None:
+    """The process is not mistaken for the listener, gets no signal, and makes no stop fail."""
+    argv = [*as_user(NOBODY), sys.executable, "-c", TAKE_NAME, queue]
+    with running(machines, "n1", *argv, stdout=-1) as other:
+        assert other.stdout.readline() == b"taken\n"
+        assert probe.monitor("n1").code == NOT_RUNNING
+        started = probe.start("n1")
+        assert started.code == FAILED
+        assert "the listener's socket: Address already in use; see ss -xap" in started.reason
+        assert probe.stop("n1").code == OK
+        assert other.poll() is None
+    until(lambda: probe.start("n1").code == OK, WAIT_S, "the name to be free")
+
+
+DRAIN = f"""{CONTROL}
+control.connect(name)
+control.send((0x70726231).to_bytes(4, sys.byteorder) + (2).to_bytes(4, sys.byteorder))
+print(len(control.recv(1024)))
+"""
+
+
+def test_other_users_cannot_drain(here: Runner, machines: Lab) -> None:
+    refused = machines.exec("n1", *as_user(NOBODY), sys.executable, "-c", DRAIN, check=False)
+    # The connection was closed before or after the request.
+    assert refused.stdout == "0\n" or re.search("BrokenPipe|ConnectionReset", refused.stderr)
+    assert here.monitor("n1").code == OK
+    assert int(machines.exec("n1", sys.executable, "-c", DRAIN).stdout) > 0
+    assert here.monitor("n1").code == FAILED
 
 
 def test_stop_cleans_up_after_a_killed_start(probe: Runner, machines: Lab) -> None:
@@ -479,40 +511,19 @@ def test_listener_killed_before_it_serves(probe: Runner, machines: Lab) -> None:
         assert probe.stop("n1").code == OK
 
 
-@pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGINT])
-def test_start_ended_by_a_signal_leaves_no_listener(
-    probe: Runner, machines: Lab, number: signal.Signals
-) -> None:
-    with running(machines, "n1", sys.executable, "-c", HOLD_LOCK, RSCTMP, stdout=-1) as holder:
-        assert holder.stdout.readline() == b"held\n"
-        begun = probe.begin("n1", "start")
-        until(lambda: begun.takes(number), BEGIN_TIMEOUT_S, "the start to take signals")
-        begun.signal(number)
-        assert probe.end(begun).code == FAILED
-        assert probe.processes("n1") == []
-
-
-# Holds the first byte of the listener's lock, like a start that is in progress.
-HOLD_LOCK = """
-import fcntl, hashlib, os, signal, struct, sys
-os.makedirs(sys.argv[1] + "/ocf-aws", 0o700, exist_ok=True)
-name = hashlib.sha256(b"listener nlb-health-probe vip").hexdigest() + ".lock"
-fd = os.open(f"{sys.argv[1]}/ocf-aws/{name}", os.O_RDWR | os.O_CREAT, 0o600)
-fcntl.fcntl(fd, fcntl.F_OFD_SETLK, struct.pack("hhqqi", fcntl.F_WRLCK, 0, 0, 1, 0))
-print("held", flush=True)
-signal.pause()
-"""
-
-
-def test_lock_held_by_unknown_process_fails(probe: Runner, machines: Lab) -> None:
-    with running(machines, "n1", sys.executable, "-c", HOLD_LOCK, RSCTMP, stdout=-1) as holder:
-        assert holder.stdout.readline() == b"held\n"
-        assert probe.monitor("n1").code == DEGRADED
-        for action in (probe.probe, probe.start, probe.stop):
-            done = action("n1", timeout_ms=SHORT_MS)
-            assert done.code == FAILED
-            assert ".lock is locked" in done.stderr
-        assert holder.poll() is None
+@pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGINT, signal.SIGKILL])
+def test_start_ended_by_a_signal_leaves_no_listener(probe: Runner, number: signal.Signals) -> None:
+    """The listener does not listen on its control socket yet, so no later action could find it."""
+    # Only the listener makes this call. strace lets it end after the delay.
+    delay = ("-e", "inject=getppid:delay_enter=5000000")
+    start = probe.begin("n1", "start", wrapper=(*STRACE, *delay), environment=ENVIRONMENT)
+    until(lambda: len(probe.processes("n1")) == 2, BEGIN_TIMEOUT_S, "the listener to begin")
+    processes = probe.processes("n1")
+    pids = [str(process.pid) for process in processes]
+    (agent,) = (process for process in processes if status_of(process, "PPid") not in pids)
+    agent.signal(number)
+    assert probe.end(start, check=False).code == FAILED or number == signal.SIGKILL
+    until(lambda: probe.processes("n1") == [], WAIT_S, "the listener to end")
 
 
 # --- drain ---------------------------------------------------------------------------------

@@ -14,7 +14,7 @@ import pytest
 from faults.agents import ACTIVE, AGENTS, Agent
 from harness import all_agents_cluster, release
 from harness.agent_metadata import HERE, REQUIRED, WITHOUT_POLICY
-from harness.agent_runner import BUILD, INSTALLED, Runner
+from harness.agent_runner import BUILD, INSTALLED, RSCTMP, Runner
 from harness.ec2 import Ec2
 from harness.lab_names import lab_name
 from harness.ocf import DEGRADED, FAILED, NOT_RUNNING, OK, SHORT_MS
@@ -145,6 +145,31 @@ def test_resource_of_the_release_keeps_running(running: tuple[Agent, Runner, int
         assert runner.stop(ACTIVE, timeout_ms=SHORT_MS).code == OK
         assert runner.processes(ACTIVE) == []
         assert runner.probe(ACTIVE, timeout_ms=SHORT_MS).code == NOT_RUNNING
+
+
+@pytest.mark.parametrize("commit", RELEASES, ids=short)
+@pytest.mark.parametrize("removed", ["nothing", "*.lock", "*"])
+@pytest.mark.parametrize("ptrace", ["+sys_ptrace", "-sys_ptrace"])
+def test_listener_of_the_release_is_found_even_without_its_files(
+    labs: Callable[[str], Lab], agents: Path, commit: str, removed: str, ptrace: str
+) -> None:
+    """If the agent took it for stopped, two nodes would answer health checks."""
+    install(release.agents(release.build(commit) / "build"), agents)
+    lab = labs(AGENTS[0].scenario)
+    runner = Runner(lab, "nlb-health-probe", drain="1s", **REQUIRED["nlb-health-probe"])
+    runner.clean()
+    assert runner.start(ACTIVE).code == OK
+    (listener,) = runner.processes(ACTIVE)
+    install(present(), agents)
+    lab.exec(ACTIVE, "sh", "-c", f"rm -f {RSCTMP}/ocf-aws/{removed}")
+    wrapper = ("setpriv", "--bounding-set", ptrace)
+    for action in ("monitor", "start"):
+        assert runner(ACTIVE, action, wrapper=wrapper).code == OK
+    assert runner.processes(ACTIVE) == [listener]
+    stopped = runner(ACTIVE, "stop", wrapper=wrapper)
+    assert (stopped.code, runner.processes(ACTIVE)) == (OK, [])
+    # Only the file of its socket lets the agent drain the listener.
+    assert stopped.stderr.startswith("WARNING: not drained") == (removed == "*")
 
 
 @contextlib.contextmanager
