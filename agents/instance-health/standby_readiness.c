@@ -46,7 +46,7 @@ query_cib(const char *xpath, const char *option, struct deadline d, struct buf *
 {
     const char *const argv[] = {"cibadmin", "--query", "--xpath", xpath, option, NULL};
     struct err e = {0};
-    int rc = program_run((char *const *)argv, NULL, d, ret, &e);
+    int rc = program_run(argv, NULL, d, ret, &e);
 
     if (rc != 0) {
         log_info("cibadmin finds nothing: %s", rc < 0 ? e.text : buf_str(ret));
@@ -91,7 +91,7 @@ validate(const char *resource, struct deadline d, struct buf *output, struct err
     for (size_t i = 0; i < ARRAY_LEN(added); i++) {
         ARRAY_PUSH(&environment, &n, &added[i]);
     }
-    rc = program_run((char *const *)argv, (char *const *)environment, d, output, e);
+    rc = program_run(argv, environment, d, output, e);
     return rc >= OWN_EXIT_CODES ? err_set(e, ERR_SYSTEM, "crm_resource returned %d", rc) : rc;
 }
 

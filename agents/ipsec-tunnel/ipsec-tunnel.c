@@ -152,8 +152,8 @@ answers_ping(const struct addr *target, const struct addr *source, struct deadli
     const char *const from[] = {"ping", "-nqc3",           "-i0.3",           "-W1",
                                 "-I",   ADDR_TEXT(source), ADDR_TEXT(target), NULL};
     struct err why = {0};
-    int rc = program_run((char *const *)(source->family == 0 ? plain : from), NULL,
-                         deadline_cap(d, LOOK_MS), NULL, &why);
+    int rc =
+        program_run(source->family == 0 ? plain : from, NULL, deadline_cap(d, LOOK_MS), NULL, &why);
 
     return rc == -ERR_CANCELLED ? err_of(e, rc) : rc == 0;
 }

@@ -36,7 +36,7 @@ find_reason(const char *output)
 static int
 run_command(const char *const argv[], struct deadline d, struct buf *output, struct err *e)
 {
-    int rc = program_run((char *const *)argv, NULL, d, output, e);
+    int rc = program_run(argv, NULL, d, output, e);
     const char *reason = NULL;
 
     if (rc <= 0) {

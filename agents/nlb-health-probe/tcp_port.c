@@ -54,8 +54,7 @@ report_in_use(const struct tcp_port *t, struct err *e)
     char pid[16];
 
     (void)snprintf(filter, sizeof(filter), "sport = :%u", t->port);
-    if (program_run((char *const *)argv, NULL, deadline_in(&clock_system, NULL, SS_MS, -1), &output,
-                    e) == 0 &&
+    if (program_run(argv, NULL, deadline_in(&clock_system, NULL, SS_MS, -1), &output, e) == 0 &&
         sscanf(buf_str(&output), "%*[^\"]\"%15[^\"]\",pid=%15[0-9]", name, pid) == 2) {
         return err_set(e, ERR_SYSTEM, "cannot listen on %s: %s, by %s (pid %s)", TCP_PORT_TEXT(t),
                        strerror(EADDRINUSE), name, pid);

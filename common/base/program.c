@@ -13,7 +13,7 @@
 
 /* Start a program. Its output goes to `output_fd`; -1: to /dev/null. Returns 0 or an errno. */
 static int
-spawn(char *const argv[], char *const environment[], int output_fd, pid_t *ret)
+spawn(const char *const argv[], const char *const environment[], int output_fd, pid_t *ret)
 {
     posix_spawn_file_actions_t files;
     posix_spawnattr_t attributes;
@@ -34,8 +34,9 @@ spawn(char *const argv[], char *const environment[], int output_fd, pid_t *ret)
         posix_spawn_file_actions_adddup2(&files, STDOUT_FILENO, STDERR_FILENO) != 0) {
         no_memory();
     }
-    error = posix_spawnp(ret, argv[0], &files, &attributes, argv,
-                         environment == NULL ? environ : environment);
+    /* posix_spawnp() changes no string, although its prototype allows that. */
+    error = posix_spawnp(ret, argv[0], &files, &attributes, (char *const *)argv,
+                         environment == NULL ? environ : (char *const *)environment);
     (void)posix_spawnattr_destroy(&attributes);
     (void)posix_spawn_file_actions_destroy(&files);
     return error;
@@ -64,8 +65,8 @@ wait_for(pid_t pid, int output_fd, struct deadline d, struct buf *output, int *r
 }
 
 int
-program_run(char *const argv[], char *const environment[], struct deadline d, struct buf *output,
-            struct err *e)
+program_run(const char *const argv[], const char *const environment[], struct deadline d,
+            struct buf *output, struct err *e)
 {
     int pipe_fds[2] = {-1, -1};
     int error = output != NULL && pipe2(pipe_fds, O_CLOEXEC) < 0 ? errno : 0;

@@ -20,7 +20,7 @@
  * \return the exit code; -ERR_SYSTEM if the program cannot be run or was ended by a signal;
  *         -ERR_TIMEOUT; -ERR_CANCELLED
  */
-int program_run(char *const argv[], char *const environment[], struct deadline d,
+int program_run(const char *const argv[], const char *const environment[], struct deadline d,
                 struct buf *output, struct err *e) OCF_MUST_CHECK;
 
 #endif

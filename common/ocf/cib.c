@@ -10,7 +10,7 @@
 int
 cib_ask(const char *const argv[], struct deadline d, struct buf *output, struct err *e)
 {
-    int rc = program_run((char *const *)argv, NULL, deadline_cap(d, CIB_LIMIT_MS), output, e);
+    int rc = program_run(argv, NULL, deadline_cap(d, CIB_LIMIT_MS), output, e);
 
     return rc > 0 ? err_set(e, ERR_SYSTEM, "%s finds no cluster (exit code %d)", argv[0], rc) : rc;
 }

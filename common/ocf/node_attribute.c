@@ -50,20 +50,19 @@ node_attribute_set(const char *name, const char *value, struct err *e)
 
     /* The scheduler and crm_mon use the value in the CIB. */
     if (value != NULL) {
-        is_absent = program_run((char *const *)query, NULL, deadline_cap(c.deadline, QUERY_MS),
-                                &shown, NULL) != 0;
+        is_absent = program_run(query, NULL, deadline_cap(c.deadline, QUERY_MS), &shown, NULL) != 0;
         if (!is_absent && strcspn(buf_str(&shown), "\n") == strlen(c.value) &&
             strncmp(buf_str(&shown), c.value, strlen(c.value)) == 0) {
             return 0;
         }
     }
-    rc = program_run((char *const *)update, NULL, c.deadline, NULL, e);
+    rc = program_run(update, NULL, c.deadline, NULL, e);
     /*
      * When pacemaker-controld crashes, the attributes of the node are removed from the CIB, but
      * pacemaker-attrd still has them. It would ignore an update with the value that it has.
      */
     if (rc == 0 && is_absent) {
-        rc = program_run((char *const *)refresh, NULL, c.deadline, NULL, e);
+        rc = program_run(refresh, NULL, c.deadline, NULL, e);
     }
     if (rc > 0) {
         return err_set(e, ERR_SYSTEM,
@@ -88,7 +87,7 @@ node_attribute_delete(const char *node, const char *name)
     const struct change c = change_of(node, name, NULL);
     const char *const argv[] = {"attrd_updater", c.node, c.name, c.action, NULL};
     struct err e = {0};
-    int rc = program_run((char *const *)argv, NULL, c.deadline, NULL, &e);
+    int rc = program_run(argv, NULL, c.deadline, NULL, &e);
 
     if (rc > 0) {
         log_info("attrd_updater cannot delete %s of %s (exit code %d)", name, node, rc);
@@ -103,7 +102,7 @@ node_attribute_set_permanent(const char *node, const char *name, const char *val
     const struct change c = change_of(node, name, value);
     const char *const argv[] = {"crm_attribute", c.node,   "--lifetime=forever",
                                 c.name,          c.action, NULL};
-    int rc = program_run((char *const *)argv, NULL, c.deadline, NULL, e);
+    int rc = program_run(argv, NULL, c.deadline, NULL, e);
 
     if (rc > 0) {
         return err_set(e, ERR_SYSTEM, "crm_attribute cannot set %s of %s (exit code %d)", name,

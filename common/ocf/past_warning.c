@@ -55,7 +55,7 @@ remove_failure(const struct ocf_ctx *ctx, const char *interval)
                    "<lrm_rsc_op id=\"%s_last_failure_0\" op-digest=\"0\" call-id=\"1\" "
                    "last-rc-change=\"%lld\"/>",
                    ctx->instance, (long long)deadline_wall_s(ctx->deadline));
-    rc = program_run((char *const *)argv, NULL, deadline_cap(ctx->deadline, LIMIT_MS), NULL, &e);
+    rc = program_run(argv, NULL, deadline_cap(ctx->deadline, LIMIT_MS), NULL, &e);
     if (rc != 0 && rc != NO_MATCH) {
         log_debug("degraded result not removed: %s (%d)", e.text, rc);
     }

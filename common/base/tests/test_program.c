@@ -6,12 +6,8 @@
 static int
 run_shell(const char *script, uint64_t limit_ms, struct buf *output, struct err *e)
 {
-    char shell[] = "sh";
-    char option[] = "-c";
-    char text[256];
-    char *const argv[] = {shell, option, text, NULL};
+    const char *const argv[] = {"sh", "-c", script, NULL};
 
-    (void)snprintf(text, sizeof(text), "%s", script);
     return program_run(argv, NULL, deadline_in(&clock_system, NULL, limit_ms, -1), output, e);
 }
 
@@ -53,8 +49,7 @@ program_run_kills_at_the_deadline(void **state)
 static void
 program_run_reports_what_failed(void **state)
 {
-    char missing[] = "no-such-program";
-    char *const argv[] = {missing, NULL};
+    const char *const argv[] = {"no-such-program", NULL};
     struct err e = {0};
 
     (void)state;
