@@ -1,14 +1,10 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """The lab's AWS with botocore as its client, on loopback and without privileges."""
 
-from __future__ import annotations
-
 import copy
 import functools
-import http.client
 import json
 import operator
-import os
 import re
 import subprocess
 import sys
@@ -21,87 +17,68 @@ from typing import Any
 from urllib.parse import urlsplit
 
 import botocore.exceptions
-import botocore.session
 import pytest
-from botocore.auth import SigV4Auth
 from botocore.awsrequest import AWSRequest
 from botocore.credentials import Credentials, InstanceMetadataProvider
 from botocore.utils import InstanceMetadataFetcher
-from harness.aws_daemon import EC2_HOST, REGION, VIP, Aws, allow, refused, running, sending_from
+from harness import aws_daemon
+from harness.aws_daemon import (
+    ACCOUNT,
+    REGION,
+    ROLE,
+    VIP,
+    Aws,
+    allow,
+    error_of,
+    refusal,
+    refused,
+    where,
+)
 from lab.aws import policy
 from lab.aws.client import ControlError
+from lab.aws.cloud import Cloud
+from lab.aws.endpoints import resolve
+from lab.aws.power import Power
 from lab.aws.quotas import group_of, uses
 from lab.aws.request_log import rounds
-from lab.state import REPOSITORY, until
+from lab.aws.seed import Seeder
+from lab.aws.settings import Settings
+from lab.state import until
 
 OTHER_REGION = "us-west-2"
-ROLE = "ocf-aws-node"
 VIP6 = "2001:db8:1::10/128"
+ROLES = f"arn:aws:iam::{ACCOUNT}:role"
+IMAGE = {"ImageId": "ami-0123456789abcdef0", "MinCount": 1, "MaxCount": 1}
 
 
-def _vpc(prefix: str, cidr6: str | None, routes: dict[str, str]) -> dict[str, Any]:
-    subnet6 = cidr6.replace("::/56", ":2::/64") if cidr6 else None
-    return {
-        "cidr": f"{prefix}.0.0/16",
-        "cidr6": cidr6,
-        "subnets": {
-            "a": {"cidr": f"{prefix}.2.0/24", "az": "ap-northeast-1a", "cidr6": subnet6},
-            "c": {"cidr": f"{prefix}.4.0/24", "az": "ap-northeast-1c", "cidr6": None},
-        },
-        "route_tables": {
-            "private-a": {"subnets": ["a"], "routes": routes},
-            "private-c": {"subnets": ["c"], "routes": routes},
-            "public": {"subnets": [], "routes": {"0.0.0.0/0": "igw"}},
-        },
-    }
+def _vpc(prefix: str, routes: dict[str, str], **more: str) -> dict[str, Any]:
+    tables = {f"private-{zone}": {"subnets": [zone], "routes": routes} for zone in "ac"}
+    tables["public"] = {"subnets": [], "routes": {"0.0.0.0/0": "igw"}}
+    return aws_daemon.vpc(prefix, route_tables=tables, **more)
 
 
-def _machine(vpc: str, subnet: str, ip: str, **more: Any) -> dict[str, Any]:
-    return {"region": REGION, "vpc": vpc, "subnet": subnet, "ip": ip, "ip6": None, **more}
-
-
+_node = functools.partial(aws_daemon.machine, source_dest_check=False, role=ROLE)
 # The VPC is in 127.0.0.0/8, so that a test can connect from a node's own address.
+_MAIN = _vpc("127.10", {VIP: "n1", VIP6: "n1"}, cidr6="2001:db8:100::/56")
 LAB = {
     "name": "pytest",
     "api_net": "198.18.0.0/24",
     "regions": {
-        REGION: {
-            "vpcs": {
-                "main": _vpc("127.10", "2001:db8:100::/56", {VIP: "n1", VIP6: "n1"}),
-                "other": _vpc("127.20", None, {}),
-            }
-        },
-        OTHER_REGION: {"vpcs": {"main": _vpc("127.30", None, {})}},
+        REGION: {"vpcs": {"main": _MAIN, "other": _vpc("127.20", {})}},
+        OTHER_REGION: {"vpcs": {"main": _vpc("127.30", {}, region=OTHER_REGION)}},
     },
     "nodes": {
-        "n1": _machine(
-            "main",
-            "a",
-            "127.10.2.10",
-            ip6="2001:db8:100:2::10",
-            source_dest_check=False,
-            role=ROLE,
-        ),
-        "n2": _machine(
-            "main",
-            "c",
-            "127.10.4.10",
-            source_dest_check=False,
-            role=ROLE,
-            extra_enis=[{"subnet": "a", "ip": "127.10.2.20"}],
-        ),
-        "stranger": _machine("other", "a", "127.20.2.10"),
+        "n1": _node("a", "127.10.2.10", ip6="2001:db8:100:2::10"),
+        "n2": _node("c", "127.10.4.10", extra_enis=[{"subnet": "a", "ip": "127.10.2.20"}]),
+        "stranger": aws_daemon.machine("a", "127.20.2.10", vpc="other"),
     },
-    "clients": {"client": _machine("main", "a", "127.10.2.100")},
+    "clients": {"client": aws_daemon.machine("a", "127.10.2.100")},
 }
-for _vpc_of_other_region in LAB["regions"][OTHER_REGION]["vpcs"].values():
-    for _subnet in _vpc_of_other_region["subnets"].values():
-        _subnet["az"] = "us-west-2a"
 
 
 @pytest.fixture(scope="module")
 def daemon(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Aws]:
-    with running(tmp_path_factory.mktemp("aws"), LAB) as aws:
+    with aws_daemon.running(tmp_path_factory.mktemp("aws"), LAB) as aws:
         # These tests are about the endpoints; the agents' permissions have their own tests.
         routes = ("ec2:ReplaceRoute", "ec2:CreateRoute", "ec2:ModifyNetworkInterfaceAttribute")
         machines = ("ec2:StartInstances", "ec2:StopInstances", "ec2:RebootInstances")
@@ -114,25 +91,10 @@ def aws(daemon: Aws) -> Iterator[Aws]:
     """The daemon with its initial routes, no faults and an empty request log."""
     yield daemon
     daemon.control.clear_faults()
-    daemon.control.settings(
-        read_delay_s=0,
-        clock_offset_s=0,
-        quotas=True,
-        latency_ms=0,
-        page_token_s=3600,
-        terminated_s=3600,
-    )
+    daemon.control.settings(read_delay_s=0, clock_offset_s=0, quotas=True, latency_ms=0)
+    daemon.control.settings(page_token_s=3600, terminated_s=3600)
     for table in ("private-a", "private-c"):
-        for destination, route in daemon.routes(daemon.table(table)).items():
-            if destination == VIP and route.get("NetworkInterfaceId") != daemon.eni("n1"):
-                daemon.control.aws(
-                    REGION,
-                    "ec2",
-                    "ReplaceRoute",
-                    RouteTableId=daemon.table(table),
-                    DestinationCidrBlock=VIP,
-                    NetworkInterfaceId=daemon.eni("n1"),
-                )
+        daemon.call("ReplaceRoute", **route_to(daemon, "n1", table))
     daemon.control.clear_requests()
 
 
@@ -141,264 +103,204 @@ def ec2(daemon: Aws) -> Any:
     return daemon.client()
 
 
+@pytest.fixture(scope="module")
+def administrator(daemon: Aws) -> Credentials:
+    """The keys of a user with all permissions."""
+    daemon.call("iam:CreateUser", UserName="admin")
+    document = json.dumps(allow("*"))
+    daemon.call("iam:PutUserPolicy", UserName="admin", PolicyName="all", PolicyDocument=document)
+    key = daemon.call("iam:CreateAccessKey", UserName="admin")["AccessKey"]
+    return Credentials(key["AccessKeyId"], key["SecretAccessKey"])
+
+
+def route_to(aws: Aws, node: str, table: str = "private-a", cidr: str = VIP) -> dict[str, str]:
+    """Return the parameters of a call that writes a route."""
+    family = "DestinationIpv6CidrBlock" if ":" in cidr else "DestinationCidrBlock"
+    return {"RouteTableId": aws.table(table), family: cidr, "NetworkInterfaceId": aws.eni(node)}
+
+
+def target(aws: Aws, destination: str = VIP) -> str:
+    """Return the interface that the route in private-a really leads to."""
+    return aws.routes(aws.table("private-a"))[destination]["NetworkInterfaceId"]
+
+
+def seen_target(aws: Aws, ec2: Any) -> str:
+    """Return the interface that a client reads in the route in private-a."""
+    (table,) = ec2.describe_route_tables(RouteTableIds=[aws.table("private-a")])["RouteTables"]
+    return aws_daemon.by_destination(table)[VIP]["NetworkInterfaceId"]
+
+
+def described(ec2: Any, instance: str) -> dict[str, Any]:
+    return ec2.describe_instances(InstanceIds=[instance])["Reservations"][0]["Instances"][0]
+
+
 # Calls and answers.
 
 
 def test_credentials_from_imds_are_accepted(aws: Aws) -> None:
-    fetcher = InstanceMetadataFetcher(
-        base_url=aws.topology["standalone"]["imds"]["n1"] + "/", user_agent="test", timeout=5
-    )
+    fetcher = InstanceMetadataFetcher(base_url=aws.urls["imds"]["n1"] + "/", timeout=5)
     credentials = InstanceMetadataProvider(fetcher).load()
     identity = aws.client("sts", credentials=credentials).get_caller_identity()
-    assert identity["Account"] == "123456789012"
+    assert identity["Account"] == ACCOUNT
     assert identity["Arn"].endswith(f":assumed-role/{ROLE}/{aws.instance('n1')}")
 
 
 def test_replace_route_moves_the_route_and_is_recorded(aws: Aws, ec2: Any) -> None:
     table = aws.table("private-a")
-    answer = aws.replace(ec2, "n2")
-    assert re.fullmatch(
-        r"[0-9a-f-]{36}", answer["ResponseMetadata"]["HTTPHeaders"]["x-amzn-requestid"]
-    )
-    assert "date" in answer["ResponseMetadata"]["HTTPHeaders"]
+    headers = ec2.replace_route(**route_to(aws, "n2"))["ResponseMetadata"]["HTTPHeaders"]
+    assert re.fullmatch(r"[0-9a-f-]{36}", headers["x-amzn-requestid"])
+    assert "date" in headers
     route = aws.routes(table)[VIP]
     assert route["NetworkInterfaceId"] == aws.eni("n2")
-    assert route["InstanceId"] == aws.instance("n2")
-    assert route["InstanceOwnerId"] == "123456789012"
+    assert (route["InstanceId"], route["InstanceOwnerId"]) == (aws.instance("n2"), ACCOUNT)
     assert (route["State"], route["Origin"]) == ("active", "CreateRoute")
-    last = json.loads((aws.state_dir / "events.jsonl").read_text().splitlines()[-1])
-    assert last["action"] == "ReplaceRoute"
-    assert last["changes"] == [
-        {
-            "what": "route",
-            "region": REGION,
-            "table": "private-a",
-            "table_id": table,
-            "destination": VIP,
-            "old": {"target": aws.eni("n1"), "state": "active"},
-            "new": {"target": aws.eni("n2"), "state": "active"},
-        }
-    ]
+    place = {"region": REGION, "table": "private-a", "table_id": table, "destination": VIP}
+    old, new = ({"target": aws.eni(node), "state": "active"} for node in ("n1", "n2"))
+    assert aws.last_event()["action"] == "ReplaceRoute"
+    assert aws.last_event()["changes"] == [{"what": "route", **place, "old": old, "new": new}]
 
 
 def test_answer_has_one_request_id_the_namespace_and_return(aws: Aws) -> None:
-    status, headers, body = aws.post(
-        {
-            "Action": "ReplaceRoute",
-            "Version": "2016-11-15",
-            "RouteTableId": aws.table("private-a"),
-            "DestinationCidrBlock": VIP,
-            "NetworkInterfaceId": aws.eni("n1"),
-        }
-    )
+    status, headers, body = aws.post("ReplaceRoute", route_to(aws, "n1"))
     assert status == 200
-    text = body.decode()
-    assert 'xmlns="http://ec2.amazonaws.com/doc/2016-11-15/"' in text
-    assert f"<requestId>{headers['x-amzn-RequestId']}</requestId>" in text
-    assert "<return>true</return>" in text
+    assert b'xmlns="http://ec2.amazonaws.com/doc/2016-11-15/"' in body
+    assert f"<requestId>{headers['x-amzn-RequestId']}</requestId>".encode() in body
+    assert b"<return>true</return>" in body
 
 
 def test_error_has_the_shape_of_the_service(aws: Aws) -> None:
-    status, headers, body = aws.post({"Action": "Nonsense", "Version": "2016-11-15"})
+    status, headers, body = aws.post("Nonsense")
     assert status == 400
     assert b"<Response><Errors><Error><Code>InvalidAction</Code>" in body
     assert f"<RequestID>{headers['x-amzn-RequestId']}</RequestID>".encode() in body
-    status, _, body = aws.post(
-        {"Action": "Nonsense", "Version": "2011-06-15"},
-        scope=("sts", REGION),
-        host=f"sts.{REGION}.amazonaws.com",
-    )
+    status, _, body = aws.post("Nonsense", service="sts")
     assert status == 400
     assert b"<ErrorResponse xmlns=" in body and b"<Type>Sender</Type>" in body
 
 
-def _administrator(aws: Aws) -> Credentials:
-    """Create the keys of a user with all permissions."""
-    if aws.administrator is None:
-        aws.control.aws(REGION, "iam", "CreateUser", UserName="admin")
-        aws.control.aws(
-            REGION,
-            "iam",
-            "PutUserPolicy",
-            UserName="admin",
-            PolicyName="all",
-            PolicyDocument=json.dumps(allow("*")),
-        )
-        key = aws.control.aws(REGION, "iam", "CreateAccessKey", UserName="admin")["AccessKey"]
-        aws.administrator = Credentials(key["AccessKeyId"], key["SecretAccessKey"])
-    return aws.administrator
+READS = {"route53": "list_hosted_zones", "elbv2": "describe_target_groups", "iam": "list_roles"}
 
 
-@pytest.mark.parametrize(
-    ("service", "operation"),
-    [
-        ("route53", "list_hosted_zones"),
-        ("elbv2", "describe_target_groups"),
-        ("iam", "list_roles"),
-    ],
-)
-def test_every_service_answers(aws: Aws, service: str, operation: str) -> None:
-    client = aws.client(service, credentials=_administrator(aws))
-    answer = getattr(client, operation)()
+@pytest.mark.parametrize("service", READS)
+def test_every_service_answers(aws: Aws, administrator: Credentials, service: str) -> None:
+    answer = getattr(aws.client(service, credentials=administrator), READS[service])()
     assert answer["ResponseMetadata"]["HTTPStatusCode"] == 200
     with refused("AccessDenied", 403, "no identity-based policy allows"):
-        getattr(aws.client(service), operation)()
+        getattr(aws.client(service), READS[service])()
 
 
 # Differences between moto and EC2.
 
 
 def test_dry_run_changes_nothing(aws: Aws, ec2: Any) -> None:
-    with refused("DryRunOperation", 412):
-        aws.replace(ec2, "n2", DryRun=True)
-    with refused("DryRunOperation", 412):
-        ec2.create_route(
-            RouteTableId=aws.table("private-a"),
-            DestinationCidrBlock="10.1.0.77/32",
-            NetworkInterfaceId=aws.eni("n1"),
-            DryRun=True,
-        )
-    with refused("DryRunOperation", 412):
-        ec2.modify_network_interface_attribute(
-            NetworkInterfaceId=aws.eni("n1"), SourceDestCheck={"Value": True}, DryRun=True
-        )
-    for operation in ("describe_route_tables", "describe_vpcs", "describe_network_interfaces"):
+    check = {"NetworkInterfaceId": aws.eni("n1"), "SourceDestCheck": {"Value": True}}
+    for call, params in (
+        (ec2.replace_route, route_to(aws, "n2")),
+        (ec2.create_route, route_to(aws, "n1", cidr="10.1.0.77/32")),
+        (ec2.modify_network_interface_attribute, check),
+        (ec2.describe_route_tables, {}),
+        (ec2.describe_vpcs, {}),
+        (ec2.describe_network_interfaces, {}),
+    ):
         with refused("DryRunOperation", 412):
-            getattr(ec2, operation)(DryRun=True)
+            call(**params, DryRun=True)
     with refused("UnauthorizedOperation", 403):
         ec2.create_vpc(CidrBlock="10.9.0.0/16", DryRun=True)
-    assert aws.routes(aws.table("private-a"))[VIP]["NetworkInterfaceId"] == aws.eni("n1")
+    assert target(aws) == aws.eni("n1")
 
 
 def test_bad_route_requests_are_refused_and_change_nothing(aws: Aws, ec2: Any) -> None:
-    table, eni = aws.table("private-a"), aws.eni("n1")
-    good = {
-        "RouteTableId": table,
-        "DestinationCidrBlock": VIP,
-        "NetworkInterfaceId": eni,
-    }
-    before = aws.routes(table)
-    cases = [
+    """None removes a parameter."""
+    good, before = route_to(aws, "n1"), aws.routes(aws.table("private-a"))
+    by_instance = {"NetworkInterfaceId": None, "InstanceId": aws.instance("n2")}
+    for code, text, change in (
         ("InvalidParameterValue", "There is no route", {"DestinationCidrBlock": "10.1.0.99/32"}),
         ("InvalidParameterValue", "not a valid CIDR", {"DestinationCidrBlock": "10.1.0.10"}),
         ("InvalidParameterValue", "subnet CIDR", {"DestinationCidrBlock": "127.10.2.77/32"}),
+        ("InvalidParameterValue", "different networks", route_to(aws, "stranger")),
         ("InvalidRouteTableID.NotFound", "does not exist", {"RouteTableId": "rtb-12345678"}),
         ("InvalidRouteTableId.Malformed", "rtb-xyz", {"RouteTableId": "rtb-xyz"}),
         ("InvalidNetworkInterfaceID.NotFound", "", {"NetworkInterfaceId": "eni-12345678"}),
         ("InvalidNetworkInterfaceId.Malformed", "", {"NetworkInterfaceId": "eni-1"}),
         ("InvalidParameterCombination", "", {"GatewayId": "igw-12345678"}),
-        (
-            "InvalidParameterValue",
-            "different networks",
-            {"NetworkInterfaceId": aws.eni("stranger")},
-        ),
-    ]
-    for code, text, change in cases:
+        ("MissingParameter", "", {"NetworkInterfaceId": None}),
+        ("MissingParameter", "", {"DestinationCidrBlock": None}),
+        ("InvalidInstanceID", "multiple interfaces", by_instance),
+    ):
         with refused(code, 400, text):
-            ec2.replace_route(**{**good, **change})
-    for missing in ("NetworkInterfaceId", "DestinationCidrBlock"):
-        with refused("MissingParameter", 400):
-            ec2.replace_route(**{name: good[name] for name in good if name != missing})
-    with refused("InvalidInstanceID", 400, "multiple interfaces"):
-        ec2.replace_route(
-            RouteTableId=table, DestinationCidrBlock=VIP, InstanceId=aws.instance("n2")
-        )
+            ec2.replace_route(**{name: value for name, value in (good | change).items() if value})
     with refused("RouteAlreadyExists", 400):
         ec2.create_route(**good)
-    assert aws.routes(table) == before
+    assert aws.routes(aws.table("private-a")) == before
 
 
 def test_parameters_are_checked_against_the_model(aws: Aws) -> None:
-    base = {"Action": "ReplaceRoute", "Version": "2016-11-15"}
-    cases = {
+    for code, params in {
         "UnknownParameter": {"RouteTableId": "rtb-12345678", "DestinationIPv6CidrBlock": VIP6},
         "MissingParameter": {"DestinationCidrBlock": VIP},
         "InvalidParameterValue": {"RouteTableId": "rtb-12345678", "DryRun": "yes"},
-    }
-    for code, params in cases.items():
-        status, _, body = aws.post({**base, **params})
-        assert (status, f"<Code>{code}</Code>" in body.decode()) == (400, True), body
-    for version in ({}, {"Version": "2001-01-01"}):
-        body = aws.post({"Action": "DescribeVpcs", **version})[2]
-        assert b"<Code>InvalidAction</Code>" in body
+    }.items():
+        assert refusal(aws.post("ReplaceRoute", params)) == (400, code)
+    for version in (None, "2001-01-01"):
+        assert refusal(aws.post("DescribeVpcs", {"Version": version})) == (400, "InvalidAction")
 
 
 def test_ipv6_routes(aws: Aws, ec2: Any) -> None:
-    table = aws.table("private-a")
-    ec2.replace_route(
-        RouteTableId=table, DestinationIpv6CidrBlock=VIP6, NetworkInterfaceId=aws.eni("n2")
-    )
-    assert aws.routes(table)[VIP6]["NetworkInterfaceId"] == aws.eni("n2")
-    spelt_out = "2001:0db8:0001:0:0:0:0:0010/128"
-    ec2.replace_route(
-        RouteTableId=table, DestinationIpv6CidrBlock=spelt_out, NetworkInterfaceId=aws.eni("n1")
-    )
-    assert aws.routes(table)[VIP6]["NetworkInterfaceId"] == aws.eni("n1")
+    for node, destination in (("n2", VIP6), ("n1", "2001:0db8:0001:0:0:0:0:0010/128")):
+        ec2.replace_route(**route_to(aws, node, cidr=destination))
+        assert target(aws, VIP6) == aws.eni(node)
     with refused("RouteAlreadyExists", 400):
-        ec2.create_route(
-            RouteTableId=table, DestinationIpv6CidrBlock=VIP6, NetworkInterfaceId=aws.eni("n1")
-        )
+        ec2.create_route(**route_to(aws, "n1", cidr=VIP6))
 
 
 def test_describe_filters(aws: Aws, ec2: Any) -> None:
-    def found(**filters: str) -> set[str]:
-        given = [
-            {"Name": name.replace("__", ".").replace("_", "-"), "Values": [value]}
-            for name, value in filters.items()
-        ]
-        answer = ec2.describe_route_tables(Filters=given)
-        return {table["RouteTableId"] for table in answer["RouteTables"]}
+    def found(*filters: dict[str, Any]) -> set[str]:
+        tables = ec2.describe_route_tables(Filters=filters)["RouteTables"]
+        return {table["RouteTableId"] for table in tables}
 
     with_vip = {aws.table("private-a"), aws.table("private-c")}
-    assert found(route__destination_cidr_block=VIP) == with_vip
-    assert found(route__destination_ipv6_cidr_block=VIP6) == with_vip
-    assert found(route__destination_cidr_block=VIP, vpc_id=aws.vpc("other")) == set()
-    assert len(found(vpc_id=aws.vpc())) == 4
-    assert found(route__state="blackhole") == set()
-    assert found(route__instance_id=aws.instance("n1")) == with_vip
+    by_vip = where("route.destination-cidr-block", VIP)
+    assert found(by_vip) == found(where("route.destination-ipv6-cidr-block", VIP6)) == with_vip
+    assert found(by_vip, where("vpc-id", aws.vpc("other"))) == set()
+    assert len(found(where("vpc-id", aws.vpc()))) == 4
+    assert found(where("route.state", "blackhole")) == set()
+    assert found(where("route.instance-id", aws.instance("n1"))) == with_vip
     with refused("InvalidParameterValue", 400, "The filter 'bogus' is invalid"):
-        found(bogus="x")
+        found(where("bogus", "x"))
 
 
 def test_describe_pages(aws: Aws, ec2: Any) -> None:
-    pages = list(
-        ec2.get_paginator("describe_route_tables").paginate(PaginationConfig={"PageSize": 5})
-    )
+    pages = ec2.get_paginator("describe_route_tables").paginate(MaxResults=5)
     assert [len(page["RouteTables"]) for page in pages] == [5, 3]
-    too_few = {"Action": "DescribeRouteTables", "Version": "2016-11-15", "MaxResults": "4"}
-    assert b"<Code>InvalidParameterValue</Code>" in aws.post(too_few)[2]
-    pages = list(
-        ec2.get_paginator("describe_network_interfaces").paginate(PaginationConfig={"PageSize": 5})
-    )
+    too_few = aws.post("DescribeRouteTables", {"MaxResults": "4"})
+    assert refusal(too_few) == (400, "InvalidParameterValue")
+    pages = ec2.get_paginator("describe_network_interfaces").paginate(MaxResults=5)
     assert sum(len(page["NetworkInterfaces"]) for page in pages) == 5
     with refused("InvalidParameterCombination", 400, "maxResults"):
         ec2.describe_network_interfaces(MaxResults=5, NetworkInterfaceIds=[aws.eni("n1")])
 
 
 def test_page_token_is_valid_for_its_request_and_a_limited_time(aws: Aws, ec2: Any) -> None:
-    asked = {"MaxResults": 5}
-    token = ec2.describe_route_tables(**asked)["NextToken"]
-    assert len(ec2.describe_route_tables(**asked, NextToken=token)["RouteTables"]) == 3
-    other = {"Filters": [{"Name": "vpc-id", "Values": [aws.vpc()]}]}
+    describe = functools.partial(ec2.describe_route_tables, MaxResults=5)
+    token = describe()["NextToken"]
+    assert len(describe(NextToken=token)["RouteTables"]) == 3
+    other = {"Filters": [where("vpc-id", aws.vpc())]}
     for wrong in ({"NextToken": "nonsense!"}, {"NextToken": token, **other}):
         with refused("InvalidParameterValue", 400, "The token is invalid."):
-            ec2.describe_route_tables(**asked, **wrong)
+            describe(**wrong)
     aws.control.settings(page_token_s=0)
     with refused("InvalidParameterValue", 400, "The token is invalid."):
-        ec2.describe_route_tables(**asked, NextToken=token)
+        describe(NextToken=token)
 
 
 def test_static_route_beside_a_propagated_one(aws: Aws) -> None:
-    table = aws.table("private-a")
-
-    def call(operation: str, **params: Any) -> Any:
-        return aws.control.aws(REGION, "ec2", operation, **params)
+    table, call = aws.table("private-a"), aws.call
 
     def found(destination: str) -> list[tuple[str, str]]:
-        (described,) = call("DescribeRouteTables", RouteTableIds=[table])["RouteTables"]
+        (read,) = call("DescribeRouteTables", RouteTableIds=[table])["RouteTables"]
         return [
             (route["Origin"], route.get("GatewayId") or route["NetworkInterfaceId"])
-            for route in described["Routes"]
+            for route in read["Routes"]
             if route.get("DestinationCidrBlock") == destination
         ]
 
@@ -407,45 +309,28 @@ def test_static_route_beside_a_propagated_one(aws: Aws) -> None:
     with pytest.raises(ControlError, match=r"Gateway\.NotAttached"):
         call("EnableVgwRoutePropagation", **propagation)
     call("AttachVpnGateway", VpnGatewayId=gateway, VpcId=aws.vpc())
-    customer = call("CreateCustomerGateway", Type="ipsec.1", BgpAsn=65000, IpAddress="192.0.2.1")
-    connection = call(
-        "CreateVpnConnection",
-        Type="ipsec.1",
-        CustomerGatewayId=customer["CustomerGateway"]["CustomerGatewayId"],
-        VpnGatewayId=gateway,
-    )["VpnConnection"]["VpnConnectionId"]
-    for destination in (VIP, "10.77.0.0/16"):
-        route = {"DestinationCidrBlock": destination, "VpnConnectionId": connection}
-        call("CreateVpnConnectionRoute", **route)
-    static = ("CreateRoute", aws.eni("n1"))
+    made = call("CreateCustomerGateway", Type="ipsec.1", BgpAsn=65000, IpAddress="192.0.2.1")
+    customer = {"CustomerGatewayId": made["CustomerGateway"]["CustomerGatewayId"]}
+    made = call("CreateVpnConnection", Type="ipsec.1", VpnGatewayId=gateway, **customer)
+    connection = made["VpnConnection"]["VpnConnectionId"]
+    for cidr in (VIP, "10.77.0.0/16"):
+        call("CreateVpnConnectionRoute", DestinationCidrBlock=cidr, VpnConnectionId=connection)
+    static, propagated = ("CreateRoute", aws.eni("n1")), ("EnableVgwRoutePropagation", gateway)
     assert found(VIP) == [static]
     call("EnableVgwRoutePropagation", **propagation)
-    propagated = ("EnableVgwRoutePropagation", gateway)
     assert found(VIP) == [propagated, static]
     assert found("10.77.0.0/16") == [propagated]
     with refused("InvalidParameterValue", 400, "There is no route defined"):
-        aws.client().replace_route(
-            RouteTableId=table,
-            DestinationCidrBlock="10.77.0.0/16",
-            NetworkInterfaceId=aws.eni("n1"),
-        )
+        aws.client().replace_route(**route_to(aws, "n1", cidr="10.77.0.0/16"))
     call("DisableVgwRoutePropagation", **propagation)
     assert found(VIP) == [static]
 
 
-def test_route_to_a_prefix_list(aws: Aws) -> None:
-    def call(operation: str, **params: Any) -> Any:
-        return aws.control.aws(REGION, "ec2", operation, **params)
-
-    made = call(
-        "CreateManagedPrefixList",
-        PrefixListName="offices",
-        AddressFamily="IPv4",
-        MaxEntries=5,
-        Entries=[{"Cidr": "10.88.0.0/16"}, {"Cidr": "10.89.0.0/16"}],
-    )["PrefixList"]["PrefixListId"]
+def test_route_to_a_prefix_list(aws: Aws, ec2: Any) -> None:
+    offices = {"PrefixListName": "offices", "AddressFamily": "IPv4", "MaxEntries": 5}
+    offices["Entries"] = [{"Cidr": "10.88.0.0/16"}, {"Cidr": "10.89.0.0/16"}]
+    made = aws.call("CreateManagedPrefixList", **offices)["PrefixList"]["PrefixListId"]
     route = {"RouteTableId": aws.table("private-a"), "DestinationPrefixListId": made}
-    ec2 = aws.client()
     ec2.create_route(**route, NetworkInterfaceId=aws.eni("n1"))
     with refused("RouteAlreadyExists", 400):
         ec2.create_route(**route, NetworkInterfaceId=aws.eni("n1"))
@@ -453,39 +338,27 @@ def test_route_to_a_prefix_list(aws: Aws) -> None:
     with refused("InvalidPrefixListID.NotFound", 400, "pl-0badc0de0badc0de0"):
         wrong = {**route, "DestinationPrefixListId": "pl-0badc0de0badc0de0"}
         ec2.create_route(**wrong, NetworkInterfaceId=aws.eni("n1"))
-    (described,) = ec2.describe_route_tables(RouteTableIds=[route["RouteTableId"]])["RouteTables"]
-    (found,) = [item for item in described["Routes"] if "DestinationPrefixListId" in item]
+    (table,) = ec2.describe_route_tables(RouteTableIds=[route["RouteTableId"]])["RouteTables"]
+    (found,) = [item for item in table["Routes"] if "DestinationPrefixListId" in item]
     assert (found["DestinationPrefixListId"], found["NetworkInterfaceId"]) == (made, aws.eni("n2"))
     assert "DestinationCidrBlock" not in found
     tables = aws.control.state()["regions"][REGION]["route_tables"]
     (own,) = [table for table in tables if table["id"] == route["RouteTableId"]]
     leads = {item["destination"]: item["target"] for item in own["routes"]}
     assert leads["10.88.0.0/16"] == leads["10.89.0.0/16"] == aws.eni("n2")
-    call("DeleteRoute", **route)
+    aws.call("DeleteRoute", **route)
 
 
 def test_source_dest_check_of_an_instance_is_its_interfaces(aws: Aws, ec2: Any) -> None:
     def checks() -> tuple[bool, bool]:
-        instance = aws.control.aws(
-            REGION, "ec2", "DescribeInstances", InstanceIds=[aws.instance("n1")]
-        )["Reservations"][0]["Instances"][0]
+        instance = described(ec2, aws.instance("n1"))
         return instance["SourceDestCheck"], instance["NetworkInterfaces"][0]["SourceDestCheck"]
 
-    def modify(instance: str, value: bool) -> None:
-        aws.control.aws(
-            REGION,
-            "ec2",
-            "ModifyInstanceAttribute",
-            InstanceId=instance,
-            SourceDestCheck={"Value": value},
-        )
-
+    on, off = ({"SourceDestCheck": {"Value": value}} for value in (True, False))
     assert checks() == (False, False)
-    ec2.modify_network_interface_attribute(
-        NetworkInterfaceId=aws.eni("n1"), SourceDestCheck={"Value": True}
-    )
+    ec2.modify_network_interface_attribute(NetworkInterfaceId=aws.eni("n1"), **on)
     assert checks() == (True, True)
-    modify(aws.instance("n1"), False)
+    aws.call("ModifyInstanceAttribute", InstanceId=aws.instance("n1"), **off)
     assert checks() == (False, False)
 
 
@@ -496,79 +369,48 @@ def test_unknown_table_is_named(aws: Aws, ec2: Any) -> None:
 
 def _spare_instance(aws: Aws) -> tuple[str, str]:
     subnet = aws.topology["regions"][REGION]["vpcs"]["main"]["subnets"]["a"]["id"]
-    eni = aws.control.aws(REGION, "ec2", "CreateNetworkInterface", SubnetId=subnet)
-    eni_id = eni["NetworkInterface"]["NetworkInterfaceId"]
-    started = aws.control.aws(
-        REGION,
-        "ec2",
-        "RunInstances",
-        ImageId="ami-0123456789abcdef0",
-        MinCount=1,
-        MaxCount=1,
-        NetworkInterfaces=[{"DeviceIndex": 0, "NetworkInterfaceId": eni_id}],
-    )
-    return started["Instances"][0]["InstanceId"], eni_id
+    made = aws.call("CreateNetworkInterface", SubnetId=subnet)["NetworkInterface"]
+    interface = {"DeviceIndex": 0, "NetworkInterfaceId": made["NetworkInterfaceId"]}
+    (started,) = aws.call("RunInstances", **IMAGE, NetworkInterfaces=[interface])["Instances"]
+    return started["InstanceId"], made["NetworkInterfaceId"]
 
 
 def test_route_is_a_blackhole_without_a_running_instance(aws: Aws) -> None:
     instance, eni = _spare_instance(aws)
-    table = aws.table("private-c")
-
-    def state() -> tuple[str, str | None]:
-        route = aws.routes(table)["10.1.0.20/32"]
-        return route["State"], route.get("InstanceId")
-
-    def do(operation: str, **params: Any) -> None:
-        aws.control.aws(REGION, "ec2", operation, **params)
-
-    do(
-        "CreateRoute",
-        RouteTableId=table,
-        DestinationCidrBlock="10.1.0.20/32",
-        NetworkInterfaceId=eni,
-    )
-    assert state() == ("active", instance)
-    do("StopInstances", InstanceIds=[instance])
-    assert state() == ("blackhole", instance)
-    do("StartInstances", InstanceIds=[instance])
-    assert state() == ("active", instance)
-    do("TerminateInstances", InstanceIds=[instance])
-    assert state() == ("blackhole", None)
-    do("DeleteNetworkInterface", NetworkInterfaceId=eni)
-    assert state() == ("blackhole", None)
-    assert aws.routes(table)["10.1.0.20/32"]["NetworkInterfaceId"] == eni
-    do("DeleteRoute", RouteTableId=table, DestinationCidrBlock="10.1.0.20/32")
+    route = {"RouteTableId": aws.table("private-c"), "DestinationCidrBlock": "10.1.0.20/32"}
+    for action, params, state in (
+        ("CreateRoute", {**route, "NetworkInterfaceId": eni}, ("active", instance)),
+        ("StopInstances", {"InstanceIds": [instance]}, ("blackhole", instance)),
+        ("StartInstances", {"InstanceIds": [instance]}, ("active", instance)),
+        ("TerminateInstances", {"InstanceIds": [instance]}, ("blackhole", None)),
+        ("DeleteNetworkInterface", {"NetworkInterfaceId": eni}, ("blackhole", None)),
+    ):
+        aws.call(action, **params)
+        found = aws.routes(aws.table("private-c"))["10.1.0.20/32"]
+        assert (found["State"], found.get("InstanceId")) == state, action
+        assert found["NetworkInterfaceId"] == eni
+    aws.call("DeleteRoute", **route)
 
 
 def test_stop_and_start_as_a_fence_agent_does(aws: Aws, ec2: Any) -> None:
     instance = aws.instance("n2")
-
-    def state() -> str:
-        answer = ec2.describe_instances(InstanceIds=[instance])
-        return answer["Reservations"][0]["Instances"][0]["State"]["Name"]
-
     answer = ec2.stop_instances(InstanceIds=[instance], Force=True)["StoppingInstances"][0]
     assert answer["CurrentState"]["Name"] == "stopping"
-    assert state() == "stopped"
+    assert described(ec2, instance)["State"]["Name"] == "stopped"
     with refused("IncorrectInstanceState", 400):
         ec2.reboot_instances(InstanceIds=[instance])
     ec2.start_instances(InstanceIds=[instance])
-    assert state() == "running"
+    assert described(ec2, instance)["State"]["Name"] == "running"
     ec2.reboot_instances(InstanceIds=[instance])
-    assert state() == "running"
+    assert described(ec2, instance)["State"]["Name"] == "running"
 
 
 def test_terminated_instance_is_listed_without_interfaces(aws: Aws, ec2: Any) -> None:
     """EC2 forgets it after an hour. Other instances are still described with it."""
     instance, eni = _spare_instance(aws)
-
-    def described() -> dict[str, Any]:
-        answer = ec2.describe_instances(InstanceIds=[instance])
-        return answer["Reservations"][0]["Instances"][0]
-
-    assert described()["PrivateIpAddress"]
-    aws.control.aws(REGION, "ec2", "TerminateInstances", InstanceIds=[instance])
-    found = described()
+    assert described(ec2, instance)["PrivateIpAddress"]
+    aws.call("TerminateInstances", InstanceIds=[instance])
+    found = described(ec2, instance)
     assert (found["State"]["Name"], found["NetworkInterfaces"]) == ("terminated", [])
     assert not {"PrivateIpAddress", "SubnetId", "VpcId"} & set(found)
     listed = ec2.describe_instances()["Reservations"]
@@ -577,36 +419,32 @@ def test_terminated_instance_is_listed_without_interfaces(aws: Aws, ec2: Any) ->
         ec2.start_instances(InstanceIds=[instance])
     aws.control.settings(terminated_s=0)
     with refused("InvalidInstanceID.NotFound", 400, instance):
-        described()
-    aws.control.aws(REGION, "ec2", "DeleteNetworkInterface", NetworkInterfaceId=eni)
+        described(ec2, instance)
+    aws.call("DeleteNetworkInterface", NetworkInterfaceId=eni)
 
 
 def test_spot_and_protected_instances_are_not_stopped(aws: Aws, ec2: Any) -> None:
     instance = aws.instance("n2")
-
-    def described() -> dict[str, Any]:
-        answer = ec2.describe_instances(InstanceIds=[instance])
-        return answer["Reservations"][0]["Instances"][0]
 
     def protection() -> bool:
         answer = ec2.describe_instance_attribute(InstanceId=instance, Attribute="disableApiStop")
         return answer["DisableApiStop"]["Value"]
 
     def request_type() -> str:
-        sir = described()["SpotInstanceRequestId"]
+        sir = described(ec2, instance)["SpotInstanceRequestId"]
         answer = ec2.describe_spot_instance_requests(SpotInstanceRequestIds=[sir])
         (request,) = answer["SpotInstanceRequests"]
         assert request["InstanceId"] == instance
         return request["Type"]
 
     assert not protection()
-    assert not {"InstanceLifecycle", "SpotInstanceRequestId"} & set(described())
+    assert not {"InstanceLifecycle", "SpotInstanceRequestId"} & set(described(ec2, instance))
     for kind, request, text in (
         ("spot", "one-time", "associated with a one-time Spot Instance request"),
         ("spot-fleet", "persistent", "it is in a fleet"),
     ):
         aws.control.make_instance("n2", kind)
-        assert (described()["InstanceLifecycle"], request_type()) == ("spot", request)
+        assert (described(ec2, instance)["InstanceLifecycle"], request_type()) == ("spot", request)
         assert aws.metadata("meta-data/instance-life-cycle", "n2") == "spot"
         with refused("UnsupportedOperation", 400, text):
             ec2.stop_instances(InstanceIds=[instance], Force=True)
@@ -614,21 +452,15 @@ def test_spot_and_protected_instances_are_not_stopped(aws: Aws, ec2: Any) -> Non
     assert protection()
     with refused("OperationNotPermitted", 400, "Modify its 'disableApiStop' instance attribute"):
         ec2.stop_instances(InstanceIds=[instance], Force=True)
-    assert described()["State"]["Name"] == "running"
-    aws.control.aws(
-        REGION,
-        "ec2",
-        "ModifyInstanceAttribute",
-        InstanceId=instance,
-        DisableApiStop={"Value": False},
-    )
+    assert described(ec2, instance)["State"]["Name"] == "running"
+    aws.call("ModifyInstanceAttribute", InstanceId=instance, DisableApiStop={"Value": False})
     assert not protection()
     aws.control.make_instance("n2", "spot-persistent")
     assert request_type() == "persistent"
     ec2.stop_instances(InstanceIds=[instance])
     ec2.start_instances(InstanceIds=[instance])
     aws.control.make_instance("n2", "on-demand")
-    assert "InstanceLifecycle" not in described()
+    assert "InstanceLifecycle" not in described(ec2, instance)
     assert aws.metadata("meta-data/instance-life-cycle", "n2") == "on-demand"
     with pytest.raises(ControlError, match="kind: 'rented' is invalid; allowed: on-demand, "):
         aws.control.make_instance("n2", "rented")
@@ -659,19 +491,19 @@ def test_instances_are_found_by_filter(aws: Aws, ec2: Any, name: str, value: str
         return [item["InstanceId"] for group in listed for item in group["Instances"]]
 
     instance = aws.instance("n2")
-    wanted = {"Name": name, "Values": ["unknown", value.format(instance=instance)]}
-    running = {"Name": "instance-state-name", "Values": ["running"]}
-    assert found(wanted, running, {"Name": "vpc-id", "Values": [aws.vpc()]}) == [instance]
-    assert found(wanted, {"Name": "vpc-id", "Values": [aws.vpc("other")]}) == []
+    wanted = where(name, "unknown", value.format(instance=instance))
+    running = where("instance-state-name", "running")
+    assert found(wanted, running, where("vpc-id", aws.vpc())) == [instance]
+    assert found(wanted, where("vpc-id", aws.vpc("other"))) == []
 
 
 def test_instances_are_found_by_ipv6_address(aws: Aws, ec2: Any) -> None:
     for name in ("ipv6-address", "network-interface.ipv6-addresses.ipv6-address"):
-        wanted = {"Name": name, "Values": ["2001:db8:100:2::10"]}
+        wanted = where(name, "2001:db8:100:2::10")
         (found,) = ec2.describe_instances(Filters=[wanted])["Reservations"]
         assert found["Instances"][0]["InstanceId"] == aws.instance("n1")
     with refused("InvalidParameterValue", 400, "The filter 'colour' is invalid"):
-        ec2.describe_instances(Filters=[{"Name": "colour", "Values": ["red"]}])
+        ec2.describe_instances(Filters=[where("colour", "red")])
 
 
 class Machine:
@@ -694,9 +526,6 @@ class Machine:
 @functools.cache
 def own_cloud() -> tuple[Any, str]:
     """A cloud in this process with such a machine, and the id of its instance n1."""
-    from lab.aws.cloud import Cloud
-    from lab.aws.endpoints import resolve
-    from lab.aws.seed import Seeder
 
     lab, cloud = copy.deepcopy(LAB), Cloud()
     topology = Seeder(cloud, lab).build(resolve([REGION], lab["api_net"]))
@@ -707,11 +536,10 @@ class Instance:
     """A running instance and its machine."""
 
     def __init__(self, *, shuts_down: bool = True) -> None:
-        from lab.aws.power import Power
-        from lab.aws.settings import Settings
 
         self.cloud, self.id = own_cloud()
-        self.cloud.client("ec2", REGION).start_instances(InstanceIds=[self.id])
+        self.ec2 = self.cloud.client("ec2", REGION)
+        self.ec2.start_instances(InstanceIds=[self.id])
         self.machine = Machine(shuts_down=shuts_down)
         self.settings = Settings(stopping_s=None, stopping_without_os_s=None, pending_s=None)
         self.power = Power(self.cloud, self.settings, self.machine)
@@ -719,31 +547,34 @@ class Instance:
     def act(self, action: str, **more: bool) -> None:
         params = {"InstanceIds": [self.id], **more}
         done = self.power.before("n2", REGION, action, params)
-        self.cloud.method(self.cloud.client("ec2", REGION), action)(**params)
+        self.cloud.method(self.ec2, action)(**params)
         done()
 
     @property
     def state(self) -> str:
         return self.cloud.backend("ec2", REGION).get_instance(self.id).state
 
-    def awaits(self, state: str) -> None:
+    def awaits_switch(self) -> None:
+        until(lambda: self.machine.did, 5, "the machine to be shut down or switched off")
+
+    def awaits(self, state: str, **settings: float) -> None:
+        """Wait for a state, after changing how long the transitions take."""
+        vars(self.settings).update(settings)
         until(lambda: self.state == state, 5, f"the instance to be {state}")
 
 
 def test_settings_decide_how_long_an_instance_stops_and_starts() -> None:
     instance = Instance()
     instance.act("StopInstances")
-    until(lambda: instance.machine.did, 5, "the OS to be asked to shut down")
+    instance.awaits_switch()
     instance.act("StopInstances")
     assert (instance.state, instance.machine.did) == ("stopping", ["shutdown"])
-    instance.settings.stopping_s = 0
-    instance.awaits("stopped")
+    instance.awaits("stopped", stopping_s=0)
     assert instance.machine.did == ["shutdown", "off"]
     instance.act("StartInstances")
     until(lambda: instance.machine.is_on, 5, "the machine to be switched on")
     assert instance.state == "pending"
-    instance.settings.pending_s = 0
-    instance.awaits("running")
+    instance.awaits("running", pending_s=0)
 
 
 def test_ec2_accepts_a_start_and_takes_it_back() -> None:
@@ -754,11 +585,9 @@ def test_ec2_accepts_a_start_and_takes_it_back() -> None:
     instance.settings.start_fails = "Client.InternalError"
     instance.act("StartInstances")
     assert instance.state == "pending"
-    instance.settings.pending_s = 0
-    instance.awaits("stopped")
+    instance.awaits("stopped", pending_s=0)
     assert not instance.machine.is_on
-    answer = instance.cloud.client("ec2", REGION).describe_instances(InstanceIds=[instance.id])
-    assert answer["Reservations"][0]["Instances"][0]["StateReason"] == {
+    assert described(instance.ec2, instance.id)["StateReason"] == {
         "Code": "Client.InternalError",
         "Message": "Client.InternalError: Client error on launch",
     }
@@ -770,27 +599,25 @@ def test_ec2_accepts_a_start_and_takes_it_back() -> None:
 def test_force_first_asks_the_os_to_shut_down() -> None:
     instance = Instance(shuts_down=False)
     instance.act("StopInstances", Force=True)
-    until(lambda: instance.machine.did, 5, "the OS to be asked to shut down")
+    instance.awaits_switch()
     assert instance.machine.is_on
     assert instance.state == "stopping"
-    instance.settings.stopping_s = 0
-    instance.awaits("stopped")
+    instance.awaits("stopped", stopping_s=0)
     assert not instance.machine.is_on
 
 
 def test_skip_os_shutdown_powers_off_immediately() -> None:
     instance = Instance(shuts_down=False)
     instance.act("StopInstances", SkipOsShutdown=True)
-    until(lambda: instance.machine.did, 5, "the machine to be switched off")
+    instance.awaits_switch()
     assert (instance.state, instance.machine.did) == ("stopping", ["off"])
-    instance.settings.stopping_without_os_s = 0
-    instance.awaits("stopped")
+    instance.awaits("stopped", stopping_without_os_s=0)
 
 
 def test_skip_os_shutdown_ends_a_running_stop() -> None:
     instance = Instance(shuts_down=False)
     instance.act("StopInstances", Force=True)
-    until(lambda: instance.machine.did, 5, "the OS to be asked to shut down")
+    instance.awaits_switch()
     instance.settings.stopping_without_os_s = 0
     instance.act("StopInstances", SkipOsShutdown=True)
     instance.awaits("stopped")
@@ -800,16 +627,11 @@ def test_skip_os_shutdown_ends_a_running_stop() -> None:
 def test_instance_is_terminated_while_it_is_fenced() -> None:
     """The end of the stop does not bring the instance back to "stopped"."""
     instance = Instance(shuts_down=False)
-    started = instance.cloud.client("ec2", REGION).run_instances(
-        ImageId="ami-0123456789abcdef0",
-        MinCount=1,
-        MaxCount=1,
-        SubnetId=instance.cloud.backend("ec2", REGION).get_instance(instance.id).subnet_id,
-    )
-    instance.id = started["Instances"][0]["InstanceId"]
+    subnet = described(instance.ec2, instance.id)["SubnetId"]
+    instance.id = instance.ec2.run_instances(**IMAGE, SubnetId=subnet)["Instances"][0]["InstanceId"]
     instance.cloud.owners[instance.id] = "n1"
     instance.act("StopInstances", Force=True)
-    until(lambda: instance.machine.did, 5, "the OS to be asked to shut down")
+    instance.awaits_switch()
     instance.act("TerminateInstances")
     assert instance.state == "shutting-down"
     instance.settings.stopping_s = 0
@@ -825,101 +647,55 @@ def test_reboot_waits_for_the_os_to_shut_down() -> None:
 
 
 def test_reads_lag_behind_writes(aws: Aws, ec2: Any) -> None:
-    table = aws.table("private-a")
-
-    def seen() -> str:
-        answer = ec2.describe_route_tables(RouteTableIds=[table])
-        routes = answer["RouteTables"][0]["Routes"]
-        return next(r for r in routes if r.get("DestinationCidrBlock") == VIP)["NetworkInterfaceId"]
-
     aws.control.settings(read_delay_s=60)
-    aws.replace(ec2, "n2")
-    assert seen() == aws.eni("n1")
-    assert aws.routes(table)[VIP]["NetworkInterfaceId"] == aws.eni("n2")
+    ec2.replace_route(**route_to(aws, "n2"))
+    assert (seen_target(aws, ec2), target(aws)) == (aws.eni("n1"), aws.eni("n2"))
     aws.control.settings(read_delay_s=1)
-    until(lambda: seen() == aws.eni("n2"), 5, "the read to catch up with the write")
+    until(lambda: seen_target(aws, ec2) == aws.eni("n2"), 5, "the read to catch up with the write")
+
+
+def first_error(most: int, call: Callable[..., Any], **params: Any) -> str | None:
+    """Repeat a call until it fails, at most so many times."""
+    return next(filter(None, (error_of(call, **params) for _ in range(most))), None)
 
 
 def test_quota_of_route_changes(aws: Aws, ec2: Any) -> None:
-    codes = []
-    for _ in range(70):
-        try:
-            aws.replace(ec2, "n1")
-        except botocore.exceptions.ClientError as error:
-            codes.append(error.response["Error"]["Code"])
-            break
-    assert codes == ["RequestLimitExceeded"]
+    assert first_error(70, ec2.replace_route, **route_to(aws, "n1")) == "RequestLimitExceeded"
     ec2.describe_vpcs()
     aws.control.settings(quotas=False)
-    aws.replace(ec2, "n1")
+    ec2.replace_route(**route_to(aws, "n1"))
 
 
 def test_reads_by_id_have_half_the_quota_of_reads_with_a_filter(aws: Aws, ec2: Any) -> None:
     node = aws.instance("n1")
-
-    def refusal(read: Callable[[], Any], most: int) -> str | None:
-        for _ in range(most):
-            try:
-                read()
-            except botocore.exceptions.ClientError as error:
-                return str(error.response["Error"]["Code"])
-        return None
-
-    only = [{"Name": "instance-id", "Values": [node]}]
     aws.control.settings(quotas=True)
-    assert refusal(lambda: ec2.describe_instances(Filters=only), 60) is None
+    assert first_error(60, ec2.describe_instances, Filters=[where("instance-id", node)]) is None
     aws.control.settings(quotas=True)
-    assert refusal(lambda: ec2.describe_instances(InstanceIds=[node]), 500) == (
-        "RequestLimitExceeded"
-    )
+    assert first_error(500, ec2.describe_instances, InstanceIds=[node]) == "RequestLimitExceeded"
 
 
 def test_records_are_part_of_the_state(aws: Aws) -> None:
-    zone = aws.control.aws(
-        REGION, "route53", "CreateHostedZone", Name="example.com.", CallerReference="1"
-    )["HostedZone"]["Id"]
-    change = {
-        "Name": "vip.example.com.",
-        "Type": "A",
-        "TTL": 10,
-        "ResourceRecords": [{"Value": "10.1.0.10"}],
-    }
-    aws.control.aws(
-        REGION,
-        "iam",
-        "PutRolePolicy",
-        RoleName=ROLE,
-        PolicyName="dns",
-        PolicyDocument=json.dumps(allow("route53:*", resource=f"arn:aws:route53:::{zone[1:]}")),
-    )
+    name, values = "vip.example.com.", [{"Value": "10.1.0.10"}]
+    made = aws.call("route53:CreateHostedZone", Name="example.com.", CallerReference="1")
+    zone = made["HostedZone"]["Id"]
+    document = json.dumps(allow("route53:*", resource=f"arn:aws:route53:::{zone[1:]}"))
+    aws.call("iam:PutRolePolicy", RoleName=ROLE, PolicyName="dns", PolicyDocument=document)
     route53 = aws.client("route53")
-    route53.change_resource_record_sets(
-        HostedZoneId=zone,
-        ChangeBatch={"Changes": [{"Action": "UPSERT", "ResourceRecordSet": change}]},
-    )
-    records = route53.list_resource_record_sets(
-        HostedZoneId=zone, StartRecordName="vip.example.com"
-    )
-    assert records["ResourceRecordSets"][0]["ResourceRecords"] == [{"Value": "10.1.0.10"}]
+    record = {"Name": name, "Type": "A", "TTL": 10, "ResourceRecords": values}
+    batch = {"Changes": [{"Action": "UPSERT", "ResourceRecordSet": record}]}
+    route53.change_resource_record_sets(HostedZoneId=zone, ChangeBatch=batch)
+    records = route53.list_resource_record_sets(HostedZoneId=zone, StartRecordName=name[:-1])
+    assert records["ResourceRecordSets"][0]["ResourceRecords"] == values
     with refused("AccessDenied", 403, "route53:ListHostedZones"):
         route53.list_hosted_zones()
-    found = aws.control.state()["zones"][0]
-    assert {
-        "name": "vip.example.com.",
-        "type": "A",
-        "ttl": 10,
-        "values": ["10.1.0.10"],
-        "set_identifier": None,
-        "weight": None,
-        "failover": None,
-    } in found["records"]
-    event = json.loads((aws.state_dir / "events.jsonl").read_text().splitlines()[-1])
-    assert event["changes"][0]["what"] == "record"
+    unset = dict.fromkeys(("set_identifier", "weight", "failover"))
+    expected = {"name": name, "type": "A", "ttl": 10, "values": ["10.1.0.10"], **unset}
+    assert expected in aws.control.state()["zones"][0]["records"]
+    assert aws.last_event()["changes"][0]["what"] == "record"
 
 
-def test_interfaces_in_use_stay(aws: Aws) -> None:
-    keys = _administrator(aws)
-    ec2 = aws.client(credentials=keys)
+def test_interfaces_in_use_stay(aws: Aws, administrator: Credentials) -> None:
+    ec2 = aws.client(credentials=administrator)
     with refused("InvalidParameterValue", 400, "currently in use"):
         ec2.delete_network_interface(NetworkInterfaceId=aws.eni("n1"))
     nics = ec2.describe_network_interfaces(NetworkInterfaceIds=[aws.eni("n1")])
@@ -931,61 +707,50 @@ def test_interfaces_in_use_stay(aws: Aws) -> None:
 # Signatures and credentials.
 
 
-def _code(body: bytes) -> str:
-    return re.search(rb"<Code>([^<]+)</Code>", body)[1].decode()
+MISMATCH, AUTH_FAILURE = (403, "SignatureDoesNotMatch"), (401, "AuthFailure")
 
 
-DESCRIBE = {"Action": "DescribeVpcs", "Version": "2016-11-15"}
+@pytest.mark.parametrize(
+    ("header", "changed", "expected"),
+    [
+        ("X-Amz-Date", lambda date: date[:-2] + ("1Z" if date.endswith("0Z") else "0Z"), MISMATCH),
+        ("Authorization", lambda value: value[:-4] + "0000", MISMATCH),
+        ("Authorization", lambda value: value.replace(";x-amz-security-token", ""), MISMATCH),
+        ("Authorization", None, AUTH_FAILURE),
+        ("X-Amz-Security-Token", None, AUTH_FAILURE),
+    ],
+    ids=["date", "signature", "unsigned-token", "no-signature", "no-token"],
+)
+def test_signature_covers_the_headers(aws: Aws, header: str, changed: Any, expected: Any) -> None:
+    def change(request: AWSRequest) -> None:
+        if changed:
+            request.headers.replace_header(header, changed(request.headers[header]))
+        else:
+            del request.headers[header]
+
+    assert refusal(aws.post("DescribeVpcs", change=change)) == expected
 
 
-def test_signature_covers_the_request(aws: Aws) -> None:
-    def body(request: AWSRequest) -> None:
+def test_signature_covers_the_body(aws: Aws) -> None:
+    def change(request: AWSRequest) -> None:
         request.data += "&MaxResults=5"
 
-    def date(request: AWSRequest) -> None:
-        value = request.headers["X-Amz-Date"]
-        other = "1Z" if value.endswith("0Z") else "0Z"
-        request.headers.replace_header("X-Amz-Date", value[:-2] + other)
-
-    def signature(request: AWSRequest) -> None:
-        value = request.headers["Authorization"]
-        request.headers.replace_header("Authorization", value[:-4] + "0000")
-
-    for change in (body, date, signature):
-        status, _, answer = aws.post(DESCRIBE, change=change)
-        assert (status, _code(answer)) == (403, "SignatureDoesNotMatch"), change
-
-
-def test_headers_that_must_be_signed(aws: Aws) -> None:
-    def unsigned_token(request: AWSRequest) -> None:
-        value = request.headers["Authorization"].replace(";x-amz-security-token", "")
-        request.headers.replace_header("Authorization", value)
-
-    def no_token(request: AWSRequest) -> None:
-        del request.headers["X-Amz-Security-Token"]
-
-    def no_signature(request: AWSRequest) -> None:
-        del request.headers["Authorization"]
-
-    assert _code(aws.post(DESCRIBE, change=unsigned_token)[2]) == "SignatureDoesNotMatch"
-    assert _code(aws.post(DESCRIBE, change=no_token)[2]) == "AuthFailure"
-    assert _code(aws.post(DESCRIBE, change=no_signature)[2]) == "AuthFailure"
+    assert refusal(aws.post("DescribeVpcs", change=change)) == MISMATCH
 
 
 def test_wrong_keys(aws: Aws) -> None:
     good = aws.credentials()
     wrong = Credentials(good.access_key, "x" * 40, good.token)
     unknown = Credentials("AKIAIOSFODNN7EXAMPLE", "x" * 40)
-    assert _code(aws.post(DESCRIBE, wrong)[2]) == "SignatureDoesNotMatch"
-    status, _, body = aws.post(DESCRIBE, unknown)
-    assert (status, _code(body)) == (401, "AuthFailure")
+    assert refusal(aws.post("DescribeVpcs", credentials=wrong)) == MISMATCH
+    assert refusal(aws.post("DescribeVpcs", credentials=unknown)) == AUTH_FAILURE
     with refused("InvalidClientTokenId", 403):
         aws.client("sts", credentials=unknown).get_caller_identity()
 
 
 def test_scope_must_be_the_endpoints(aws: Aws) -> None:
-    assert _code(aws.post(DESCRIBE, scope=("ec2", OTHER_REGION))[2]) == "AuthFailure"
-    assert _code(aws.post(DESCRIBE, scope=("sts", REGION))[2]) == "SignatureDoesNotMatch"
+    assert refusal(aws.post("DescribeVpcs", scope=("ec2", OTHER_REGION))) == AUTH_FAILURE
+    assert refusal(aws.post("DescribeVpcs", scope=("sts", REGION))) == MISMATCH
 
 
 def test_clock_may_be_five_minutes_off(aws: Aws) -> None:
@@ -1026,95 +791,74 @@ def test_expired_credentials_may_be_accepted_for_longer(aws: Aws) -> None:
 
 
 def test_random_requests_signed_by_botocore_are_accepted(aws: Aws) -> None:
-    credentials = aws.credentials()
-    texts = ["ü é/%20+&=~", "日本語", "a b  c", "*'();:@$,[]", "tab\tnewline\n"]
-    for text in texts:
-        params = {**DESCRIBE, "Filter.1.Name": "tag:Name", "Filter.1.Value.1": text}
-        status, _, body = aws.post(params, credentials)
-        assert status == 200, body
-    for text in texts:
-        request = AWSRequest(
-            "GET", f"https://{EC2_HOST}/", params={**DESCRIBE, "Filter.1.Name": "tag:Name"}
-        )
-        request.params["Filter.1.Value.1"] = text
-        request.headers["Host"] = EC2_HOST
-        SigV4Auth(credentials, "ec2", REGION).add_auth(request)
-        path = "/" + request.prepare().url.partition(EC2_HOST + "/")[2]
-        status, _, body = aws.send("GET", path, None, dict(request.headers.items()))
-        assert status == 200, body
+    for text in ("ü é/%20+&=~", "日本語", "a b  c", "*'();:@$,[]", "tab\tnewline\n"):
+        params = {"Filter.1.Name": "tag:Name", "Filter.1.Value.1": text}
+        query = {"Action": "DescribeVpcs", "Version": "2016-11-15", **params}
+        get = AWSRequest("GET", f"https://ec2.{REGION}.amazonaws.com/", params=query)
+        aws.sign(get, ("ec2", REGION))
+        for status, _, body in (aws.post("DescribeVpcs", params), aws.send(get)):
+            assert status == 200, body
 
 
 # Permissions.
 
 
-@pytest.fixture
-def own_role(aws: Aws) -> Iterator[tuple[str, Credentials]]:
-    """Create a role with policies by the test, and a session of it."""
-    name = "test-role"
-    arn = f"arn:aws:iam::123456789012:role/{name}"
-    trust = {
-        "Version": "2012-10-17",
-        "Statement": [
-            {
-                "Effect": "Allow",
-                "Principal": {"AWS": f"arn:aws:iam::123456789012:role/{ROLE}"},
-                "Action": "sts:AssumeRole",
-            }
-        ],
-    }
-    aws.control.aws(
-        REGION, "iam", "CreateRole", RoleName=name, AssumeRolePolicyDocument=json.dumps(trust)
-    )
-    answer = aws.client("sts").assume_role(RoleArn=arn, RoleSessionName="s1")
-    assert answer["AssumedRoleUser"]["Arn"].endswith(":assumed-role/test-role/s1")
-    keys = answer["Credentials"]
-    yield (
-        name,
-        Credentials(keys["AccessKeyId"], keys["SecretAccessKey"], keys["SessionToken"]),
-    )
-    aws.control.set_policy(name, [])
-    aws.control.aws(REGION, "iam", "DeleteRole", RoleName=name)
+def create_role(aws: Aws, name: str, action: str = "sts:AssumeRole", **trust: Any) -> str:
+    """Create a role, which by default the nodes' role may assume; returns its ARN."""
+    nodes = {"Effect": "Allow", "Principal": {"AWS": f"{ROLES}/{ROLE}"}, "Action": action}
+    document = json.dumps({"Statement": [nodes | trust]})
+    aws.call("iam:CreateRole", RoleName=name, AssumeRolePolicyDocument=document)
+    return f"{ROLES}/{name}"
 
 
-def test_policy_decides_by_action_and_table(aws: Aws, own_role: tuple[str, Credentials]) -> None:
-    role, credentials = own_role
-    ec2 = aws.client(credentials=credentials)
+def session(aws: Aws, assumed: dict[str, Any]) -> Any:
+    """Return a client of EC2 with the credentials from an answer of STS."""
+    keys = operator.itemgetter("AccessKeyId", "SecretAccessKey", "SessionToken")
+    return aws.client(credentials=Credentials(*keys(assumed["Credentials"])))
+
+
+def test_policy_decides_by_action_and_table(aws: Aws) -> None:
+    role = "test-role"
+    assumed = aws.client("sts").assume_role(RoleArn=create_role(aws, role), RoleSessionName="s1")
+    assert assumed["AssumedRoleUser"]["Arn"].endswith(":assumed-role/test-role/s1")
+    ec2 = session(aws, assumed)
     with refused("UnauthorizedOperation", 403, "ec2:DescribeVpcs"):
         ec2.describe_vpcs()
-    own = f"arn:aws:ec2:{REGION}:123456789012:route-table/{aws.table('private-a')}"
+    own = f"arn:aws:ec2:{REGION}:{ACCOUNT}:route-table/{aws.table('private-a')}"
     aws.control.set_policy(role, [allow("ec2:Describe*"), allow("ec2:ReplaceRoute", resource=own)])
     ec2.describe_vpcs()
-    aws.replace(ec2, "n2")
+    ec2.replace_route(**route_to(aws, "n2"))
     with refused("UnauthorizedOperation", 403, aws.table("private-c")):
-        aws.replace(ec2, "n2", aws.table("private-c"))
-    aws.control.set_policy(
-        role, [allow("ec2:*"), allow("ec2:replaceroute", resource=own, effect="Deny")]
-    )
+        ec2.replace_route(**route_to(aws, "n2", "private-c"))
+    denial = allow("ec2:replaceroute", resource=own, effect="Deny")
+    aws.control.set_policy(role, [allow("ec2:*"), denial])
     with refused("UnauthorizedOperation", 403, "explicit deny"):
-        aws.replace(ec2, "n1")
-    aws.replace(ec2, "n2", aws.table("private-c"))
+        ec2.replace_route(**route_to(aws, "n1"))
+    ec2.replace_route(**route_to(aws, "n2", "private-c"))
     # A resource-level permission does not cover actions without resources.
     aws.control.set_policy(role, [allow("ec2:DescribeRouteTables", resource=own)])
     with refused("UnauthorizedOperation", 403):
         ec2.describe_route_tables()
     aws.control.set_policy(role)
     ec2.describe_route_tables()
+    aws.control.set_policy(role, [])
+    aws.call("iam:DeleteRole", RoleName=role)
 
 
-def test_policies_that_cannot_be_evaluated_are_refused(aws: Aws) -> None:
+def test_policies_that_cannot_be_evaluated_are_refused(
+    aws: Aws, administrator: Credentials
+) -> None:
     condition = {"DateLessThan": {"aws:CurrentTime": "2030-01-01T00:00:00Z"}}
     with pytest.raises(ControlError, match="'DateLessThan' is not supported"):
         aws.control.set_policy(ROLE, [allow("ec2:*", Condition=condition)])
     with pytest.raises(ControlError, match="policy variable"):
         aws.control.set_policy(ROLE, [allow("ec2:*", resource="arn:aws:x:::${aws:username}")])
     bad = json.dumps(allow("ec2:*", Condition=condition))
-    administrator = aws.client("iam", credentials=_administrator(aws))
+    iam = aws.client("iam", credentials=administrator)
     with refused("MalformedPolicyDocument", 400, "'DateLessThan' is not supported"):
-        administrator.put_role_policy(RoleName=ROLE, PolicyName="bad", PolicyDocument=bad)
+        iam.put_role_policy(RoleName=ROLE, PolicyName="bad", PolicyDocument=bad)
     with pytest.raises(ControlError, match="'DateLessThan' is not supported"):
-        aws.control.aws(
-            REGION, "iam", "PutRolePolicy", RoleName=ROLE, PolicyName="bad", PolicyDocument=bad
-        )
+        aws.call("iam:PutRolePolicy", RoleName=ROLE, PolicyName="bad", PolicyDocument=bad)
     with pytest.raises(ControlError, match="role: 'nobody' is invalid"):
         aws.control.set_policy("nobody", [allow("ec2:*")])
 
@@ -1139,25 +883,8 @@ def test_policy_elements() -> None:
 
 
 def test_assume_role_needs_the_external_id(aws: Aws) -> None:
-    trust = {
-        "Statement": [
-            {
-                "Effect": "Allow",
-                "Principal": {"AWS": f"arn:aws:iam::123456789012:role/{ROLE}"},
-                "Action": "sts:AssumeRole",
-                "Condition": {"StringEquals": {"sts:ExternalId": "secret-id"}},
-            }
-        ]
-    }
-    aws.control.aws(
-        REGION,
-        "iam",
-        "CreateRole",
-        RoleName="with-id",
-        AssumeRolePolicyDocument=json.dumps(trust),
-    )
-    sts = aws.client("sts")
-    call = {"RoleArn": "arn:aws:iam::123456789012:role/with-id", "RoleSessionName": "s1"}
+    arn = create_role(aws, "with-id", Condition={"StringEquals": {"sts:ExternalId": "secret-id"}})
+    sts, call = aws.client("sts"), {"RoleArn": arn, "RoleSessionName": "s1"}
     with refused("AccessDenied", 403, "sts:AssumeRole"):
         sts.assume_role(**call)
     with refused("AccessDenied", 403):
@@ -1183,45 +910,26 @@ def test_assume_role_needs_the_external_id(aws: Aws) -> None:
         ({"RoleArn": "vip", "ExternalId": "a b"}, "2 validation errors detected"),
     ],
 )
-def test_sts_refuses_what_its_model_does_not_allow(
-    aws: Aws, given: dict[str, Any], says: str
-) -> None:
-    call = {"RoleArn": "arn:aws:iam::123456789012:role/any", "RoleSessionName": "s1"}
+def test_sts_refuses_what_its_model_does_not_allow(aws: Aws, given: dict, says: str) -> None:
+    call = {"RoleArn": f"{ROLES}/any", "RoleSessionName": "s1"}
     sts = aws.client("sts", parameter_validation=False)
     with refused("ValidationError", 400, says):
         sts.assume_role(**call | given)
 
 
 def test_web_identity(aws: Aws) -> None:
-    trust = {
-        "Statement": [
-            {
-                "Effect": "Allow",
-                "Principal": {
-                    "Federated": "arn:aws:iam::123456789012:oidc-provider/oidc.lab.invalid"
-                },
-                "Action": "sts:AssumeRoleWithWebIdentity",
-                "Condition": {"StringEquals": {"oidc.lab.invalid:sub": "pod-1"}},
-            }
-        ]
-    }
-    aws.control.aws(
-        REGION, "iam", "CreateRole", RoleName="web", AssumeRolePolicyDocument=json.dumps(trust)
-    )
+    provider = {"Federated": f"arn:aws:iam::{ACCOUNT}:oidc-provider/oidc.lab.invalid"}
+    pod = {"StringEquals": {"oidc.lab.invalid:sub": "pod-1"}}
+    action = "sts:AssumeRoleWithWebIdentity"
+    arn = create_role(aws, "web", action, Principal=provider, Condition=pod)
     aws.control.set_policy("web", [allow("ec2:DescribeVpcs")])
-    sts = aws.client("sts")
 
     def assume(token: str) -> dict[str, Any]:
-        return sts.assume_role_with_web_identity(
-            RoleArn="arn:aws:iam::123456789012:role/web",
-            RoleSessionName="s1",
-            WebIdentityToken=token,
-        )
+        params = {"RoleArn": arn, "RoleSessionName": "s1", "WebIdentityToken": token}
+        return aws.client("sts").assume_role_with_web_identity(**params)
 
     token = aws.control.web_identity("pod-1", "sts.amazonaws.com")
-    keys = assume(token)["Credentials"]
-    session = Credentials(keys["AccessKeyId"], keys["SecretAccessKey"], keys["SessionToken"])
-    aws.client(credentials=session).describe_vpcs()
+    session(aws, assume(token)).describe_vpcs()
     with refused("AccessDenied", 403):
         assume(aws.control.web_identity("pod-2", "sts.amazonaws.com"))
     with refused("InvalidIdentityToken", 400):
@@ -1249,9 +957,9 @@ def test_web_identity(aws: Aws) -> None:
 def test_fault_answers_an_error(aws: Aws, ec2: Any, kind: str, code: str, status: int) -> None:
     aws.control.add_fault("ec2", kind, action="ReplaceRoute", count=1)
     with refused(code, status):
-        aws.replace(ec2, "n2")
-    assert aws.routes(aws.table("private-a"))[VIP]["NetworkInterfaceId"] == aws.eni("n1")
-    aws.replace(ec2, "n2")
+        ec2.replace_route(**route_to(aws, "n2"))
+    assert target(aws) == aws.eni("n1")
+    ec2.replace_route(**route_to(aws, "n2"))
     assert [entry["fault"] for entry in aws.control.requests()] == [kind, None]
 
 
@@ -1266,46 +974,36 @@ def test_fault_codes_of_other_services(aws: Aws) -> None:
         with refused(code, status):
             sts.get_caller_identity()
     aws.control.add_fault("sts", "mix", count=4)
-    codes = []
-    for _ in range(4):
-        with pytest.raises(botocore.exceptions.ClientError) as caught:
-            sts.get_caller_identity()
-        codes.append(caught.value.response["Error"]["Code"])
+    codes = [error_of(sts.get_caller_identity) for _ in range(4)]
     assert codes == ["InternalError", "ServiceUnavailable"] * 2
 
 
 def test_skew_shows_in_the_date_header(aws: Aws) -> None:
-    credentials = aws.credentials()
     aws.control.add_fault("ec2", "skew", param=-600)
-    _, headers, body = aws.post(DESCRIBE, credentials)
-    assert _code(body) == "AuthFailure"
-    date = parsedate_to_datetime(headers["Date"])
-    assert -605 < date.timestamp() - time.time() < -595
+    answer = aws.post("DescribeVpcs")
+    assert refusal(answer) == AUTH_FAILURE
+    assert -605 < parsedate_to_datetime(answer[1]["Date"]).timestamp() - time.time() < -595
 
 
-def test_fault_damages_the_body(aws: Aws, ec2: Any) -> None:
-    whole = aws.post(DESCRIBE)[2]
-    answers = {}
-    for kind in ("truncate", "wrongroot", "badutf8", "empty", "html502"):
-        aws.control.add_fault("ec2", kind, count=1)
-        answers[kind] = aws.post(DESCRIBE)
-    assert (
-        answers["truncate"][2]
-        == re.sub(
-            rb"(?<=requestId>)[^<]*", answers["truncate"][1]["x-amzn-RequestId"].encode(), whole
-        )[: len(answers["truncate"][2])]
-    )
-    assert len(answers["truncate"][2]) == len(whole) // 2
-    assert answers["wrongroot"][2].startswith(b"<Unexpected>")
+def test_fault_damages_the_body(aws: Aws) -> None:
+    def under(kind: str, **more: Any) -> aws_daemon.Answer:
+        aws.control.add_fault("ec2", kind, count=1, **more)
+        return aws.post("DescribeVpcs")
+
+    _, headers, half = under("truncate")
+    whole = aws.post("DescribeVpcs")[2]
+    whole = re.sub(rb"(?<=<requestId>)[^<]*", headers["x-amzn-RequestId"].encode(), whole)
+    assert half == whole[: len(whole) // 2]
+    assert under("wrongroot")[2].startswith(b"<Unexpected>")
     with pytest.raises(UnicodeDecodeError):
-        answers["badutf8"][2].decode()
-    assert (answers["empty"][0], answers["empty"][2]) == (200, b"")
-    assert (answers["html502"][0], answers["html502"][1]["Content-Type"]) == (502, "text/html")
-    for param, expected in (("entity", b"<!ENTITY e11 "), ("nesting", b"<a><a><a>")):
-        aws.control.add_fault("ec2", "bomb", count=1, param=param)
-        assert expected in aws.post(DESCRIBE)[2]
-    aws.control.add_fault("ec2", "huge", count=1, param=3)
-    body = aws.post(DESCRIBE)[2]
+        under("badutf8")[2].decode()
+    status, _, body = under("empty")
+    assert (status, body) == (200, b"")
+    status, headers, _ = under("html502")
+    assert (status, headers["Content-Type"]) == (502, "text/html")
+    assert b"<!ENTITY e11 " in under("bomb", param="entity")[2]
+    assert b"<a><a><a>" in under("bomb", param="nesting")[2]
+    body = under("huge", param=3)[2]
     assert 2.9e6 < len(body) < 3.2e6 and body.endswith(b"</DescribeVpcsResponse>")
 
 
@@ -1313,7 +1011,7 @@ def test_fault_breaks_the_connection(aws: Aws) -> None:
     # Without TLS, because Python's ssl module reports a reset as the end of the data.
     aws.control.add_fault("ec2", "reset", count=1)
     with pytest.raises(ConnectionResetError):
-        aws.post(DESCRIBE)
+        aws.post("DescribeVpcs")
     aws.control.add_fault("ec2", "hang", count=1)
     impatient = aws.client(read_timeout_s=0.3)
     with pytest.raises(botocore.exceptions.ReadTimeoutError):
@@ -1324,8 +1022,8 @@ def test_fault_breaks_the_connection(aws: Aws) -> None:
 def test_lost_answer_of_an_executed_write(aws: Aws, ec2: Any) -> None:
     aws.control.add_fault("ec2", "lost", action="ReplaceRoute", count=1)
     with pytest.raises(botocore.exceptions.HTTPClientError):
-        aws.replace(ec2, "n2")
-    assert aws.routes(aws.table("private-a"))[VIP]["NetworkInterfaceId"] == aws.eni("n2")
+        ec2.replace_route(**route_to(aws, "n2"))
+    assert target(aws) == aws.eni("n2")
     entry = aws.control.requests()[-1]
     assert (entry["status"], entry["bytes_out"], entry["fault"]) == (0, 0, "lost")
 
@@ -1333,12 +1031,11 @@ def test_lost_answer_of_an_executed_write(aws: Aws, ec2: Any) -> None:
 def test_held_request_is_executed_after_its_sender_has_ended(aws: Aws, ec2: Any) -> None:
     rule = aws.control.add_fault("ec2", "held", action="ReplaceRoute")
     with pytest.raises(botocore.exceptions.ReadTimeoutError):
-        aws.replace(aws.client(read_timeout_s=0.3), "n2")
+        aws.client(read_timeout_s=0.3).replace_route(**route_to(aws, "n2"))
     assert [found["hits"] for found in aws.control.faults()] == [1]
-    table = aws.table("private-a")
-    assert aws.routes(table)[VIP]["NetworkInterfaceId"] == aws.eni("n1")
+    assert target(aws) == aws.eni("n1")
     aws.control.clear_faults(rule["id"])
-    until(lambda: aws.routes(table)[VIP]["NetworkInterfaceId"] == aws.eni("n2"), 5, "the write")
+    until(lambda: target(aws) == aws.eni("n2"), 5, "the write")
 
 
 def test_slow_and_latency(aws: Aws, ec2: Any) -> None:
@@ -1353,14 +1050,11 @@ def test_slow_and_latency(aws: Aws, ec2: Any) -> None:
 
 
 def test_stale_reads_by_rule(aws: Aws, ec2: Any) -> None:
-    table = aws.table("private-a")
     aws.control.add_fault("ec2", "stale", action="DescribeRouteTables", param=30)
-    aws.replace(ec2, "n2")
-    routes = ec2.describe_route_tables(RouteTableIds=[table])["RouteTables"][0]["Routes"]
-    assert aws.eni("n1") in [route.get("NetworkInterfaceId") for route in routes]
+    ec2.replace_route(**route_to(aws, "n2"))
+    assert seen_target(aws, ec2) == aws.eni("n1")
     aws.control.clear_faults()
-    routes = ec2.describe_route_tables(RouteTableIds=[table])["RouteTables"][0]["Routes"]
-    assert aws.eni("n2") in [route.get("NetworkInterfaceId") for route in routes]
+    assert seen_target(aws, ec2) == aws.eni("n2")
 
 
 def test_bad_certificate_of_one_service(aws: Aws) -> None:
@@ -1375,11 +1069,10 @@ def test_bad_certificate_of_one_service(aws: Aws) -> None:
 
 
 def test_rule_selects_by_parameter_region_and_node(aws: Aws, ec2: Any) -> None:
-    table = aws.table("private-c")
-    aws.control.add_fault("ec2", "denied", match={"RouteTableId": table})
-    aws.replace(ec2, "n1")
+    aws.control.add_fault("ec2", "denied", match={"RouteTableId": aws.table("private-c")})
+    ec2.replace_route(**route_to(aws, "n1"))
     with refused("UnauthorizedOperation"):
-        aws.replace(ec2, "n1", table)
+        ec2.replace_route(**route_to(aws, "n1", "private-c"))
     aws.control.clear_faults()
     aws.control.add_fault("*", "e500", region=OTHER_REGION)
     ec2.describe_vpcs()
@@ -1387,14 +1080,10 @@ def test_rule_selects_by_parameter_region_and_node(aws: Aws, ec2: Any) -> None:
         aws.client(region=OTHER_REGION).describe_vpcs()
     aws.control.clear_faults()
     aws.control.add_fault("ec2", "e503", node="n2")
-    for address, works in (("127.10.2.10", True), ("127.10.4.10", False)):
-        with sending_from(address):
-            client = aws.client()
-            if works:
-                client.describe_vpcs()
-            else:
-                with refused("Unavailable", 503):
-                    client.describe_vpcs()
+    with aws_daemon.sending_from("127.10.2.10"):
+        aws.client().describe_vpcs()
+    with aws_daemon.sending_from("127.10.4.10"), refused("Unavailable", 503):
+        aws.client().describe_vpcs()
     assert [entry["node"] for entry in aws.control.requests()[-2:]] == ["n1", "n2"]
 
 
@@ -1403,10 +1092,8 @@ def test_rules_are_listed_counted_and_removed(aws: Aws, ec2: Any) -> None:
     second = aws.control.add_fault("sts", "e500")
     with refused("InternalError"):
         ec2.describe_vpcs()
-    assert [(rule["id"], rule["hits"]) for rule in aws.control.faults()] == [
-        (first["id"], 1),
-        (second["id"], 0),
-    ]
+    hits = [(rule["id"], rule["hits"]) for rule in aws.control.faults()]
+    assert hits == [(first["id"], 1), (second["id"], 0)]
     aws.control.clear_faults(first["id"])
     assert [rule["id"] for rule in aws.control.faults()] == [second["id"]]
     ec2.describe_vpcs()
@@ -1458,20 +1145,20 @@ def test_bad_control_requests(aws: Aws) -> None:
 # Instance metadata.
 
 
+INSTANCE_ID = "meta-data/instance-id"
+
+
 def test_imds_needs_a_token(aws: Aws) -> None:
-    path, header = "/latest/meta-data/instance-id", "X_aws_ec2_metadata_token"
-    assert aws.imds(path)[0] == 401
-    assert aws.imds(path, **{header: "nonsense"})[0] == 401
+    assert aws.imds(INSTANCE_ID, None)[0] == aws.imds(INSTANCE_ID, "nonsense")[0] == 401
     token = aws.imds_token(ttl="1")
-    assert aws.imds(path, **{header: token}) == (200, aws.instance("n1"))
-    until(lambda: aws.imds(path, **{header: token})[0] == 401, 5, "the token to expire")
-    assert aws.imds(path, node="n2", **{header: aws.imds_token()})[0] == 401
+    status, _, body = aws.imds(INSTANCE_ID, token)
+    assert (status, body.decode()) == (200, aws.instance("n1"))
+    until(lambda: aws.imds(INSTANCE_ID, token)[0] == 401, 5, "the token to expire")
+    assert aws.imds(INSTANCE_ID, aws.imds_token("n1"), "n2")[0] == 401
     for ttl in ("0", "21601", "x", ""):
-        put = {"X_aws_ec2_metadata_token_ttl_seconds": ttl}
-        assert aws.imds("/latest/api/token", "PUT", **put)[0] == 400
-    put = {"X_aws_ec2_metadata_token_ttl_seconds": "60", "X_Forwarded_For": "1.2.3.4"}
-    assert aws.imds("/latest/api/token", "PUT", **put)[0] == 403
-    assert aws.imds("/latest/meta-data/nonsense", **{header: aws.imds_token()})[0] == 404
+        assert aws.ask_for_token(ttl=ttl)[0] == 400
+    assert aws.ask_for_token(**{"X-Forwarded-For": "1.2.3.4"})[0] == 403
+    assert aws.imds("meta-data/nonsense", aws.imds_token())[0] == 404
 
 
 def test_imds_tree(aws: Aws) -> None:
@@ -1496,46 +1183,24 @@ def test_imds_tree(aws: Aws) -> None:
 
 
 def test_imds_follows_aws(aws: Aws) -> None:
-    mac = aws.metadata("meta-data/mac")
-    base = f"meta-data/network/interfaces/macs/{mac}"
-    eni = aws.eni("n1")
-    aws.control.aws(
-        REGION,
-        "ec2",
-        "AssignPrivateIpAddresses",
-        NetworkInterfaceId=eni,
-        PrivateIpAddresses=["127.10.2.50"],
-    )
+    base = f"meta-data/network/interfaces/macs/{aws.metadata('meta-data/mac')}"
+    eni = {"NetworkInterfaceId": aws.eni("n1")}
+    aws.call("AssignPrivateIpAddresses", **eni, PrivateIpAddresses=["127.10.2.50"])
     assert aws.metadata(f"{base}/local-ipv4s") == "127.10.2.10\n127.10.2.50"
-    aws.control.aws(
-        REGION,
-        "ec2",
-        "UnassignPrivateIpAddresses",
-        NetworkInterfaceId=eni,
-        PrivateIpAddresses=["127.10.2.50"],
-    )
-    address = aws.control.aws(REGION, "ec2", "AllocateAddress", Domain="vpc")
-    association = aws.control.aws(
-        REGION,
-        "ec2",
-        "AssociateAddress",
-        AllocationId=address["AllocationId"],
-        NetworkInterfaceId=eni,
-    )
+    aws.call("UnassignPrivateIpAddresses", **eni, PrivateIpAddresses=["127.10.2.50"])
+    address = aws.call("AllocateAddress", Domain="vpc")
+    association = aws.call("AssociateAddress", **eni, AllocationId=address["AllocationId"])
     public = address["PublicIp"]
     assert aws.metadata("meta-data/public-ipv4") == public
     assert aws.metadata(f"{base}/ipv4-associations/") == public
     assert aws.metadata(f"{base}/ipv4-associations/{public}") == "127.10.2.10"
-    aws.control.aws(
-        REGION, "ec2", "DisassociateAddress", AssociationId=association["AssociationId"]
-    )
+    aws.call("DisassociateAddress", AssociationId=association["AssociationId"])
     assert "public-ipv4" not in aws.metadata("meta-data/").split("\n")
 
 
 def test_imds_faults(aws: Aws) -> None:
     def get() -> int:
-        path = "/latest/meta-data/instance-id"
-        return aws.imds(path, X_aws_ec2_metadata_token=token)[0]
+        return aws.imds(INSTANCE_ID, token)[0]
 
     token = aws.imds_token()
     for kind, status in (("e503", 503), ("e401", 401), ("e403", 403)):
@@ -1545,16 +1210,11 @@ def test_imds_faults(aws: Aws) -> None:
     assert aws.imds_token() and get() == 401
     aws.control.add_fault("imds", "norole", node="n1")
     assert get() == 200
-    path = "/latest/meta-data/iam/security-credentials/"
-    assert aws.imds(path, X_aws_ec2_metadata_token=token)[0] == 404
+    assert aws.imds("meta-data/iam/security-credentials/", token)[0] == 404
     aws.control.clear_faults()
     aws.control.add_fault("imds", "hang", count=1)
     with pytest.raises(TimeoutError):
-        place = urlsplit(aws.topology["standalone"]["imds"]["n1"])
-        connection = http.client.HTTPConnection(place.hostname, place.port, timeout=0.3)
-        connection.request("GET", "/latest/meta-data/")
-        connection.getresponse()
-    connection.close()
+        aws.imds("meta-data/", None, timeout_s=0.3)
     aws.control.add_fault("imds", "refuse", node="n1")
     with pytest.raises(ConnectionRefusedError):
         get()
@@ -1587,10 +1247,10 @@ def test_requests_and_round_trips_are_counted(aws: Aws) -> None:
     aws.control.clear_requests()
     # Long enough that all eight threads have sent their requests before the first answer.
     aws.control.settings(latency_ms=1000, quotas=False)
-    with sending_from("127.10.2.10"), ThreadPoolExecutor(8) as pool:
+    with aws_daemon.sending_from("127.10.2.10"), ThreadPoolExecutor(8) as pool:
         client.describe_route_tables()
-        tables = [aws.table("private-a"), aws.table("private-c")] * 4
-        list(pool.map(lambda table: aws.replace(client, "n1", table), tables))
+        routes = [route_to(aws, "n1", table) for table in ("private-a", "private-c")] * 4
+        list(pool.map(lambda route: client.replace_route(**route), routes))
         client.describe_route_tables()
     entries = aws.control.requests()
     assert len(entries) == 10
@@ -1636,22 +1296,14 @@ def test_state_has_what_the_data_plane_needs(aws: Aws) -> None:
     region = aws.control.state()["regions"][REGION]
     enis = {eni["id"]: eni for eni in region["enis"]}
     own = enis[aws.eni("n1")]
-    assert (own["node"], own["ips"], own["instance_state"]) == (
-        "n1",
-        ["127.10.2.10"],
-        "running",
-    )
+    assert (own["node"], own["ips"], own["instance_state"]) == ("n1", ["127.10.2.10"], "running")
     assert own["source_dest_check"] is False
     assert enis[aws.eni("client")]["source_dest_check"] is True
     second = enis[aws.eni("n2", 1)]
     assert (second["device_index"], second["node"]) == (1, "n2")
     table = next(item for item in region["route_tables"] if item["name"] == "private-a")
-    assert {
-        "destination": VIP,
-        "target": aws.eni("n1"),
-        "state": "active",
-        "origin": "CreateRoute",
-    } in table["routes"]
+    route = {"target": aws.eni("n1"), "state": "active", "origin": "CreateRoute"}
+    assert {"destination": VIP, **route} in table["routes"]
 
 
 def test_endpoints_are_botocores(aws: Aws) -> None:
@@ -1665,6 +1317,11 @@ def test_endpoints_are_botocores(aws: Aws) -> None:
     assert len(set(names.values())) == len(pairs)
 
 
+def python(*arguments: str) -> subprocess.CompletedProcess[str]:
+    options = {"capture_output": True, "text": True, "env": aws_daemon.ENVIRONMENT, "timeout": 30}
+    return subprocess.run([sys.executable, *arguments], **options, check=False)
+
+
 def test_daemon_cannot_connect_to_other_hosts() -> None:
     code = """
 import socket, sys
@@ -1672,40 +1329,19 @@ from lab.aws.daemon import _forbid_outgoing
 sys.addaudithook(_forbid_outgoing)
 socket.create_connection(("127.0.0.1", 9), timeout=1)
 """
-    done = subprocess.run(
-        [sys.executable, "-c", code],
-        capture_output=True,
-        text=True,
-        env={"PATH": os.environ["PATH"], "PYTHONPATH": str(REPOSITORY / "cts")},
-        timeout=30,
-        check=False,
-    )
-    assert "PermissionError: the lab's AWS does not connect to" in done.stderr
+    assert "PermissionError: the lab's AWS does not connect to" in python("-c", code).stderr
 
 
 @pytest.mark.parametrize(
-    ("change", "text"),
+    ("kind", "machine", "text"),
     [
-        (
-            lambda lab: lab["nodes"]["n1"].update(subnet="nowhere"),
-            "n1: subnet 'nowhere' does not exist; allowed: a, c",
-        ),
-        (lambda lab: lab["clients"]["client"].pop("ip"), "machine 'client' has no 'ip'"),
+        ("nodes", _node("no", "127.10.2.11"), "x: subnet 'no' does not exist; allowed: a, c"),
+        ("clients", {"region": REGION, "vpc": "main", "subnet": "a"}, "machine 'x' has no 'ip'"),
     ],
 )
-def test_bad_lab_is_refused(tmp_path: Path, change: Any, text: str) -> None:
-    lab = copy.deepcopy(LAB)
-    change(lab)
-    (tmp_path / "lab.json").write_text(json.dumps(lab))
-    command = [sys.executable, "-m", "lab.aws.daemon", str(tmp_path), "--listen", "127.0.0.1"]
-    done = subprocess.run(
-        command,
-        capture_output=True,
-        text=True,
-        env={"PATH": os.environ["PATH"], "PYTHONPATH": str(REPOSITORY / "cts")},
-        timeout=30,
-        check=False,
-    )
+def test_bad_lab_is_refused(tmp_path: Path, kind: str, machine: dict[str, Any], text: str) -> None:
+    (tmp_path / "lab.json").write_text(json.dumps(LAB | {kind: LAB[kind] | {"x": machine}}))
+    done = python("-m", "lab.aws.daemon", str(tmp_path), "--listen", "127.0.0.1")
     assert done.returncode == 1
     assert text in done.stderr
     assert "Traceback" not in done.stderr

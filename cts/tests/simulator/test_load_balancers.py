@@ -1,42 +1,29 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Network Load Balancers in the lab: the API, packets and DNS names."""
 
-from __future__ import annotations
-
 import contextlib
 import json
 import subprocess
 import time
-from collections import Counter
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
 
 import pytest
-from harness.aws_daemon import REGION, Aws, allow, refused, running
+from harness.aws_daemon import REGION, ROLE, Aws, allow, machine, refusal, refused, running, vpc
+from harness.ec2 import Ec2
 from harness.lab_cli import aws_lab, traces
 from harness.lab_names import lab_name
 from lab import client, history, netns, nlb, process
 from lab.aws.balancer_dns import addresses
 from lab.aws.client import ControlError
 from lab.handle import Lab
-from lab.nlb import (
-    CHECKING,
-    FAILED,
-    HEALTHY,
-    TIMED_OUT,
-    Plan,
-    Server,
-    Target,
-    combine_health,
-    target_health,
-)
+from lab.nlb import CHECKING, FAILED, HEALTHY, TIMED_OUT, combine_health, target_health
 from lab.state import State, until
 
 NAME = lab_name("nlb")
 OTHER = lab_name("nlbother")
-ROLE = "ocf-aws-node"
 ELB = "elasticloadbalancing"
 DESCRIBE = f"{ELB}:DescribeTargetHealth"
 DB_PORT, WEB_PORT, WEB_LISTENER = 5432, 8080, 80
@@ -50,42 +37,26 @@ NODES = ("n1", "n2")
 # --- the API, without packets ----------------------------------------------------------------
 
 
-def _machine(subnet: str, ip: str, vpc: str = "main", **more: Any) -> dict[str, Any]:
-    return {"region": REGION, "vpc": vpc, "subnet": subnet, "ip": ip, "ip6": None, **more}
-
-
-def _vpc(prefix: str) -> dict[str, Any]:
-    zones = {"a": 2, "c": 4, "d": 6}
-    return {
-        "cidr": f"{prefix}.0.0/16",
-        "cidr6": None,
-        "subnets": {
-            zone: {"cidr": f"{prefix}.{number}.0/24", "az": f"{REGION}{zone}", "cidr6": None}
-            for zone, number in zones.items()
-        },
-        "route_tables": {},
-    }
-
-
 def _group(serves: int, targets: list[str], **health_check: Any) -> dict[str, Any]:
-    return {
-        "region": REGION,
-        "vpc": "main",
-        "port": serves,
-        "health_check": health_check,
-        "targets": targets,
-    }
+    return {**_MAIN, "port": serves, "health_check": health_check, "targets": targets}
+
+
+_MAIN = {"region": REGION, "vpc": "main"}
+_LISTENERS = [
+    {"port": DB_PORT, "target_group": "db"},
+    {"port": WEB_LISTENER, "target_group": "web"},
+]
 
 
 LAB = {
     "name": "pytest",
     "api_net": "198.18.0.0/24",
-    "regions": {REGION: {"vpcs": {"main": _vpc("10.0"), "other": _vpc("10.9")}}},
+    "regions": {REGION: {"vpcs": {"main": vpc("10.0"), "other": vpc("10.9")}}},
     "nodes": {
-        "n1": _machine("a", "10.0.2.10", role=ROLE),
-        "n2": _machine("c", "10.0.4.10", role=ROLE),
-        "far": _machine("d", "10.0.6.10"),
-        "stranger": _machine("a", "10.9.2.10", vpc="other"),
+        "n1": machine("a", "10.0.2.10", role=ROLE),
+        "n2": machine("c", "10.0.4.10", role=ROLE),
+        "far": machine("d", "10.0.6.10"),
+        "stranger": machine("a", "10.9.2.10", vpc="other"),
     },
     "clients": {},
     "target_groups": {
@@ -93,17 +64,7 @@ LAB = {
         "web": _group(WEB_PORT, ["n1"], protocol="HTTP", port=WEB_CHECK, path="/up?x='1'"),
         "idle": _group(7, ["n1"]),
     },
-    "load_balancers": {
-        "nlb": {
-            "region": REGION,
-            "vpc": "main",
-            "subnets": ["a", "c"],
-            "listeners": [
-                {"port": DB_PORT, "target_group": "db"},
-                {"port": WEB_LISTENER, "target_group": "web"},
-            ],
-        }
-    },
+    "load_balancers": {"nlb": {**_MAIN, "subnets": ["a", "c"], "listeners": _LISTENERS}},
 }
 
 
@@ -119,20 +80,20 @@ def elb(daemon: Aws) -> Any:
     return daemon.client("elbv2")
 
 
-def arn(aws: Any, group: str) -> str:
-    """Return the ARN of a target group, from the topology.json of a daemon or a lab."""
-    return aws.topology["target_groups"][group]["arn"]
-
-
-def missing_arn(group_arn: str) -> str:
-    """Return the ARN of a target group that does not exist."""
-    return group_arn[:-1] + ("1" if group_arn.endswith("0") else "0")
+def arn(aws: Aws | Lab, group: str) -> str:
+    """Return the ARN of a target group of a daemon or a lab."""
+    return aws.control.topology()["target_groups"][group]["arn"]
 
 
 def described(elb: Any, group_arn: str, **more: Any) -> dict[str, dict[str, Any]]:
     """Return the answer of DescribeTargetHealth by instance."""
     answer = elb.describe_target_health(TargetGroupArn=group_arn, **more)
     return {item["Target"]["Id"]: item for item in answer["TargetHealthDescriptions"]}
+
+
+def told(state: str, reason: str, description: str) -> dict[str, str]:
+    """Return a target's health as the API tells it."""
+    return {"State": state, "Reason": reason, "Description": description}
 
 
 def test_api_seeded_as_lab_json_says(daemon: Aws, elb: Any) -> None:
@@ -146,9 +107,8 @@ def test_api_seeded_as_lab_json_says(daemon: Aws, elb: Any) -> None:
     assert found["DNSName"].endswith(f".elb.{REGION}.amazonaws.com")
     listeners = elb.describe_listeners(LoadBalancerArn=balancer["arn"])["Listeners"]
     assert sorted(item["Port"] for item in listeners) == [WEB_LISTENER, DB_PORT]
-    groups = {
-        item["TargetGroupName"]: item for item in elb.describe_target_groups()["TargetGroups"]
-    }
+    listed = elb.describe_target_groups()["TargetGroups"]
+    groups = {item["TargetGroupName"]: item for item in listed}
     db, web = groups["db"], groups["web"]
     assert (db["HealthCheckProtocol"], db["HealthCheckPort"]) == ("TCP", "traffic-port")
     assert (db["HealthCheckIntervalSeconds"], db["HealthCheckTimeoutSeconds"]) == (10, 5)
@@ -167,15 +127,10 @@ def test_api_health_without_packets(daemon: Aws, elb: Any) -> None:
     n1, far = health[daemon.instance("n1")], health[daemon.instance("far")]
     assert n1["Target"] == {"Id": daemon.instance("n1"), "Port": DB_PORT}
     assert n1["HealthCheckPort"] == str(DB_PORT)
-    assert n1["TargetHealth"] == {
-        "State": "initial",
-        "Reason": "Elb.RegistrationInProgress",
-        "Description": "Target registration is in progress",
-    }
-    assert (far["TargetHealth"]["State"], far["TargetHealth"]["Reason"]) == (
-        "unused",
-        "Target.NotInUse",
-    )
+    initial = told("initial", "Elb.RegistrationInProgress", "Target registration is in progress")
+    assert n1["TargetHealth"] == initial
+    assert far["TargetHealth"]["State"] == "unused"
+    assert far["TargetHealth"]["Reason"] == "Target.NotInUse"
     assert "Availability Zone" in far["TargetHealth"]["Description"]
     (web,) = described(elb, arn(daemon, "web")).values()
     assert web["HealthCheckPort"] == str(WEB_CHECK)
@@ -185,10 +140,7 @@ def test_api_health_without_packets(daemon: Aws, elb: Any) -> None:
 
 def test_api_health_of_a_target_that_is_not_registered(daemon: Aws, elb: Any) -> None:
     """A target that is not in the group, or not with this port, is reported as unused."""
-    for target in (
-        {"Id": daemon.instance("n2")},
-        {"Id": daemon.instance("n1"), "Port": 9},
-    ):
+    for target in ({"Id": daemon.instance("n2")}, {"Id": daemon.instance("n1"), "Port": 9}):
         (found,) = described(elb, arn(daemon, "web"), Targets=[target]).values()
         assert found["TargetHealth"]["State"] == "unused"
         assert found["TargetHealth"]["Reason"] == "Target.NotRegistered"
@@ -199,11 +151,7 @@ def test_api_stopped_instance_is_unused(daemon: Aws, elb: Any) -> None:
     ec2, instance = daemon.client(), daemon.instance("n2")
     ec2.stop_instances(InstanceIds=[instance])
     health = described(elb, arn(daemon, "db"))[instance]["TargetHealth"]
-    assert health == {
-        "State": "unused",
-        "Reason": "Target.InvalidState",
-        "Description": "Target is in the stopped state",
-    }
+    assert health == told("unused", "Target.InvalidState", "Target is in the stopped state")
     ec2.start_instances(InstanceIds=[instance])
     health = described(elb, arn(daemon, "db"))[instance]["TargetHealth"]
     assert health["State"] == "initial"
@@ -214,11 +162,8 @@ def test_api_deregistered_target_drains_first(daemon: Aws, elb: Any) -> None:
     group, targets = arn(daemon, "web"), [{"Id": daemon.instance("n1")}]
     elb.deregister_targets(TargetGroupArn=group, Targets=targets)
     (found,) = described(elb, group).values()
-    assert found["TargetHealth"] == {
-        "State": "draining",
-        "Reason": "Target.DeregistrationInProgress",
-        "Description": "Target deregistration is in progress",
-    }
+    reason, text = "Target.DeregistrationInProgress", "Target deregistration is in progress"
+    assert found["TargetHealth"] == told("draining", reason, text)
     elb.register_targets(TargetGroupArn=group, Targets=targets)
     (found,) = described(elb, group).values()
     assert found["TargetHealth"]["State"] == "initial"
@@ -232,7 +177,7 @@ def test_api_end_of_draining_is_a_change(daemon: Aws, elb: Any) -> None:
     elb.deregister_targets(TargetGroupArn=group, Targets=targets)
 
     def recorded() -> dict[str, Any] | None:
-        last = json.loads((daemon.state_dir / "events.jsonl").read_text().splitlines()[-1])
+        last = daemon.last_event()
         return last if last["action"] == "drained" else None
 
     (change,) = until(recorded, FOLLOW_S, "the end of draining to be recorded")["changes"]
@@ -242,52 +187,22 @@ def test_api_end_of_draining_is_a_change(daemon: Aws, elb: Any) -> None:
     elb.register_targets(TargetGroupArn=group, Targets=targets)
 
 
-@pytest.mark.parametrize(
-    ("call", "code"),
-    [
-        (lambda elb, aws: described(elb, missing_arn(arn(aws, "db"))), "TargetGroupNotFound"),
-        (
-            lambda elb, aws: elb.register_targets(
-                TargetGroupArn=arn(aws, "db"), Targets=[{"Id": "i-00000000000000000"}]
-            ),
-            "InvalidTarget",
-        ),
-        (
-            lambda elb, aws: elb.register_targets(
-                TargetGroupArn=arn(aws, "db"), Targets=[{"Id": aws.instance("stranger")}]
-            ),
-            "InvalidTarget",
-        ),
-        (
-            lambda elb, aws: elb.deregister_targets(
-                TargetGroupArn=arn(aws, "web"), Targets=[{"Id": aws.instance("n2")}]
-            ),
-            "InvalidTarget",
-        ),
-        (
-            lambda elb, aws: elb.modify_target_group(
-                TargetGroupArn=arn(aws, "web"), HealthCheckPath="no-slash"
-            ),
-            "ValidationError",
-        ),
-        (
-            lambda elb, aws: elb.modify_target_group(
-                TargetGroupArn=arn(aws, "web"), HealthCheckPort="65536"
-            ),
-            "ValidationError",
-        ),
-        (
-            lambda elb, aws: elb.modify_target_group(
-                TargetGroupArn=arn(aws, "web"), Matcher={"HttpCode": "200-99999"}
-            ),
-            "ValidationError",
-        ),
-    ],
-)
-def test_api_refusals(daemon: Aws, elb: Any, call: Callable[[Any, Aws], Any], code: str) -> None:
+def test_api_refusals(daemon: Aws, elb: Any) -> None:
     """Invalid requests are refused with AWS's error codes."""
-    with refused(code, 400):
-        call(elb, daemon)
+    db, web = arn(daemon, "db"), arn(daemon, "web")
+    stranger, n2 = ([{"Id": daemon.instance(node)}] for node in ("stranger", "n2"))
+    missing = db[:-1] + ("1" if db.endswith("0") else "0")
+    for code, call, group, params in (
+        ("TargetGroupNotFound", elb.describe_target_health, missing, {}),
+        ("InvalidTarget", elb.register_targets, db, {"Targets": [{"Id": "i-00000000000000000"}]}),
+        ("InvalidTarget", elb.register_targets, db, {"Targets": stranger}),
+        ("InvalidTarget", elb.deregister_targets, web, {"Targets": n2}),
+        ("ValidationError", elb.modify_target_group, web, {"HealthCheckPath": "no-slash"}),
+        ("ValidationError", elb.modify_target_group, web, {"HealthCheckPort": "65536"}),
+        ("ValidationError", elb.modify_target_group, web, {"Matcher": {"HttpCode": "200-99999"}}),
+    ):
+        with refused(code, 400):
+            call(TargetGroupArn=group, **params)
 
 
 @pytest.mark.parametrize(
@@ -297,23 +212,17 @@ def test_api_refusals(daemon: Aws, elb: Any, call: Callable[[Any, Aws], Any], co
 )
 def test_api_numbers_of_a_health_check(daemon: Aws, name: str, value: str) -> None:
     """AWS's limits also apply to requests that botocore has not checked."""
-    group = arn(daemon, "db")
-    params = {"Action": "ModifyTargetGroup", "Version": "2015-12-01", "TargetGroupArn": group}
-    host = f"{ELB}.{REGION}.amazonaws.com"
-    status, _headers, body = daemon.post({**params, name: value}, scope=(ELB, REGION), host=host)
-    assert status == 400
-    assert b"<Code>ValidationError</Code>" in body
-    assert f"'{value}' must be between".encode() in body
+    params = {"TargetGroupArn": arn(daemon, "db"), name: value}
+    answer = daemon.post("ModifyTargetGroup", params, service=ELB)
+    assert refusal(answer) == (400, "ValidationError")
+    assert f"'{value}' must be between".encode() in answer[2]
 
 
 def test_api_error_document(daemon: Aws) -> None:
     """Errors are returned as the service's ErrorResponse document."""
-    params = {"Action": "DescribeTargetHealth", "Version": "2015-12-01", "TargetGroupArn": "none"}
-    host = f"{ELB}.{REGION}.amazonaws.com"
-    status, _headers, body = daemon.post(params, scope=(ELB, REGION), host=host)
-    assert status == 400
-    assert b"<ErrorResponse" in body
-    assert b"<Code>TargetGroupNotFound</Code>" in body
+    answer = daemon.post("DescribeTargetHealth", {"TargetGroupArn": "none"}, service=ELB)
+    assert refusal(answer) == (400, "TargetGroupNotFound")
+    assert b"<ErrorResponse" in answer[2]
 
 
 def test_api_needs_permission(daemon: Aws) -> None:
@@ -345,14 +254,10 @@ def test_api_needs_permission(daemon: Aws) -> None:
         ("DOWN", "L7RSP", HEALTHY, FAILED),
     ],
 )
-def test_target_health_from_haproxy_states(
-    status: str, check: str, before: Any, expected: Any
-) -> None:
+def test_health_from_haproxy_states(status: str, check: str, before: Any, expected: Any) -> None:
     """HAProxy's states are translated to AWS's; a recovering target keeps its previous state."""
-    assert (
-        target_health({"status": status, "check_status": check, "check_code": ""}, before)
-        == expected
-    )
+    row = {"status": status, "check_status": check, "check_code": ""}
+    assert target_health(row, before) == expected
 
 
 class HeldServers:
@@ -387,16 +292,16 @@ class HeldServers:
 
 
 def test_removed_target_returns_while_a_connection_is_open() -> None:
-    """The server is added again; earlier versions left it in maintenance for ever."""
+    """The server is added again, and does not stay in maintenance."""
     haproxy = HeldServers()
     balancer = nlb._RunningBalancer(
         SimpleNamespace(name="nlb", load_balancer="nlb"), State(lab_name("held"))
     )
     balancer._haproxy = haproxy
-    target = Target("arn", "i-1", "web", "n1")
-    server = Server(target, "10.0.2.10:8080", "check", draining=False, ends_when_drained=False)
-    wanted = Plan("frontend", {"web": ""}, {("web", "i-1"): server})
-    for plan, held in ((wanted, False), (Plan("frontend", {"web": ""}), True), (wanted, True)):
+    target = nlb.Target("arn", "i-1", "web", "n1")
+    server = nlb.Server(target, "10.0.2.10:8080", "check", draining=False, ends_when_drained=False)
+    wanted = nlb.Plan("frontend", {"web": ""}, {("web", "i-1"): server})
+    for plan, held in ((wanted, False), (nlb.Plan("frontend", {"web": ""}), True), (wanted, True)):
         balancer._plan, haproxy.held = plan, held
         balancer.update()
     assert set(haproxy.statuses.values()) == {"MAINT"}
@@ -436,9 +341,7 @@ ZONE_A, ZONE_C = "10.0.2.4", "10.0.4.4"
 def test_name_has_the_addresses_of_healthy_zones(
     cross_zone: str, healthy: list[str], expected: list[str]
 ) -> None:
-    """A healthy zone has a healthy target in each target group. If there is none, all zones are
-    used.
-    """
+    """A healthy zone has a healthy target in each target group. Without one, all zones are used."""
     attribute = "load_balancing.cross_zone.enabled"
     subnets = {"subnet-a": ZONE_A, "subnet-c": ZONE_C}
     balancer = {
@@ -543,16 +446,17 @@ def served() -> Iterator[Lab]:
         Lab.running(NAME, scenario="nlb", with_cluster=False, cross_zone=True) as lab,
         contextlib.ExitStack() as programs,
     ):
-        for node in NODES:
-            for port in (DB_PORT, WEB_PORT):
-                programs.enter_context(program(lab, node, "-c", _SERVICE, str(port)))
-                own = lab.topology.member(node).enis[0].ip
-                until(
-                    lambda own=own, port=port: answering_machine(lab, own, port),
-                    FOLLOW_S,
-                    "the service",
-                )
+        serve(lab, programs, DB_PORT)
+        serve(lab, programs, WEB_PORT)
         yield lab
+
+
+def serve(lab: Lab, programs: contextlib.ExitStack, port: int) -> None:
+    """Start the service on both nodes, and wait until it answers."""
+    for node in NODES:
+        programs.enter_context(program(lab, node, "-c", _SERVICE, str(port)))
+        ip = lab.topology.member(node).enis[0].ip
+        until(lambda ip=ip: answering_machine(lab, ip, port), FOLLOW_S, "the service")
 
 
 @contextlib.contextmanager
@@ -566,33 +470,26 @@ def program(lab: Lab, where: str, *arguments: str, **streams: Any) -> Iterator[s
         started.wait()
 
 
-class Probe:
-    """The record of a program that answers health checks."""
-
-    def __init__(self, record: Path):
-        self._record = record
-
-    def told(self) -> dict[str, list[str]]:
-        """Return the answers so far, by the address that sent the check."""
-        found: dict[str, list[str]] = {}
-        for line in self._record.read_text().splitlines():
-            source, answer = line.split()
-            found.setdefault(source, []).append(answer)
-        return found
+def answers_in(record: Path) -> dict[str, list[str]]:
+    """Return the answers to health checks so far, by the address that sent the check."""
+    found: dict[str, list[str]] = {}
+    for source, answer in map(str.split, record.read_text().splitlines()):
+        found.setdefault(source, []).append(answer)
+    return found
 
 
 @pytest.fixture
 def answering(served: Lab, tmp_path: Path) -> Any:
-    """Returns a context manager that answers health checks on a node."""
+    """Returns a context manager that answers health checks on a node, and yields its record."""
 
     @contextlib.contextmanager
-    def answer(node: str, port: int = DB_CHECK, answers: str = "accept") -> Iterator[Probe]:
+    def answer(node: str, port: int = DB_CHECK, answers: str = "accept") -> Iterator[Path]:
         record = tmp_path / f"{node}.{port}"
         with (
             open(record, "w") as file,
             program(served, node, "-c", _PROBE, str(port), answers, stdout=file),
         ):
-            yield Probe(record)
+            yield record
 
     return answer
 
@@ -604,25 +501,16 @@ def answering_machine(lab: Lab, host: str, port: int, where: str = "client") -> 
     return asked.stdout if asked.returncode == 0 else None
 
 
-def answers(lab: Lab, port: int, number: int = 4) -> dict[str, Counter]:
-    """Send requests from clients in both zones; returns the answers by the balancer's address."""
-    clients = ("client", "client-c")
-    return {
-        address: Counter(
-            answering_machine(lab, address, port, who) for who in clients for _ in range(number)
-        )
-        for address in lab.topology.balancers["nlb"].addresses
-    }
-
-
-def lab_arn(lab: Lab, group: str) -> str:
-    """Return the ARN of a target group of a lab."""
-    return lab.control.topology()["target_groups"][group]["arn"]
+def answers(lab: Lab, port: int, number: int = 4) -> list[set[str | None]]:
+    """Send requests from clients in both zones; returns who answered at each address."""
+    clients = ["client"] * number + ["client-c"] * number
+    addresses = lab.topology.balancers["nlb"].addresses
+    return [{answering_machine(lab, host, port, who) for who in clients} for host in addresses]
 
 
 def elb_call(lab: Lab, operation: str, group: str, **more: Any) -> Any:
     """Call the API about a target group, without permission checks."""
-    return lab.control.aws(REGION, ELB, operation, TargetGroupArn=lab_arn(lab, group), **more)
+    return lab.control.aws(REGION, ELB, operation, TargetGroupArn=arn(lab, group), **more)
 
 
 def health(lab: Lab, group: str = "db") -> dict[str, dict[str, str]]:
@@ -652,16 +540,13 @@ def transitions(lab: Lab, since: float, group: str, node: str) -> list[str]:
 
 @pytest.mark.long
 def test_packets_go_where_the_probe_answers(served: Lab, answering: Any) -> None:
-    """With cross-zone load balancing every address leads clients of every zone to the healthy
-    node.
-    """
+    """With cross-zone load balancing every address leads all clients to the healthy node."""
     for active, standby in (NODES, NODES[::-1]):
         with answering(active) as probe:
             wait_for_health(served, **{active: "healthy", standby: "unhealthy"})
-            for found in answers(served, DB_PORT).values():
-                assert set(found) == {active}
+            assert answers(served, DB_PORT) == [{active}] * 2
             # The balancer sends checks from each of its addresses.
-            assert set(probe.told()) == set(served.topology.balancers["nlb"].addresses)
+            assert set(answers_in(probe)) == set(served.topology.balancers["nlb"].addresses)
 
 
 @pytest.mark.long
@@ -694,21 +579,17 @@ def test_cut_from_the_balancer(served: Lab, answering: Any) -> None:
 
 @pytest.mark.long
 def test_packets_http_check(served: Lab, answering: Any) -> None:
-    """HTTP health checks with a path and a status; the listener's port differs from the
-    targets'.
-    """
+    """HTTP health checks with a path and a status; the listener's port is not the targets'."""
     with answering("n1", WEB_CHECK, "503"), answering("n2", WEB_CHECK, "301"):
         wait_for_health(served, "web", n1="unhealthy", n2="healthy")
-        for found in answers(served, WEB_LISTENER).values():
-            assert set(found) == {"n2"}
+        assert answers(served, WEB_LISTENER) == [{"n2"}] * 2
 
 
 @pytest.mark.long
 def test_packets_without_healthy_targets_fail_open(served: Lab) -> None:
     """Without a healthy target all targets get connections."""
     wait_for_health(served, n1="unhealthy", n2="unhealthy")
-    for found in answers(served, DB_PORT).values():
-        assert set(found) == set(NODES)
+    assert answers(served, DB_PORT) == [set(NODES)] * 2
 
 
 @pytest.mark.long
@@ -726,15 +607,11 @@ def test_packets_cross_zone_off(served: Lab, answering: Any) -> None:
         cross_zone("false")
         try:
             wait_for_health(served, n1="healthy", n2="healthy")
-            found = [set(answer) for answer in answers(served, DB_PORT).values()]
-            assert found == [{"n1"}, {"n2"}]
+            assert answers(served, DB_PORT) == [{"n1"}, {"n2"}]
         finally:
             cross_zone("true")
-
-        def both() -> bool:
-            return all(set(found) == set(NODES) for found in answers(served, DB_PORT, 2).values())
-
-        until(both, FOLLOW_S, "each address to use both nodes")
+        both = [set(NODES)] * 2
+        until(lambda: answers(served, DB_PORT, 2) == both, FOLLOW_S, "each address to use both")
 
 
 @pytest.mark.parametrize(
@@ -750,9 +627,7 @@ def test_packets_cross_zone_off(served: Lab, answering: Any) -> None:
 def test_thresholds_count_checks(
     served: Lab, answering: Any, script: str, expected: list[str]
 ) -> None:
-    """Four consecutive successes or three consecutive failures are needed, whatever their
-    duration.
-    """
+    """Four successes or three failures in a row are needed, whatever their duration."""
     wait_for_health(served, "web", n1="unhealthy")
     counts = {"HealthyThresholdCount": 4, "UnhealthyThresholdCount": 3}
     elb_call(served, "ModifyTargetGroup", "web", **counts)
@@ -760,7 +635,7 @@ def test_thresholds_count_checks(
     try:
         with answering("n1", WEB_CHECK, script) as probe:
             until(
-                lambda: [len(told) > wanted for told in probe.told().values()] == [True, True],
+                lambda: [len(each) > wanted for each in answers_in(probe).values()] == [True, True],
                 FOLLOW_S,
                 f"more than {wanted} checks from each address",
             )
@@ -784,14 +659,14 @@ def test_health_reasons_as_the_aws_cli_shows_them(
     served: Lab, answering: Any, answer: str | None, reason: str, description: str
 ) -> None:
     """The command runs on a node, with the permissions of the project's own policies."""
-    wanted = {"State": "unhealthy", "Reason": reason, "Description": description}
+    wanted = told("unhealthy", reason, description)
     command = ["aws", "elbv2", "describe-target-health", "--region", REGION, "--output", "json"]
-    command += ["--target-group-arn", lab_arn(served, "web")]
+    command += ["--target-group-arn", arn(served, "web")]
     with answering("n1", WEB_CHECK, answer) if answer else contextlib.nullcontext():
         until(lambda: health(served, "web")["n1"] == wanted, FOLLOW_S, f"{reason}")
-        told = json.loads(served.exec("n2", *command).stdout)["TargetHealthDescriptions"]
+        shown = json.loads(served.exec("n2", *command).stdout)["TargetHealthDescriptions"]
     of_n1 = served.topology.member("n1").instance
-    found = {item["Target"]["Id"]: item for item in told}[of_n1]
+    found = {item["Target"]["Id"]: item for item in shown}[of_n1]
     assert found["TargetHealth"] == wanted
     assert found["Target"] == {"Id": of_n1, "Port": WEB_PORT}
     assert found["HealthCheckPort"] == str(WEB_CHECK)
@@ -873,17 +748,14 @@ def deregistered(lab: Lab, node: str) -> Iterator[None]:
 @pytest.mark.parametrize("ends", [True, False], ids=["ended", "kept"])
 @pytest.mark.long
 def test_deregistered_target_drains(served: Lab, answering: Any, ends: bool) -> None:
-    """It gets no new connections. Existing ones stay open during the delay, and may then be
-    ended.
-    """
+    """It gets no new connections. Old ones stay open during the delay, and may then be ended."""
     name = "deregistration_delay.connection_termination.enabled"
     ended = attribute(served, name, "true") if ends else contextlib.nullcontext()
     with ended, answering("n1"), answering("n2"):
         wait_for_health(served, n1="healthy", n2="healthy")
         with connected(served, "n1") as call, deregistered(served, "n1"):
             assert health(served)["n1"]["Reason"] == "Target.DeregistrationInProgress"
-            for found in answers(served, DB_PORT, 2).values():
-                assert set(found) == {"n2"}
+            assert answers(served, DB_PORT, 2) == [{"n2"}] * 2
             until(lambda: "n1" not in health(served), FOLLOW_S, "the end of draining")
             if ends:
                 call.wait_ended()
@@ -891,8 +763,7 @@ def test_deregistered_target_drains(served: Lab, answering: Any, ends: bool) -> 
                 assert call.says() == "n1"
         assert health(served)["n1"]["State"] == "initial"
         wait_for_health(served, n1="healthy")
-        for found in answers(served, DB_PORT).values():
-            assert set(found) == set(NODES)
+        assert answers(served, DB_PORT) == [set(NODES)] * 2
 
 
 @pytest.mark.long
@@ -916,7 +787,7 @@ def test_registered_target_gets_no_connection_before_its_checks_pass(
             FOLLOW_S,
             "requests to reach n1",
         )
-        assert len(probe.told()[address]) >= 4
+        assert len(answers_in(probe)[address]) >= 4
 
 
 @pytest.mark.long
@@ -949,10 +820,8 @@ def own() -> Iterator[Lab]:
 
 def resolved(lab: Lab, where: str = "client") -> list[str]:
     """Return the addresses that a machine gets for the balancer's name."""
-    name = lab.topology.balancers["nlb"].dns_name
-    return sorted(
-        {line.split()[0] for line in lab.exec(where, "getent", "ahosts", name).stdout.splitlines()}
-    )
+    found = lab.exec(where, "getent", "ahosts", lab.topology.balancers["nlb"].dns_name).stdout
+    return sorted({line.split()[0] for line in found.splitlines()})
 
 
 @pytest.mark.long
@@ -963,17 +832,10 @@ def test_name_follows_the_health_of_each_zone(own: Lab, tmp_path: Path) -> None:
     in_a, in_c = own.topology.balancers["nlb"].addresses
     assert resolved(own) == resolved(own, "client-c") == [in_a, in_c]
     with contextlib.ExitStack() as programs:
-        for node in NODES:
-            programs.enter_context(program(own, node, "-c", _SERVICE, str(DB_PORT)))
-            ip = own.topology.member(node).enis[0].ip
-            until(lambda ip=ip: answering_machine(own, ip, DB_PORT), FOLLOW_S, "the service")
+        serve(own, programs, DB_PORT)
         # With no healthy target in either zone, both addresses serve their own zone's node.
-        assert (
-            answering_machine(own, in_a, DB_PORT),
-            answering_machine(own, in_c, DB_PORT),
-        ) == NODES
-        for port in (DB_CHECK, WEB_CHECK):
-            answer = "accept" if port == DB_CHECK else "200"
+        assert tuple(answering_machine(own, host, DB_PORT) for host in (in_a, in_c)) == NODES
+        for port, answer in ((DB_CHECK, "accept"), (WEB_CHECK, "200")):
             programs.enter_context(program(own, "n2", "-c", _PROBE, str(port), answer))
         wait_for_health(own, n2="healthy")
         wait_for_health(own, "web", n2="healthy")
@@ -991,8 +853,7 @@ def restart_and_check(lab: Lab, node: str) -> None:
     """Start a stopped instance, and check that health checks start over."""
     until(lambda: lab.instance_state(node) == "stopped", STOP_S, f"{node} to be stopped")
     since = time.monotonic()
-    instance = lab.topology.member(node).instance
-    lab.control.aws(REGION, "ec2", "StartInstances", InstanceIds=[instance])
+    Ec2(lab).call("StartInstances", InstanceIds=[lab.topology.member(node).instance])
     until(
         lambda: transitions(lab, since, "db", node)[:2] == ["initial", "unhealthy"],
         FOLLOW_S,
@@ -1003,8 +864,7 @@ def restart_and_check(lab: Lab, node: str) -> None:
 @pytest.mark.long
 def test_stopped_instance_gets_no_connection(own: Lab) -> None:
     """A stopped instance is unused. After a start its health checks start over."""
-    member = own.topology.member("n2")
-    own.control.aws(REGION, "ec2", "StopInstances", InstanceIds=[member.instance])
+    Ec2(own).call("StopInstances", InstanceIds=[own.topology.member("n2").instance])
     wait_for_health(own, n2="unused")
     assert health(own)["n2"]["Reason"] == "Target.InvalidState"
     restart_and_check(own, "n2")
@@ -1013,7 +873,6 @@ def test_stopped_instance_gets_no_connection(own: Lab) -> None:
 @pytest.mark.long
 def test_stopped_instance_comes_back_despite_half_closed_connections(own: Lab) -> None:
     """HAProxy's command to end sessions spares half-closed ones, and these keep the server."""
-    member = own.topology.member("n2")
     address = own.topology.balancers["nlb"].addresses[0]
     arguments = ["-c", _HALF_CLOSER, address, str(DB_PORT)]
     with contextlib.ExitStack() as programs:
@@ -1028,7 +887,7 @@ def test_stopped_instance_comes_back_despite_half_closed_connections(own: Lab) -
         assert caller.stdout.readline() == "half closed\n"
         # The balancer must not see the end of the holder's connections.
         own.cut("n2", "nlb-nlb")
-        own.control.aws(REGION, "ec2", "StopInstances", InstanceIds=[member.instance])
+        Ec2(own).call("StopInstances", InstanceIds=[own.topology.member("n2").instance])
         wait_for_health(own, n2="unused")
         restart_and_check(own, "n2")
 
@@ -1047,9 +906,7 @@ def haproxies(lab: Lab) -> list[process.Process]:
 
 @pytest.mark.long
 def test_dead_balancer_is_reported(own: Lab) -> None:
-    """The health of its targets is unavailable, in the event record too, and changes raise an
-    error.
-    """
+    """The health of its targets is unavailable, in the event record too, and changes fail."""
     (haproxy,) = haproxies(own)
     since = time.monotonic()
     haproxy.kill()
@@ -1061,18 +918,13 @@ def test_dead_balancer_is_reported(own: Lab) -> None:
     assert "HAProxy of nlb-nlb has ended" in own.files.daemon_log.read_text()
 
 
-def test_haproxy_has_a_clean_environment_and_ends_with_the_lab(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
+def test_haproxy_has_a_clean_environment_and_ends(monkeypatch: pytest.MonkeyPatch) -> None:
     """HAProxy does not inherit the caller's environment, and ends with the lab."""
     monkeypatch.setenv("HTTPS_PROXY", "http://nowhere.example")
-    lab = Lab.up(OTHER, scenario="nlb", with_cluster=False)
-    try:
+    with Lab.running(OTHER, scenario="nlb", with_cluster=False) as lab:
         (haproxy,) = haproxies(lab)
         environment = Path("/proc", str(haproxy.pid), "environ").read_text()
         assert "nowhere.example" not in environment
         elb_call(lab, "ModifyTargetGroup", "db", HealthyThresholdCount=3)
         until(lambda: len(haproxies(lab)) == 1, FOLLOW_S, "the end of the one before")
-    finally:
-        lab.down()
     assert traces(OTHER) == []

@@ -1,14 +1,11 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """The lab's Route 53: its API on loopback, and its name servers in a lab."""
 
-from __future__ import annotations
-
-import json
 import re
 import socket
 import sys
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from pathlib import Path
@@ -16,10 +13,9 @@ from typing import Any
 
 import botocore.exceptions
 import pytest
-from botocore.auth import SigV4Auth
 from botocore.awsrequest import AWSRequest
 from dnslib import QTYPE, RCODE, DNSRecord
-from harness.aws_daemon import REGION, Aws, allow, refused, running
+from harness.aws_daemon import REGION, ROLE, Aws, allow, error_of, refusal, refused, running
 from harness.lab_names import lab_name
 from lab import client
 from lab.aws.client import ControlError
@@ -30,12 +26,13 @@ from lab.state import until
 from lab.topology import PUBLIC_IP, ZONE, describe
 
 NAME = lab_name("dns")
-ROLE = "ocf-aws-node"
 DB = f"db.{ZONE}"
 WEB = f"web.{ZONE}"
+# A name and an address that no record has.
+X, IP = f"x.{ZONE}", "10.0.0.1"
 NAMESPACE = "https://route53.amazonaws.com/doc/2013-04-01/"
-HOST = "route53.amazonaws.com"
 WAIT_S = 5
+Change = Callable[..., dict[str, Any]]
 
 
 @pytest.fixture(scope="module")
@@ -60,9 +57,7 @@ def aws(daemon: Aws) -> Iterator[Aws]:
         changes = [("DELETE", record) for record in have if record not in wanted]
         changes += [("CREATE", record) for record in wanted if record not in have]
         if changes:
-            daemon.control.aws(
-                REGION, "route53", "ChangeResourceRecordSets", **batch(daemon, private, *changes)
-            )
+            daemon.call("route53:ChangeResourceRecordSets", **batch(daemon, private, *changes))
     daemon.control.clear_requests()
 
 
@@ -77,9 +72,7 @@ def zone_id(aws: Aws, private: bool = True) -> str:
 
 def records(aws: Aws, private: bool = True) -> list[dict[str, Any]]:
     """Return the record sets of a zone, without any checks."""
-    answer = aws.control.aws(
-        REGION, "route53", "ListResourceRecordSets", HostedZoneId=zone_id(aws, private)
-    )
+    answer = aws.call("route53:ListResourceRecordSets", HostedZoneId=zone_id(aws, private))
     return answer["ResourceRecordSets"]
 
 
@@ -88,32 +81,39 @@ def record(name: str, *values: str, kind: str = "A", ttl: int = 10, **more: Any)
     return {"Name": name, "Type": kind, "TTL": ttl, "ResourceRecords": listed, **more}
 
 
+MOVE_DB = "UPSERT", record(DB, "10.0.4.10")
+
+
 def batch(aws: Aws, private: bool, *changes: tuple[str, dict[str, Any]]) -> dict[str, Any]:
     listed = [{"Action": action, "ResourceRecordSet": item} for action, item in changes]
     return {"HostedZoneId": zone_id(aws, private), "ChangeBatch": {"Changes": listed}}
 
 
-def change(aws: Aws, route53: Any, *changes: tuple[str, dict[str, Any]]) -> dict[str, Any]:
-    """Change the private zone; returns the ChangeInfo."""
-    answer = route53.change_resource_record_sets(**batch(aws, True, *changes))
-    return answer["ChangeInfo"]
+@pytest.fixture
+def change(aws: Aws, route53: Any) -> Change:
+    """Changes the private zone by pairs of action and record set; returns the ChangeInfo."""
+
+    def change(*changes: tuple[str, dict[str, Any]]) -> dict[str, Any]:
+        return route53.change_resource_record_sets(**batch(aws, True, *changes))["ChangeInfo"]
+
+    return change
+
+
+def key(record_set: dict[str, Any]) -> tuple[str, str, str | None]:
+    return record_set["Name"], record_set["Type"], record_set.get("SetIdentifier")
 
 
 def current(aws: Aws, name: str = DB, kind: str = "A", identifier: str | None = None) -> Any:
     """A record set of the private zone, None when there is none."""
-    wanted = (name, kind, identifier)
-    found = {(r["Name"], r["Type"], r.get("SetIdentifier")): r for r in records(aws)}
-    return found.get(wanted)
+    return next((each for each in records(aws) if key(each) == (name, kind, identifier)), None)
 
 
-def send(aws: Aws, body: str, path: str = "") -> tuple[int, dict[str, str], str]:
-    """Send a signed request with a given body, by default to the private zone."""
-    path = path or f"/2013-04-01/hostedzone/{zone_id(aws)}/rrset/"
-    request = AWSRequest("POST", f"https://{HOST}{path}", data=body.encode())
-    request.headers["Host"] = HOST
-    SigV4Auth(aws.credentials(), "route53", "us-east-1").add_auth(request)
-    status, headers, answer = aws.send("POST", path, request.data, dict(request.headers.items()))
-    return status, headers, answer.decode()
+def send(aws: Aws, body: str) -> tuple[int, dict[str, str], bytes]:
+    """Send a signed change of the private zone with a given body."""
+    url = f"https://route53.amazonaws.com/2013-04-01/hostedzone/{zone_id(aws)}/rrset/"
+    request = AWSRequest("POST", url, data=body.encode())
+    aws.sign(request, ("route53", "us-east-1"))
+    return aws.send(request)
 
 
 # Names.
@@ -187,7 +187,7 @@ def test_zones_of_one_name_are_told_apart(aws: Aws, route53: Any) -> None:
 def test_zones_are_listed_from_a_name_on(aws: Aws, route53: Any) -> None:
     """ListHostedZonesByName does not filter: zones with later names follow."""
     for name in ("zz.example.", "a.corp.example.", "corp.test."):
-        aws.control.aws(REGION, "route53", "CreateHostedZone", Name=name, CallerReference=name)
+        aws.call("route53:CreateHostedZone", Name=name, CallerReference=name)
     try:
         names = [zone["Name"] for zone in route53.list_hosted_zones_by_name()["HostedZones"]]
         assert names == [ZONE, ZONE, "a.corp.example.", "zz.example.", "corp.test."]
@@ -212,19 +212,18 @@ def test_zones_are_listed_from_a_name_on(aws: Aws, route53: Any) -> None:
     finally:
         for zone in aws.control.state()["zones"]:
             if zone["name"] != ZONE:
-                aws.control.aws(REGION, "route53", "DeleteHostedZone", Id=zone["id"])
+                aws.call("route53:DeleteHostedZone", Id=zone["id"])
 
 
-@pytest.mark.parametrize("operation", ["get", "list", "change"])
-def test_zone_that_does_not_exist(aws: Aws, route53: Any, operation: str) -> None:
-    with refused("NoSuchHostedZone", 404, "No hosted zone found with ID: Z0NONE"):
-        if operation == "get":
-            route53.get_hosted_zone(Id="Z0NONE")
-        elif operation == "list":
-            route53.list_resource_record_sets(HostedZoneId="Z0NONE")
-        else:
-            wanted = batch(aws, True, ("CREATE", record(f"x.{ZONE}", "10.0.0.1")))
-            route53.change_resource_record_sets(**{**wanted, "HostedZoneId": "Z0NONE"})
+def test_zone_that_does_not_exist(aws: Aws, route53: Any) -> None:
+    wanted = batch(aws, True, MOVE_DB) | {"HostedZoneId": "Z0NONE"}
+    for call, params in (
+        (route53.get_hosted_zone, {"Id": "Z0NONE"}),
+        (route53.list_resource_record_sets, {"HostedZoneId": "Z0NONE"}),
+        (route53.change_resource_record_sets, wanted),
+    ):
+        with refused("NoSuchHostedZone", 404, "No hosted zone found with ID: Z0NONE"):
+            call(**params)
 
 
 def test_first_records_of_a_zone(aws: Aws) -> None:
@@ -239,15 +238,13 @@ def test_first_records_of_a_zone(aws: Aws) -> None:
 # Listing records.
 
 
-def test_records_are_listed_in_pages(aws: Aws, route53: Any) -> None:
+def test_records_are_listed_in_pages(aws: Aws, route53: Any, change: Change) -> None:
     change(
-        aws,
-        route53,
         ("CREATE", record(f"z.db.{ZONE}", "10.0.0.1")),
         ("CREATE", record(f"*.{ZONE}", "10.0.0.1")),
         ("CREATE", record(f"a.{ZONE}", '"text"', kind="TXT")),
     )
-    keys = [(r["Name"], r["Type"], r.get("SetIdentifier")) for r in records(aws)]
+    keys = list(map(key, records(aws)))
     assert keys == [
         (ZONE, "NS", None),
         (ZONE, "SOA", None),
@@ -260,24 +257,11 @@ def test_records_are_listed_in_pages(aws: Aws, route53: Any) -> None:
         (WEB, "A", "green"),
     ]
     for size in (1, 2, 4):
-        seen, start = [], {}
-        while True:
-            page = route53.list_resource_record_sets(
-                HostedZoneId=zone_id(aws), MaxItems=str(size), **start
-            )
-            seen += [
-                (r["Name"], r["Type"], r.get("SetIdentifier")) for r in page["ResourceRecordSets"]
-            ]
-            if not page["IsTruncated"]:
-                assert "NextRecordName" not in page
-                break
-            start = {
-                "StartRecordName": page["NextRecordName"],
-                "StartRecordType": page["NextRecordType"],
-            }
-            if "NextRecordIdentifier" in page:
-                start["StartRecordIdentifier"] = page["NextRecordIdentifier"]
-        assert seen == keys
+        paginator = route53.get_paginator("list_resource_record_sets")
+        pages = list(paginator.paginate(HostedZoneId=zone_id(aws), MaxItems=str(size)))
+        assert [key(each) for page in pages for each in page["ResourceRecordSets"]] == keys
+        assert [page["IsTruncated"] for page in pages] == [True] * (len(pages) - 1) + [False]
+        assert "NextRecordName" not in pages[-1]
 
 
 def test_records_are_listed_from_a_name_on(aws: Aws, route53: Any) -> None:
@@ -285,8 +269,7 @@ def test_records_are_listed_from_a_name_on(aws: Aws, route53: Any) -> None:
 
     def first(**start: str) -> tuple[str, str, str | None]:
         page = route53.list_resource_record_sets(HostedZoneId=zone_id(aws), **start)
-        found = page["ResourceRecordSets"][0]
-        return found["Name"], found["Type"], found.get("SetIdentifier")
+        return key(page["ResourceRecordSets"][0])
 
     assert first(StartRecordName="DB.corp.example") == (DB, "A", None)
     assert first(StartRecordName="DB.corp.example", StartRecordType="AAAA") == (DB, "AAAA", None)
@@ -294,27 +277,25 @@ def test_records_are_listed_from_a_name_on(aws: Aws, route53: Any) -> None:
     assert first(StartRecordName=DB, StartRecordType="TXT") == (WEB, "A", "blue")
     second = {"StartRecordType": "A", "StartRecordIdentifier": "c"}
     assert first(StartRecordName=WEB, **second) == (WEB, "A", "green")
-    with refused("InvalidInput", 400):
-        first(StartRecordType="A")
-    with refused("InvalidInput", 400):
-        first(StartRecordName=DB, StartRecordIdentifier="c")
-    with refused("InvalidInput", 400):
-        first(MaxItems="0")
+    without_type = {"StartRecordName": DB, "StartRecordIdentifier": "c"}
+    for wrong in ({"StartRecordType": "A"}, without_type, {"MaxItems": "0"}):
+        with refused("InvalidInput", 400):
+            first(**wrong)
 
 
 # Changes.
 
 
-def test_compare_and_set_by_delete_and_create(aws: Aws, route53: Any) -> None:
+def test_compare_and_set_by_delete_and_create(aws: Aws, change: Change) -> None:
     """A writer that has read an old value fails, and changes nothing."""
     old, first, second = current(aws), record(DB, "10.0.4.10"), record(DB, "10.0.9.9")
-    change(aws, route53, ("DELETE", old), ("CREATE", first))
+    change(("DELETE", old), ("CREATE", first))
     assert current(aws) == first
     text = f"[Tried to delete resource record set [name='{DB}', type='A'] but the values "
     text += "provided do not match the current values, Tried to create resource record set "
     text += f"[name='{DB}', type='A'] but it already exists]"
     with refused("InvalidChangeBatch", 400, text):
-        change(aws, route53, ("DELETE", old), ("CREATE", second))
+        change(("DELETE", old), ("CREATE", second))
     assert current(aws) == first
 
 
@@ -327,211 +308,177 @@ def test_compare_and_set_by_delete_and_create(aws: Aws, route53: Any) -> None:
     ],
     ids=["ttl", "more values", "other value"],
 )
-def test_delete_names_all_that_there_is(aws: Aws, route53: Any, damage: dict[str, Any]) -> None:
+def test_delete_names_all_that_there_is(aws: Aws, change: Change, damage: dict[str, Any]) -> None:
     old = current(aws)
     with refused("InvalidChangeBatch", 400, "do not match the current values"):
-        change(aws, route53, ("DELETE", {**old, **damage}))
+        change(("DELETE", {**old, **damage}))
     assert current(aws) == old
-    change(aws, route53, ("DELETE", {**old, "Name": "DB.corp.example"}))
+    change(("DELETE", {**old, "Name": "DB.corp.example"}))
     assert current(aws) is None
 
 
-def test_delete_of_a_member_of_a_weighted_set(aws: Aws, route53: Any) -> None:
+def test_delete_of_a_member_of_a_weighted_set(aws: Aws, change: Change) -> None:
     blue, green = (current(aws, WEB, "A", identifier) for identifier in ("blue", "green"))
     text = "set-identifier='blue'] but the values provided do not match the current values"
     with refused("InvalidChangeBatch", 400, text):
-        change(aws, route53, ("DELETE", {**blue, "Weight": 4}))
+        change(("DELETE", {**blue, "Weight": 4}))
     with refused("InvalidChangeBatch", 400, "set-identifier='red'] but it was not found"):
-        change(aws, route53, ("DELETE", {**blue, "SetIdentifier": "red"}))
+        change(("DELETE", {**blue, "SetIdentifier": "red"}))
     plain = {key: item for key, item in blue.items() if key not in ("SetIdentifier", "Weight")}
     with refused("InvalidChangeBatch", 400, "type='A'] but it was not found"):
-        change(aws, route53, ("DELETE", plain))
-    change(aws, route53, ("DELETE", blue))
+        change(("DELETE", plain))
+    change(("DELETE", blue))
     assert current(aws, WEB, "A", "blue") is None
     assert current(aws, WEB, "A", "green") == green
 
 
-def test_order_of_values_has_no_meaning(aws: Aws, route53: Any) -> None:
+def test_order_of_values_has_no_meaning(aws: Aws, change: Change) -> None:
     name = f"many.{ZONE}"
-    change(aws, route53, ("CREATE", record(name, "10.0.0.1", "10.0.0.2")))
-    change(aws, route53, ("DELETE", record(name, "10.0.0.2", "10.0.0.1")))
+    change(("CREATE", record(name, "10.0.0.1", "10.0.0.2")))
+    change(("DELETE", record(name, "10.0.0.2", "10.0.0.1")))
     assert current(aws, name) is None
 
 
-def test_batch_is_done_whole_or_not_at_all(aws: Aws, route53: Any) -> None:
+def test_batch_is_done_whole_or_not_at_all(aws: Aws, change: Change) -> None:
     before = records(aws)
+    new, none = record(f"new.{ZONE}", "10.0.0.1"), record(f"none.{ZONE}", "10.0.0.1")
     with refused("InvalidChangeBatch", 400, "it was not found"):
-        change(
-            aws,
-            route53,
-            ("UPSERT", record(DB, "10.0.4.10")),
-            ("CREATE", record(f"new.{ZONE}", "10.0.0.1")),
-            ("DELETE", record(f"none.{ZONE}", "10.0.0.1")),
-        )
+        change(MOVE_DB, ("CREATE", new), ("DELETE", none))
     assert records(aws) == before
 
 
-def test_upsert_creates_and_replaces(aws: Aws, route53: Any) -> None:
+def test_upsert_creates_and_replaces(aws: Aws, change: Change) -> None:
     new = record(f"new.{ZONE}", "10.0.0.1")
-    change(aws, route53, ("UPSERT", new))
+    change(("UPSERT", new))
     assert current(aws, new["Name"]) == new
     newer = record(f"new.{ZONE}", "10.0.0.2", ttl=60)
-    change(aws, route53, ("UPSERT", newer))
+    change(("UPSERT", newer))
     assert current(aws, new["Name"]) == newer
 
 
+NO_IPV4 = "Invalid Resource Record: 'FATAL problem: ARRDATAIllegalIPv4Address (Value is not a "
+NO_IPV4 += "valid IPv4 address) encountered with '10.0.0.256''"
+# Record sets that cannot be created, with a part of the message.
 IMPOSSIBLE = {
-    "exists": (("CREATE", record(DB, "10.0.0.1")), "type='A'] but it already exists"),
+    "exists": (record(DB, IP), "type='A'] but it already exists"),
     "other zone": (
-        ("CREATE", record("db.other.example.", "10.0.0.1")),
+        record("db.other.example.", IP),
         f"RRSet with DNS name db.other.example. is not permitted in zone {ZONE}",
     ),
-    "name that ends alike": (
-        ("CREATE", record("dbcorp.example.", "10.0.0.1")),
-        f"is not permitted in zone {ZONE}",
-    ),
-    "no IPv4": (
-        ("CREATE", record(f"x.{ZONE}", "10.0.0.256")),
-        (
-            "Invalid Resource Record: 'FATAL problem: ARRDATAIllegalIPv4Address (Value is not a "
-            "valid IPv4 address) encountered with '10.0.0.256''"
-        ),
-    ),
-    "IPv6 for A": (("CREATE", record(f"x.{ZONE}", "2001:db8::1")), "ARRDATAIllegalIPv4Address"),
-    "IPv4 for AAAA": (
-        ("CREATE", record(f"x.{ZONE}", "10.0.0.1", kind="AAAA")),
-        "AAAARRDATAIllegalIPv6Address",
-    ),
-    "TXT without quotes": (
-        ("CREATE", record(f"x.{ZONE}", "text", kind="TXT")),
-        "InvalidCharacterString",
-    ),
-    "value twice": (
-        ("CREATE", record(f"x.{ZONE}", "10.0.0.1", "10.0.0.1")),
-        "Duplicate Resource Record: '10.0.0.1'",
-    ),
+    "name that ends alike": (record("dbcorp.example.", IP), f"is not permitted in zone {ZONE}"),
+    "no IPv4": (record(X, "10.0.0.256"), NO_IPV4),
+    "IPv6 for A": (record(X, "2001:db8::1"), "ARRDATAIllegalIPv4Address"),
+    "IPv4 for AAAA": (record(X, IP, kind="AAAA"), "AAAARRDATAIllegalIPv6Address"),
+    "TXT without quotes": (record(X, "text", kind="TXT"), "InvalidCharacterString"),
+    "value twice": (record(X, IP, IP), f"Duplicate Resource Record: '{IP}'"),
     "CNAME beside A": (
-        ("CREATE", record(DB, WEB, kind="CNAME")),
+        record(DB, WEB, kind="CNAME"),
         f"RRSet of type CNAME with DNS name {DB} is not permitted as it conflicts with other",
     ),
-    "CNAME at the apex": (
-        ("CREATE", record(ZONE, WEB, kind="CNAME")),
-        f"is not permitted at apex in zone {ZONE}",
-    ),
+    "apex CNAME": (record(ZONE, WEB, kind="CNAME"), f"is not permitted at apex in zone {ZONE}"),
     "simple beside weighted": (
-        ("CREATE", record(WEB, "10.0.0.1")),
+        record(WEB, IP),
         "SetIdentifier null cannot be created as other RRSets exist with the same name and type.",
     ),
     "weighted beside simple": (
-        ("CREATE", record(DB, "10.0.0.1", SetIdentifier="a", Weight=1)),
+        record(DB, IP, SetIdentifier="a", Weight=1),
         "SetIdentifier a cannot be created because a non weighted rrset exists with the same name",
     ),
     "failover beside weighted": (
-        ("CREATE", record(WEB, "10.0.0.1", SetIdentifier="a", Failover="PRIMARY")),
+        record(WEB, IP, SetIdentifier="a", Failover="PRIMARY"),
         "cannot be created because a non failover rrset exists",
     ),
-    "without SOA": (
-        ("DELETE", "SOA"),
-        "A HostedZone must contain exactly one SOA record.",
-    ),
-    "without NS": (("DELETE", "NS"), "must contain at least one NS record"),
-    "name that cannot be": (("CREATE", record(f"a..{ZONE}", "10.0.0.1")), "DomainLabelEmpty"),
+    "name that cannot be": (record(f"a..{ZONE}", IP), "DomainLabelEmpty"),
+}
+NEEDED = {
+    "SOA": "A HostedZone must contain exactly one SOA record.",
+    "NS": "must contain at least one NS record",
 }
 
 
 @pytest.mark.parametrize("case", IMPOSSIBLE)
-def test_changes_that_are_not_possible(aws: Aws, route53: Any, case: str) -> None:
-    (action, wanted), text = IMPOSSIBLE[case]
-    if isinstance(wanted, str):
-        wanted = current(aws, ZONE, wanted)
-    before = records(aws)
+def test_records_that_cannot_be_created(aws: Aws, change: Change, case: str) -> None:
+    (wanted, text), before = IMPOSSIBLE[case], records(aws)
     with refused("InvalidChangeBatch", 400, text):
-        change(aws, route53, (action, wanted))
+        change(("CREATE", wanted))
+    assert records(aws) == before
+
+
+@pytest.mark.parametrize("kind", NEEDED)
+def test_records_that_cannot_be_deleted(aws: Aws, change: Change, kind: str) -> None:
+    before = records(aws)
+    with refused("InvalidChangeBatch", 400, NEEDED[kind]):
+        change(("DELETE", current(aws, ZONE, kind)))
     assert records(aws) == before
 
 
 @pytest.mark.parametrize(
     ("first", "second"), [("CREATE", "CREATE"), ("UPSERT", "DELETE"), ("CREATE", "DELETE")]
 )
-def test_incompatible_changes_in_one_batch(aws: Aws, route53: Any, first: str, second: str) -> None:
+def test_incompatible_changes_in_one_batch(change: Change, first: str, second: str) -> None:
     new = record(f"new.{ZONE}", "10.0.0.1")
-    text = (
-        f"The request contains an invalid set of changes for a resource record set 'A new.{ZONE}'"
-    )
-    with refused("InvalidChangeBatch", 400, text):
-        change(aws, route53, (first, new), (second, new))
+    text = "The request contains an invalid set of changes for a resource record set"
+    with refused("InvalidChangeBatch", 400, f"{text} 'A new.{ZONE}'"):
+        change((first, new), (second, new))
 
 
-def test_alias_records_are_kept_as_they_are(aws: Aws, route53: Any) -> None:
+def test_alias_records_are_kept_as_they_are(aws: Aws, change: Change) -> None:
     target = {"HostedZoneId": zone_id(aws), "DNSName": "DB.corp.example"}
     alias = {"Name": f"alias.{ZONE}", "Type": "A", "AliasTarget": target}
     target["EvaluateTargetHealth"] = False
-    change(aws, route53, ("CREATE", alias))
+    change(("CREATE", alias))
     kept = current(aws, alias["Name"])
     assert kept == {**alias, "AliasTarget": {**target, "DNSName": DB}}
     wrong = {**kept, "AliasTarget": {**target, "EvaluateTargetHealth": True}}
     with refused("InvalidChangeBatch", 400, "do not match the current values"):
-        change(aws, route53, ("DELETE", wrong))
-    change(aws, route53, ("DELETE", alias))
+        change(("DELETE", wrong))
+    change(("DELETE", alias))
     assert current(aws, alias["Name"]) is None
 
 
-def test_batch_has_a_thousand_values_at_most(aws: Aws, route53: Any) -> None:
+def test_batch_has_a_thousand_values_at_most(aws: Aws, change: Change) -> None:
     """Values of an UPSERT count twice."""
     values = [f"10.9.{number // 250}.{number % 250}" for number in range(501)]
     before = records(aws)
     with refused("InvalidChangeBatch", 400, "Number of records limit of 1000 exceeded"):
-        change(aws, route53, ("UPSERT", record(f"many.{ZONE}", *values)))
+        change(("UPSERT", record(f"many.{ZONE}", *values)))
     assert records(aws) == before
-    change(aws, route53, ("UPSERT", record(f"many.{ZONE}", *values[:500])))
+    change(("UPSERT", record(f"many.{ZONE}", *values[:500])))
 
 
-def test_cname_excludes_other_records(aws: Aws, route53: Any) -> None:
-    change(aws, route53, ("CREATE", record(f"alias.{ZONE}", DB, kind="CNAME")))
+def test_cname_excludes_other_records(change: Change) -> None:
+    change(("CREATE", record(f"alias.{ZONE}", DB, kind="CNAME")))
     text = "is not permitted because a conflicting RRSet of type CNAME with the same DNS name "
     with refused("InvalidChangeBatch", 400, text + f"already exists in zone {ZONE}"):
-        change(aws, route53, ("CREATE", record(f"alias.{ZONE}", "10.0.0.1")))
+        change(("CREATE", record(f"alias.{ZONE}", "10.0.0.1")))
 
 
-INCOMPLETE = {
-    "no TTL": (
-        {"ResourceRecords": [{"Value": "10.0.0.1"}]},
-        "Expected exactly one of [AliasTarget",
-    ),
-    "no values": ({"TTL": 10}, "but found none in Change with [Action=CREATE, Name=x."),
-    "weight without identifier": (
-        {"TTL": 10, "ResourceRecords": [{"Value": "10.0.0.1"}], "Weight": 1},
-        "Missing field 'SetIdentifier' in Change with",
-    ),
-    "identifier without weight": (
-        {"TTL": 10, "ResourceRecords": [{"Value": "10.0.0.1"}], "SetIdentifier": "a"},
-        "Expected exactly one of [Weight, Region, Failover",
-    ),
-}
-
-
-@pytest.mark.parametrize("case", INCOMPLETE)
-def test_requests_that_are_not_complete(aws: Aws, route53: Any, case: str) -> None:
-    members, text = INCOMPLETE[case]
+@pytest.mark.parametrize(
+    ("missing", "more", "text"),
+    [
+        ("TTL", {}, "Expected exactly one of [AliasTarget"),
+        ("ResourceRecords", {}, "but found none in Change with [Action=CREATE, Name=x."),
+        ("SetIdentifier", {"Weight": 1}, "Missing field 'SetIdentifier' in Change with"),
+        ("Weight", {"SetIdentifier": "a"}, "Expected exactly one of [Weight, Region, Failover"),
+    ],
+)
+def test_incomplete_requests(change: Change, missing: str, more: dict, text: str) -> None:
+    given = {name: value for name, value in record(X, IP, **more).items() if name != missing}
     with refused("InvalidInput", 400, text):
-        change(aws, route53, ("CREATE", {"Name": f"x.{ZONE}", "Type": "A", **members}))
+        change(("CREATE", given))
 
 
 def _request(changes: str, root: str = "ChangeResourceRecordSetsRequest") -> str:
-    return (
-        f'<{root} xmlns="{NAMESPACE}"><ChangeBatch><Changes>{changes}</Changes></ChangeBatch>'
-        f"</{root}>"
-    )
+    content = f"<ChangeBatch><Changes>{changes}</Changes></ChangeBatch>"
+    return f'<{root} xmlns="{NAMESPACE}">{content}</{root}>'
 
 
-_RECORD = "<Name>x.corp.example</Name><Type>A</Type><TTL>10</TTL>"
-_VALUES = (
+_GOOD = (
+    "<Change><Action>UPSERT</Action><ResourceRecordSet>"
+    "<Name>x.corp.example</Name><Type>A</Type><TTL>10</TTL>"
     "<ResourceRecords><ResourceRecord><Value>10.0.0.1</Value></ResourceRecord></ResourceRecords>"
+    "</ResourceRecordSet></Change>"
 )
-_CHANGE = (
-    "<Change><Action>{action}</Action><ResourceRecordSet>{record}</ResourceRecordSet></Change>"
-)
-_GOOD = _CHANGE.format(action="UPSERT", record=_RECORD + _VALUES)
 MALFORMED = {
     "not XML": ("<Change", "InvalidInput"),
     "other root": (_request(_GOOD, "ChangeBatch"), "MalformedInput"),
@@ -550,56 +497,38 @@ MALFORMED = {
 @pytest.mark.parametrize("case", MALFORMED)
 def test_requests_that_are_not_understood(aws: Aws, case: str) -> None:
     body, code = MALFORMED[case]
-    status, _, answer = send(aws, body)
-    assert (status, re.findall("<Code>(.*)</Code>", answer)) == (400, [code]), answer
+    assert refusal(send(aws, body)) == (400, code)
     assert send(aws, _request(_GOOD))[0] == 200
 
 
-def test_errors_have_the_form_of_route53(aws: Aws) -> None:
-    wrong = _CHANGE.format(action="CREATE", record=_RECORD + _VALUES.replace("10.0.0.1", "a&amp;b"))
-    status, headers, answer = send(aws, _request(wrong))
-    found = re.fullmatch(
-        rf'<\?xml version="1.0" encoding="UTF-8"\?>\s*<ErrorResponse xmlns="{NAMESPACE}"><Error>'
-        r"<Type>Sender</Type><Code>InvalidChangeBatch</Code><Message>\[Invalid Resource Record: "
-        r"'.*'a&amp;b''\]</Message></Error><RequestId>([0-9a-f-]{36})</RequestId></ErrorResponse>",
-        answer,
-    )
-    assert status == 400
-    assert found, answer
-    assert headers["x-amzn-RequestId"] == found[1]
+ERROR_RESPONSE = (
+    rf'<ErrorResponse xmlns="{NAMESPACE}"><Error><Type>Sender</Type><Code>InvalidChangeBatch</Code>'
+    r"<Message>\[Invalid Resource Record: '.*'a&amp;b''\]</Message></Error>"
+    r"<RequestId>([0-9a-f-]{36})</RequestId></ErrorResponse>"
+)
+# This is the document in the API reference; Route 53 has sent both forms.
+OLDER_FORM = (
+    rf'<InvalidChangeBatch xmlns="{NAMESPACE}"><Messages><Message>Invalid Resource Record: '
+    r"'.*'</Message></Messages><RequestId>(.*)</RequestId></InvalidChangeBatch>"
+)
 
 
-def test_errors_in_the_older_form(aws: Aws) -> None:
-    """This is the document in the API reference; Route 53 has sent both forms."""
-    aws.control.settings(change_batch_lists=True)
-    wrong = _CHANGE.format(action="CREATE", record=_RECORD + _VALUES.replace("10.0.0.1", "x"))
-    status, headers, answer = send(aws, _request(wrong))
-    found = re.fullmatch(
-        rf'<\?xml version="1.0" encoding="UTF-8"\?>\s*<InvalidChangeBatch xmlns="{NAMESPACE}">'
-        r"<Messages><Message>Invalid Resource Record: '.*'</Message></Messages>"
-        r"<RequestId>(.*)</RequestId></InvalidChangeBatch>",
-        answer,
-    )
-    assert status == 400
+@pytest.mark.parametrize("form", [ERROR_RESPONSE, OLDER_FORM], ids=["current", "older"])
+def test_errors_have_the_form_of_route53(aws: Aws, form: str) -> None:
+    aws.control.settings(change_batch_lists=form == OLDER_FORM)
+    status, headers, answer = send(aws, _request(_GOOD.replace("10.0.0.1", "a&amp;b")))
+    found = re.fullmatch(rf'<\?xml version="1.0" encoding="UTF-8"\?>\s*{form}', answer.decode())
     assert found, answer
-    assert headers["x-amzn-RequestId"] == found[1]
+    assert (status, headers["x-amzn-RequestId"]) == (400, found[1])
     assert aws.control.requests()[-1]["code"] == "InvalidChangeBatch"
 
 
-def test_change_is_recorded_as_an_event(aws: Aws, route53: Any) -> None:
-    change(aws, route53, ("UPSERT", record(DB, "10.0.4.10", ttl=5)))
-    events = (aws.state_dir / "events.jsonl").read_text().splitlines()
-    values = {"weight": None, "failover": None}
-    assert json.loads(events[-1])["changes"] == [
-        {
-            "what": "record",
-            "zone": zone_id(aws),
-            "name": DB,
-            "type": "A",
-            "old": {"ttl": 10, "values": ["10.0.2.10"], **values},
-            "new": {"ttl": 5, "values": ["10.0.4.10"], **values},
-        }
-    ]
+def test_change_is_recorded_as_an_event(aws: Aws, change: Change) -> None:
+    change(("UPSERT", record(DB, "10.0.4.10", ttl=5)))
+    place = {"what": "record", "zone": zone_id(aws), "name": DB, "type": "A"}
+    old = {"ttl": 10, "values": ["10.0.2.10"], "weight": None, "failover": None}
+    new = old | {"ttl": 5, "values": ["10.0.4.10"]}
+    assert aws.last_event()["changes"] == [{**place, "old": old, "new": new}]
 
 
 # PENDING and INSYNC.
@@ -609,17 +538,19 @@ def status(route53: Any, info: dict[str, Any]) -> str:
     return route53.get_change(Id=info["Id"])["ChangeInfo"]["Status"]
 
 
-def test_change_is_pending_by_default(aws: Aws, route53: Any) -> None:
-    aws.control.settings(insync_delay_s=Settings.insync_delay_s)
-    info = change(aws, route53, ("UPSERT", record(DB, "10.0.4.10")))
+@pytest.mark.parametrize("delay_s", [Settings.insync_delay_s, None], ids=["default", "for-ever"])
+def test_change_is_pending(aws: Aws, route53: Any, change: Change, delay_s: float | None) -> None:
+    aws.control.settings(insync_delay_s=delay_s)
+    info = change(MOVE_DB)
     assert re.fullmatch("/change/C[A-Z0-9]{20}", info["Id"])
-    assert info["Status"] == "PENDING"
-    assert status(route53, info) == "PENDING"
+    assert info["Status"] == status(route53, info) == "PENDING"
+    aws.control.settings(insync_delay_s=0)
+    assert status(route53, info) == "INSYNC"
 
 
-def test_change_is_pending_for_a_while(aws: Aws, route53: Any) -> None:
+def test_change_is_pending_for_a_while(aws: Aws, route53: Any, change: Change) -> None:
     aws.control.settings(insync_delay_s=1)
-    info = change(aws, route53, ("UPSERT", record(DB, "10.0.4.10")))
+    info = change(MOVE_DB)
     assert info["Status"] == "PENDING"
     # The API shows the change immediately.
     assert current(aws)["ResourceRecords"] == [{"Value": "10.0.4.10"}]
@@ -628,23 +559,15 @@ def test_change_is_pending_for_a_while(aws: Aws, route53: Any) -> None:
     assert status(route53, info) == "INSYNC"
 
 
-def test_change_is_pending_for_ever(aws: Aws, route53: Any) -> None:
-    aws.control.settings(insync_delay_s=None)
-    info = change(aws, route53, ("UPSERT", record(DB, "10.0.4.10")))
-    assert status(route53, info) == "PENDING"
-    aws.control.settings(insync_delay_s=0)
-    assert status(route53, info) == "INSYNC"
-
-
-def test_fault_keeps_changes_pending(aws: Aws, route53: Any) -> None:
+def test_fault_keeps_changes_pending(aws: Aws, route53: Any, change: Change) -> None:
     aws.control.add_fault("route53", "pending", count=1)
-    held = change(aws, route53, ("UPSERT", record(DB, "10.0.4.10")))
-    other = change(aws, route53, ("UPSERT", record(f"new.{ZONE}", "10.0.4.10")))
+    held = change(MOVE_DB)
+    other = change(("UPSERT", record(f"new.{ZONE}", "10.0.4.10")))
     assert (status(route53, held), status(route53, other)) == ("PENDING", "INSYNC")
     aws.control.clear_faults()
     assert status(route53, held) == "INSYNC"
     aws.control.add_fault("route53", "pending", param=0.5)
-    brief = change(aws, route53, ("UPSERT", record(DB, "10.0.4.11")))
+    brief = change(("UPSERT", record(DB, "10.0.4.11")))
     assert brief["Status"] == "PENDING"
     until(lambda: status(route53, brief) == "INSYNC", WAIT_S, "the change to be INSYNC")
 
@@ -661,26 +584,12 @@ def test_quota_of_the_account(aws: Aws, route53: Any) -> None:
     """A burst of 50 requests, from all callers together."""
     other = aws.client("route53", credentials=aws.credentials("n2"))
     aws.control.settings(quotas=True)
-    codes = []
-    while len(codes) < 500 and "Throttling" not in codes:
-        try:
-            (route53, other)[len(codes) % 2].get_hosted_zone(Id=zone_id(aws))
-            codes.append(None)
-        except botocore.exceptions.ClientError as error:
-            assert error.response["Error"]["Message"] == "Rate exceeded"
-            assert error.response["ResponseMetadata"]["HTTPStatusCode"] == 400
-            codes.append(error.response["Error"]["Code"])
-    assert codes[:50] == [None] * 50
-    assert codes[-1] == "Throttling"
-
-    def answered() -> bool:
-        try:
-            route53.get_hosted_zone(Id=zone_id(aws))
-        except botocore.exceptions.ClientError:
-            return False
-        return True
-
-    until(answered, WAIT_S, "the quota to fill again")
+    zone, clients = zone_id(aws), [route53, other] * 250
+    assert [error_of(each.get_hosted_zone, Id=zone) for each in clients[:50]] == [None] * 50
+    with refused("Throttling", 400, "Rate exceeded"):
+        for each in clients[50:]:
+            each.get_hosted_zone(Id=zone)
+    until(lambda: not error_of(route53.get_hosted_zone, Id=zone), WAIT_S, "the quota to fill again")
 
 
 def test_two_changes_of_a_zone_at_a_time(aws: Aws, route53: Any) -> None:
@@ -688,11 +597,7 @@ def test_two_changes_of_a_zone_at_a_time(aws: Aws, route53: Any) -> None:
 
     def write(private: bool, value: str) -> str | None:
         wanted = batch(aws, private, ("UPSERT", record(f"new.{ZONE}", value)))
-        try:
-            route53.change_resource_record_sets(**wanted)
-        except botocore.exceptions.ClientError as error:
-            return error.response["Error"]["Code"]
-        return None
+        return error_of(route53.change_resource_record_sets, **wanted)
 
     clients = [(True, "10.0.0.1"), (True, "10.0.0.2"), (False, "10.0.0.3")]
     with ThreadPoolExecutor(3) as pool:
@@ -702,33 +607,33 @@ def test_two_changes_of_a_zone_at_a_time(aws: Aws, route53: Any) -> None:
     assert write(True, "10.0.0.4") is None
 
 
-def test_prior_request_by_rule(aws: Aws, route53: Any) -> None:
+def test_prior_request_by_rule(aws: Aws, route53: Any, change: Change) -> None:
     aws.control.add_fault("route53", "prior", count=1)
     route53.get_hosted_zone(Id=zone_id(aws))
     before = current(aws)
     with refused("PriorRequestNotComplete", 400, "still processing a prior request"):
-        change(aws, route53, ("UPSERT", record(DB, "10.0.4.10")))
+        change(MOVE_DB)
     assert current(aws) == before
-    change(aws, route53, ("UPSERT", record(DB, "10.0.4.10")))
+    change(MOVE_DB)
 
 
-def test_protected_record_is_named(aws: Aws, route53: Any) -> None:
+def test_protected_record_is_named(aws: Aws, change: Change) -> None:
     aws.control.add_fault("route53", "protected", count=1)
     with refused("InvalidChangeBatch", 400, f"{DB}, type A is protected and cannot be changed"):
-        change(aws, route53, ("UPSERT", record(DB, "10.0.4.10")))
+        change(MOVE_DB)
 
 
-def test_answer_to_a_write_lost(aws: Aws, route53: Any) -> None:
+def test_answer_to_a_write_lost(aws: Aws, change: Change) -> None:
     aws.control.add_fault("route53", "lost", action="ChangeResourceRecordSets", count=1)
     with pytest.raises(botocore.exceptions.ConnectionClosedError):
-        change(aws, route53, ("UPSERT", record(DB, "10.0.4.10")))
+        change(MOVE_DB)
     assert current(aws)["ResourceRecords"] == [{"Value": "10.0.4.10"}]
 
 
-def test_denied_by_rule(aws: Aws, route53: Any) -> None:
+def test_denied_by_rule(aws: Aws, change: Change) -> None:
     aws.control.add_fault("route53", "denied", action="ChangeResourceRecordSets", count=1)
     with refused("AccessDenied", 403, "route53:ChangeResourceRecordSets"):
-        change(aws, route53, ("UPSERT", record(DB, "10.0.4.10")))
+        change(MOVE_DB)
 
 
 def test_faults_that_route53_does_not_have(aws: Aws) -> None:
@@ -740,12 +645,12 @@ def test_faults_that_route53_does_not_have(aws: Aws) -> None:
             aws.control.add_fault("ec2", kind)
 
 
-def test_permissions_name_the_zone(aws: Aws, route53: Any) -> None:
+def test_permissions_name_the_zone(aws: Aws, route53: Any, change: Change) -> None:
     mine = f"arn:aws:route53:::hostedzone/{zone_id(aws)}"
     writes = allow("route53:ChangeResourceRecordSets", "route53:GetHostedZone", resource=mine)
     reads = allow("route53:GetChange", resource="arn:aws:route53:::change/*")
     aws.control.set_policy(ROLE, [writes, reads])
-    info = change(aws, route53, ("UPSERT", record(DB, "10.0.4.10")))
+    info = change(MOVE_DB)
     assert status(route53, info) == "INSYNC"
     route53.get_hosted_zone(Id=zone_id(aws))
     other = f"arn:aws:route53:::hostedzone/{zone_id(aws, private=False)}"
@@ -756,10 +661,7 @@ def test_permissions_name_the_zone(aws: Aws, route53: Any) -> None:
     with refused("AccessDenied", 403, "ListHostedZonesByName on resource: *"):
         route53.list_hosted_zones_by_name()
     aws.control.set_policy(ROLE, [writes])
-    change_id = info["Id"].rpartition("/")[2]
-    with refused(
-        "AccessDenied", 403, f"GetChange on resource: arn:aws:route53:::change/{change_id}"
-    ):
+    with refused("AccessDenied", 403, f"GetChange on resource: arn:aws:route53:::{info['Id'][1:]}"):
         status(route53, info)
 
 
@@ -792,19 +694,17 @@ class Resolver:
 @pytest.fixture(scope="module")
 def inside(daemon: Aws) -> Resolver:
     """The resolver of the private zone's VPC."""
-    address = "127.0.0.1"
-    return Resolver(address, daemon.control.open_dns(daemon.vpc(), None, [address], 0))
+    return Resolver("127.0.0.1", daemon.control.open_dns(daemon.vpc(), None, ["127.0.0.1"], 0))
 
 
 @pytest.fixture(scope="module")
 def outside(daemon: Aws) -> Resolver:
     """The internet's resolver."""
-    address = "127.0.0.2"
-    return Resolver(address, daemon.control.open_dns(None, None, [address], 0))
+    return Resolver("127.0.0.2", daemon.control.open_dns(None, None, ["127.0.0.2"], 0))
 
 
 def test_private_zone_hides_the_public_one(
-    aws: Aws, route53: Any, inside: Resolver, outside: Resolver
+    aws: Aws, route53: Any, change: Change, inside: Resolver, outside: Resolver
 ) -> None:
     assert inside.values(DB) == ["10.0.2.10"]
     assert outside.values(DB) == [PUBLIC_IP]
@@ -812,7 +712,7 @@ def test_private_zone_hides_the_public_one(
     route53.change_resource_record_sets(**batch(aws, False, ("CREATE", new)))
     assert outside.values(new["Name"]) == ["192.0.2.7"]
     assert inside.values(new["Name"]) == "NXDOMAIN"
-    change(aws, route53, ("CREATE", record(f"own.{ZONE}", "10.0.0.1")))
+    change(("CREATE", record(f"own.{ZONE}", "10.0.0.1")))
     assert inside.values(f"own.{ZONE}") == ["10.0.0.1"]
     assert outside.values(f"own.{ZONE}") == "NXDOMAIN"
 
@@ -821,36 +721,30 @@ def test_private_zone_hides_a_public_one_below_it(
     aws: Aws, inside: Resolver, outside: Resolver
 ) -> None:
     below = {"Name": f"sub.{ZONE}", "CallerReference": "sub"}
-    zone = aws.control.aws(REGION, "route53", "CreateHostedZone", **below)["HostedZone"]["Id"]
+    zone = aws.call("route53:CreateHostedZone", **below)["HostedZone"]["Id"]
     try:
         assert len(outside.values(f"sub.{ZONE}", "NS")) == 4
         assert inside.values(f"sub.{ZONE}", "NS") == "NXDOMAIN"
     finally:
-        aws.control.aws(REGION, "route53", "DeleteHostedZone", Id=zone)
+        aws.call("route53:DeleteHostedZone", Id=zone)
 
 
 def test_zone_of_another_vpc_is_not_seen(aws: Aws, route53: Any, inside: Resolver) -> None:
-    created = aws.control.aws(REGION, "ec2", "CreateVpc", CidrBlock="10.9.0.0/16")["Vpc"]["VpcId"]
+    created = aws.call("CreateVpc", CidrBlock="10.9.0.0/16")["Vpc"]["VpcId"]
     other = {"VPCRegion": REGION, "VPCId": created}
-    zone = aws.control.aws(
-        REGION,
-        "route53",
-        "CreateHostedZone",
-        Name="far.example",
-        CallerReference="far",
-        VPC=other,
-        HostedZoneConfig={"PrivateZone": True},
-    )["HostedZone"]["Id"]
+    far = {"Name": "far.example", "CallerReference": "far", "VPC": other}
+    made = aws.call("route53:CreateHostedZone", **far, HostedZoneConfig={"PrivateZone": True})
+    zone = made["HostedZone"]["Id"]
     wanted = {"HostedZoneId": zone, "VPC": {"VPCRegion": REGION, "VPCId": aws.vpc()}}
     try:
         assert inside.values("far.example", "SOA") == "NXDOMAIN"
-        aws.control.aws(REGION, "route53", "AssociateVPCWithHostedZone", **wanted)
+        aws.call("route53:AssociateVPCWithHostedZone", **wanted)
         assert len(inside.values("far.example", "SOA")) == 1
         vpcs = route53.get_hosted_zone(Id=zone)["VPCs"]
         assert {vpc["VPCId"] for vpc in vpcs} == {aws.vpc(), created}
     finally:
-        aws.control.aws(REGION, "route53", "DeleteHostedZone", Id=zone)
-        aws.control.aws(REGION, "ec2", "DeleteVpc", VpcId=created)
+        aws.call("route53:DeleteHostedZone", Id=zone)
+        aws.call("DeleteVpc", VpcId=created)
 
 
 def test_answers_have_the_form_of_dns(inside: Resolver) -> None:
@@ -882,7 +776,7 @@ def test_names_without_an_answer(
     assert [str(rr.rname) for rr in reply.auth if rr.rtype == QTYPE.SOA] == [owner] * bool(owner)
 
 
-def test_records_of_every_supported_type(aws: Aws, route53: Any, inside: Resolver) -> None:
+def test_records_of_every_supported_type(change: Change, inside: Resolver) -> None:
     data = {
         "TXT": ('"a \\"b\\"" "c"', None),
         "MX": (f"10 mail.{ZONE}", None),
@@ -891,79 +785,69 @@ def test_records_of_every_supported_type(aws: Aws, route53: Any, inside: Resolve
         "CAA": ('0 issue "example.net"', None),
     }
     for kind, (value, _) in data.items():
-        change(aws, route53, ("CREATE", record(f"{kind}.{ZONE}", value, kind=kind)))
+        change(("CREATE", record(f"{kind}.{ZONE}", value, kind=kind)))
     for kind, (value, seen) in data.items():
         assert inside.ask(f"{kind}.{ZONE}", kind).rr, kind
         if kind != "TXT":
             assert inside.values(f"{kind}.{ZONE}", kind) == [seen or value]
 
 
-def test_aliases_are_followed(aws: Aws, route53: Any, inside: Resolver) -> None:
+def test_aliases_are_followed(change: Change, inside: Resolver) -> None:
     names = [f"alias{number}.{ZONE}" for number in range(2)]
-    change(aws, route53, ("CREATE", record(names[0], names[1], kind="CNAME")))
-    change(aws, route53, ("CREATE", record(names[1], DB, kind="CNAME", ttl=3)))
-    reply = inside.ask(names[0])
-    assert [(str(rr.rdata), rr.ttl) for rr in reply.rr] == [
-        (names[1], 10),
-        (DB, 3),
-        ("10.0.2.10", 10),
-    ]
+    change(("CREATE", record(names[0], names[1], kind="CNAME")))
+    change(("CREATE", record(names[1], DB, kind="CNAME", ttl=3)))
+    chain = [(str(rr.rdata), rr.ttl) for rr in inside.ask(names[0]).rr]
+    assert chain == [(names[1], 10), (DB, 3), ("10.0.2.10", 10)]
     assert inside.values(names[0], "CNAME") == [names[1]]
-    change(aws, route53, ("UPSERT", record(names[1], names[0], kind="CNAME")))
+    change(("UPSERT", record(names[1], names[0], kind="CNAME")))
     assert inside.values(names[0]) == "SERVFAIL"
 
 
-def test_wildcards(aws: Aws, route53: Any, inside: Resolver) -> None:
-    change(
-        aws,
-        route53,
-        ("CREATE", record(f"*.{ZONE}", "10.0.0.7")),
-        ("CREATE", record(f"a.b.{ZONE}", "10.0.0.8")),
-    )
-    assert inside.values(f"any.{ZONE}") == ["10.0.0.7"]
-    assert inside.values(f"any.any.{ZONE}") == ["10.0.0.7"]
-    assert inside.values(f"*.{ZONE}") == ["10.0.0.7"]
+def test_wildcards(change: Change, inside: Resolver) -> None:
+    change(("CREATE", record(f"*.{ZONE}", "10.0.0.7")), ("CREATE", record(f"a.b.{ZONE}", IP)))
+    for name in ("any", "any.any", "*"):
+        assert inside.values(f"{name}.{ZONE}") == ["10.0.0.7"]
     # b exists because a.b does, so the wildcard does not apply to it.
     assert inside.values(f"b.{ZONE}") == []
     assert inside.values(f"c.b.{ZONE}") == "NXDOMAIN"
     assert inside.values(f"any.{DB}") == "NXDOMAIN"
 
 
-def test_weighted_set_is_answered_by_weight(aws: Aws, route53: Any, inside: Resolver) -> None:
+def test_weighted_set_is_answered_by_weight(aws: Aws, change: Change, inside: Resolver) -> None:
     seen = Counter(inside.values(WEB)[0] for _ in range(400))
     assert set(seen) == {"10.0.2.10", "192.0.2.1"}
     # The ratio is 3 to 1, and the bounds are six standard deviations away.
     assert 245 < seen["10.0.2.10"] < 355
     blue, green = (current(aws, WEB, "A", identifier) for identifier in ("blue", "green"))
-    change(aws, route53, ("UPSERT", {**blue, "Weight": 0}))
+    change(("UPSERT", {**blue, "Weight": 0}))
     assert {inside.values(WEB)[0] for _ in range(20)} == {"192.0.2.1"}
-    change(aws, route53, ("UPSERT", {**green, "Weight": 0}))
+    change(("UPSERT", {**green, "Weight": 0}))
     assert {inside.values(WEB)[0] for _ in range(60)} == {"10.0.2.10", "192.0.2.1"}
 
 
-def test_failover_set_is_answered_by_its_primary(aws: Aws, route53: Any, inside: Resolver) -> None:
+def test_failover_set_is_answered_by_its_primary(change: Change, inside: Resolver) -> None:
     name = f"failover.{ZONE}"
     for identifier, role, value in (("b", "SECONDARY", "10.0.0.2"), ("c", "PRIMARY", "10.0.0.1")):
         member = {"SetIdentifier": identifier, "Failover": role}
-        change(aws, route53, ("CREATE", record(name, value, **member)))
+        change(("CREATE", record(name, value, **member)))
     assert inside.values(name) == ["10.0.0.1"]
 
 
-def test_long_answers_come_by_tcp(aws: Aws, route53: Any, inside: Resolver) -> None:
+def test_long_answers_come_by_tcp(change: Change, inside: Resolver) -> None:
     values = [f"10.0.1.{number}" for number in range(100)]
-    change(aws, route53, ("CREATE", record(f"many.{ZONE}", *values)))
+    change(("CREATE", record(f"many.{ZONE}", *values)))
     assert inside.ask(f"many.{ZONE}").header.tc == 1
     assert inside.values(f"many.{ZONE}", tcp=True) == values
     assert inside.values(DB, tcp=True) == ["10.0.2.10"]
 
 
 def test_name_servers_have_a_change_when_it_is_in_sync(
-    aws: Aws, route53: Any, inside: Resolver
+    aws: Aws, change: Change, inside: Resolver
 ) -> None:
     aws.control.settings(insync_delay_s=None)
-    change(aws, route53, ("DELETE", current(aws)), ("CREATE", record(DB, "10.0.4.10")))
-    change(aws, route53, ("CREATE", record(f"new.{ZONE}", "10.0.0.1")))
-    change(aws, route53, ("DELETE", current(aws, DB, "AAAA")))
+    change(("DELETE", current(aws)), ("CREATE", record(DB, "10.0.4.10")))
+    change(("CREATE", record(f"new.{ZONE}", "10.0.0.1")))
+    change(("DELETE", current(aws, DB, "AAAA")))
     assert current(aws)["ResourceRecords"] == [{"Value": "10.0.4.10"}]
     assert inside.values(DB) == ["10.0.2.10"]
     assert inside.values(f"new.{ZONE}") == "NXDOMAIN"
@@ -975,24 +859,24 @@ def test_name_servers_have_a_change_when_it_is_in_sync(
 
 
 def test_later_change_overtakes_one_that_is_pending(
-    aws: Aws, route53: Any, inside: Resolver
+    aws: Aws, change: Change, inside: Resolver
 ) -> None:
     aws.control.add_fault("route53", "pending", count=1)
-    change(aws, route53, ("UPSERT", record(DB, "10.0.0.1")))
-    change(aws, route53, ("UPSERT", record(WEB.replace("web", "new"), "10.0.0.9")))
+    change(("UPSERT", record(DB, "10.0.0.1")))
+    change(("UPSERT", record(f"new.{ZONE}", "10.0.0.9")))
     assert inside.values(DB) == ["10.0.2.10"]
     assert inside.values(f"new.{ZONE}") == ["10.0.0.9"]
-    change(aws, route53, ("UPSERT", record(DB, "10.0.0.2")))
+    change(("UPSERT", record(DB, "10.0.0.2")))
     assert inside.values(DB) == ["10.0.0.2"]
     aws.control.clear_faults()
     assert inside.values(DB) == ["10.0.0.2"]
 
 
 def test_name_server_appears_after_the_delay_by_itself(
-    aws: Aws, route53: Any, inside: Resolver
+    aws: Aws, change: Change, inside: Resolver
 ) -> None:
     aws.control.settings(insync_delay_s=1)
-    change(aws, route53, ("UPSERT", record(DB, "10.0.4.10")))
+    change(MOVE_DB)
     until(lambda: inside.values(DB) == ["10.0.4.10"], WAIT_S, "the name server to have the change")
 
 
@@ -1051,13 +935,8 @@ def place(machines: Lab) -> Iterator[Lab]:
 def upsert(lab: Lab, value: str, ttl: int = 10, name: str = DB) -> None:
     zone = next(zone["id"] for zone in lab.state()["zones"] if zone["private"])
     item = {"Action": "UPSERT", "ResourceRecordSet": record(name, value, ttl=ttl)}
-    lab.control.aws(
-        REGION,
-        "route53",
-        "ChangeResourceRecordSets",
-        HostedZoneId=zone,
-        ChangeBatch={"Changes": [item]},
-    )
+    params = {"HostedZoneId": zone, "ChangeBatch": {"Changes": [item]}}
+    lab.control.aws(REGION, "route53", "ChangeResourceRecordSets", **params)
 
 
 def resolved(lab: Lab, where: str, name: str = DB, database: str = "ahostsv4") -> str | None:

@@ -8,15 +8,7 @@ from typing import Any
 import pytest
 from harness.aws_daemon import running
 from lab import route_trace
-from lab.topology import (
-    OSAKA,
-    REGION,
-    SINGAPORE,
-    VIP,
-    VIP6,
-    describe,
-    disable_source_dest_check,
-)
+from lab.topology import OSAKA, REGION, SINGAPORE, VIP, VIP6, describe, disable_source_dest_check
 
 ROUTE = f"{VIP}/32"
 Snapshot = dict[str, Any]
@@ -106,9 +98,7 @@ def test_follow_route_of_one_address_missing_longer_prefix_decides(mesh: Snapsho
     """
     vpcs = _table(mesh, OSAKA, "hub/vpcs")
     vpcs["routes"].remove(_route(mesh, OSAKA, "hub/vpcs"))
-    vpcs["routes"].append(
-        {**_route(mesh, OSAKA, "hub/peers"), "destination": "10.1.0.0/16"},
-    )
+    vpcs["routes"].append({**_route(mesh, OSAKA, "hub/peers"), "destination": "10.1.0.0/16"})
     found = route_trace.follow(mesh, ROUTE)[OSAKA]
     assert "hub/vpcs" not in found
     assert found["main/private-a"].node == "n1"
@@ -125,77 +115,54 @@ def test_follow_static_and_propagated_the_static_one_counts(mesh: Snapshot) -> N
         routes.pop(place)
 
 
-def _blackhole(snapshot: Snapshot) -> None:
-    _route(snapshot, OSAKA, "hub/vpcs")["state"] = "blackhole"
+# Failures between Osaka and n1.
 
 
-def _no_route(snapshot: Snapshot) -> None:
-    table = _table(snapshot, REGION, "hub/peers")
-    table["routes"].remove(_route(snapshot, REGION, "hub/peers"))
+def _no_route(aws: Snapshot) -> None:
+    _table(aws, REGION, "hub/peers")["routes"].remove(_route(aws, REGION, "hub/peers"))
 
 
-def _vpc_detached(snapshot: Snapshot) -> None:
-    _attachment(snapshot, OSAKA, None)["state"] = "deleted"
+def _peering_gone_there(aws: Snapshot) -> None:
+    aws["regions"][REGION]["tgw_attachments"].remove(_attachment(aws, REGION, OSAKA))
 
 
-def _arrival_detached(snapshot: Snapshot) -> None:
-    _attachment(snapshot, REGION, None)["state"] = "deleted"
+def _loop(aws: Snapshot) -> None:
+    _route(aws, REGION, "hub/peers")["attachment"] = _attachment(aws, REGION, OSAKA)["id"]
 
 
-def _peering_gone_here(snapshot: Snapshot) -> None:
-    _attachment(snapshot, OSAKA, REGION)["state"] = "deleting"
+def _interface_gone(aws: Snapshot) -> None:
+    aws["regions"][REGION]["enis"].remove(_eni(aws, "n1"))
 
 
-def _peering_gone_there(snapshot: Snapshot) -> None:
-    attachments = snapshot["regions"][REGION]["tgw_attachments"]
-    attachments.remove(_attachment(snapshot, REGION, OSAKA))
+def _set(find: Callable[..., dict], *which: Any, **values: Any) -> Callable[[Snapshot], None]:
+    return lambda aws: find(aws, *which).update(values)
 
 
-def _not_associated(snapshot: Snapshot) -> None:
-    _attachment(snapshot, REGION, OSAKA)["table"] = None
-
-
-def _loop(snapshot: Snapshot) -> None:
-    _route(snapshot, REGION, "hub/peers")["attachment"] = _attachment(snapshot, REGION, OSAKA)["id"]
-
-
-def _check_on(snapshot: Snapshot) -> None:
-    _eni(snapshot, "n1")["source_dest_check"] = True
-
-
-def _stopped(snapshot: Snapshot) -> None:
-    _eni(snapshot, "n1")["instance_state"] = "stopped"
-
-
-def _interface_free(snapshot: Snapshot) -> None:
-    _eni(snapshot, "n1")["node"] = None
-
-
-def _interface_gone(snapshot: Snapshot) -> None:
-    snapshot["regions"][REGION]["enis"].remove(_eni(snapshot, "n1"))
+OSAKA_VPC, OSAKA_HUB = f"{OSAKA} main/private-a", f"{OSAKA} hub/vpcs"
+TOKYO_HUB, UNAVAILABLE = f"{REGION} hub/peers", ("not available", "tgw-attach-")
 
 
 @pytest.mark.parametrize(
     ("break_it", "says"),
     [
-        (_blackhole, (f"{OSAKA} hub/vpcs", ROUTE, "blackhole")),
-        (_no_route, (f"{REGION} hub/peers", VIP, "no route")),
-        (_vpc_detached, (f"{OSAKA} main/private-a", "no available attachment", "tgw-")),
-        (_arrival_detached, (f"{REGION} hub/peers", "not available", "tgw-attach-")),
-        (_peering_gone_here, (f"{OSAKA} hub/vpcs", "not available", "tgw-attach-")),
-        (_peering_gone_there, (f"{OSAKA} hub/vpcs", REGION, "no available peering")),
-        (_not_associated, (REGION, "tgw-attach-", "no route table")),
-        (_loop, ("loop", f"{REGION} hub/peers")),
-        (_check_on, ("n1", "source/destination check")),
-        (_stopped, ("n1", "stopped")),
-        (_interface_free, ("eni-", "not attached to a machine")),
+        (_set(_route, OSAKA, "hub/vpcs", state="blackhole"), (OSAKA_HUB, ROUTE, "blackhole")),
+        (_no_route, (TOKYO_HUB, VIP, "no route")),
+        (
+            _set(_attachment, OSAKA, None, state="deleted"),
+            (OSAKA_VPC, "no available attachment", "tgw-"),
+        ),
+        (_set(_attachment, REGION, None, state="deleted"), (TOKYO_HUB, *UNAVAILABLE)),
+        (_set(_attachment, OSAKA, REGION, state="deleting"), (OSAKA_HUB, *UNAVAILABLE)),
+        (_peering_gone_there, (OSAKA_HUB, REGION, "no available peering")),
+        (_set(_attachment, REGION, OSAKA, table=None), (REGION, "tgw-attach-", "no route table")),
+        (_loop, ("loop", TOKYO_HUB)),
+        (_set(_eni, "n1", source_dest_check=True), ("n1", "source/destination check")),
+        (_set(_eni, "n1", instance_state="stopped"), ("n1", "stopped")),
+        (_set(_eni, "n1", node=None), ("eni-", "not attached to a machine")),
         (_interface_gone, (f"{REGION} main/private-a", "eni-", "not a network interface")),
     ],
 )
-def test_follow_broken_link_returns_the_reason(
-    mesh: Snapshot, break_it: Callable[[Snapshot], None], says: tuple[str, ...]
-) -> None:
-    """Failures between Osaka and n1, and the reason in the result."""
+def test_follow_broken_link_returns_the_reason(mesh: Snapshot, break_it: Any, says: tuple) -> None:
     break_it(mesh)
     way = route_trace.follow(mesh, ROUTE)[OSAKA]["main/private-a"]
     assert way.node is None

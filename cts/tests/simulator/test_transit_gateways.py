@@ -1,17 +1,16 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Transit Gateways and several regions in the lab's AWS: answers and refusals of EC2."""
 
-from __future__ import annotations
-
-import json
+import functools
+import operator
 import re
 import threading
 from collections.abc import Callable, Iterator
 from typing import Any
 
-import botocore.exceptions
 import pytest
-from harness.aws_daemon import Aws, allow, refused, running
+from harness import aws_daemon
+from harness.aws_daemon import ACCOUNT, ROLE, Aws, allow, error_of, refusal, refused, where
 from lab.aws.client import ControlError
 from lab.aws.cloud import Cloud
 from lab.aws.endpoints import resolve
@@ -21,12 +20,17 @@ from lab.aws.seed import Seeder
 from lab.state import until
 from moto.backends import get_backend
 
-ROLE = "ocf-aws-node"
-ACCOUNT = "123456789012"
 TOKYO, OSAKA, SINGAPORE = "ap-northeast-1", "ap-northeast-3", "ap-southeast-1"
 VIP, VIP6 = "10.1.0.10/32", "2001:db8:200::10/128"
 NETS = {TOKYO: (0, 100), OSAKA: (2, 102), SINGAPORE: (4, 104)}
 WAIT_S = 10
+KINDS = ("attachments", "peering_attachments", "route_tables", "vpc_attachments")
+LISTS = ["describe_transit_gateways", *(f"describe_transit_gateway_{kind}" for kind in KINDS)]
+# Ids of a gateway, an attachment and a route table that do not exist.
+NO_GATEWAY, NO_ATTACHMENT, NO_TABLE = (
+    f"{kind}-0badc0de0badc0de0" for kind in ("tgw", "tgw-attach", "tgw-rtb")
+)
+ATTACHMENT_NOT_FOUND = "InvalidTransitGatewayAttachmentID.NotFound"
 FIRST, SECOND = "i-0a000000000000001", "i-0a000000000000002"
 
 
@@ -42,54 +46,34 @@ def _vpc(region: str) -> dict[str, Any]:
     }
     target = "n1" if region == TOKYO else "tgw:hub"
     tables = {name: {"subnets": [name], "routes": {VIP: target, VIP6: target}} for name in subnets}
-    return {
-        "cidr": f"10.{second}.0.0/16",
-        "cidr6": f"2001:db8:{third}::/56",
-        "subnets": subnets,
-        "route_tables": tables,
-    }
+    cidr6 = f"2001:db8:{third}::/56"
+    return aws_daemon.vpc(f"10.{second}", cidr6, subnets=subnets, route_tables=tables)
 
 
 def _region(region: str) -> dict[str, Any]:
     to = "vpc:main" if region == TOKYO else f"peering:{TOKYO}/hub"
     routes = {VIP: to, VIP6: to}
-    hub = {
-        "vpcs": {"main": {"table": "vpcs", "subnets": ["private-a", "private-c"]}},
-        "route_tables": {
-            "vpcs": {"routes": routes},
-            "peers": {"routes": dict(routes), "propagated": ["main"]},
-        },
-    }
+    tables = {"vpcs": {"routes": routes}, "peers": {"routes": dict(routes), "propagated": ["main"]}}
+    vpcs = {"main": {"table": "vpcs", "subnets": ["private-a", "private-c"]}}
+    hub = {"vpcs": vpcs, "route_tables": tables}
     return {"vpcs": {"main": _vpc(region)}, "transit_gateways": {"hub": hub}}
 
 
 def _machine(region: str, host: int, **more: Any) -> dict[str, Any]:
     second, third = NETS[region]
-    return {
-        "region": region,
-        "vpc": "main",
-        "subnet": "private-a",
-        "ip": f"10.{second}.2.{host}",
-        "ip6": f"2001:db8:{third}:2::{host}",
-        **more,
-    }
+    ip, ip6 = f"10.{second}.2.{host}", f"2001:db8:{third}:2::{host}"
+    return aws_daemon.machine("private-a", ip, ip6=ip6, region=region, **more)
 
 
 def _lab() -> dict[str, Any]:
     regions = {region: _region(region) for region in NETS}
     # A second gateway in Tokyo, whose other routes are not affected by the tests.
-    second = {
-        "vpcs": {},
-        "route_tables": {
-            "main": {
-                "routes": {
-                    "192.0.2.0/24": f"peering:{TOKYO}/hub",
-                    "203.0.113.0/24": "blackhole",
-                    "198.51.100.0/24": {"propagated": f"peering:{TOKYO}/hub"},
-                }
-            }
-        },
+    routes = {
+        "192.0.2.0/24": f"peering:{TOKYO}/hub",
+        "203.0.113.0/24": "blackhole",
+        "198.51.100.0/24": {"propagated": f"peering:{TOKYO}/hub"},
     }
+    second = {"vpcs": {}, "route_tables": {"main": {"routes": routes}}}
     regions[TOKYO]["transit_gateways"]["second"] = second
     pairs = [(TOKYO, OSAKA), (OSAKA, SINGAPORE), (TOKYO, SINGAPORE)]
     peerings = [
@@ -134,54 +118,67 @@ class Ec2:
     def vpc_attachment(self, region: str = TOKYO) -> str:
         return self.hub(region)["vpcs"]["main"]["attachment"]
 
-    def peering(self, one: str, other: str) -> list[str]:
-        """Return the attachments of both sides of a peering."""
-        peerings = self.aws.topology["peerings"]
-        ends = (one, other)
+    def peering(self, to: str = f"{OSAKA}/hub") -> list[str]:
+        """Return the attachments of both sides of a peering of Tokyo's hub."""
+        peerings, ends = self.aws.topology["peerings"], (f"{TOKYO}/hub", to)
         return next(p["attachments"] for p in peerings if (p["from"], p["to"]) == ends)
 
-    def vpc(self, region: str = TOKYO) -> str:
-        return self.aws.topology["regions"][region]["vpcs"]["main"]["id"]
+    def vpc(self, region: str = TOKYO) -> dict[str, Any]:
+        return self.aws.topology["regions"][region]["vpcs"]["main"]
 
-    def private(self, region: str = TOKYO) -> str:
-        """Return the route table private-a."""
-        vpc = self.aws.topology["regions"][region]["vpcs"]["main"]
-        return vpc["route_tables"]["private-a"]["id"]
+    def describe(self, kind: str, region: str = TOKYO, **params: Any) -> list[dict[str, Any]]:
+        """Return the list in the answer of a call such as describe_transit_gateway_attachments."""
+        answer = getattr(self.clients[region], f"describe_transit_gateway_{kind}")(**params)
+        return _items(answer)
+
+    def attached(self, id_: str, kind: str = "attachments", region: str = TOKYO) -> dict[str, Any]:
+        (found,) = self.describe(kind, region, TransitGatewayAttachmentIds=[id_])
+        return found
+
+    def search(self, table: str, *filters: dict, region: str = TOKYO, **more: Any) -> Any:
+        search = self.clients[region].search_transit_gateway_routes
+        return search(TransitGatewayRouteTableId=table, Filters=filters, **more)
 
     def routes(self, table: str, *filters: tuple[str, str]) -> dict[str, dict[str, Any]]:
         """Return the routes of a Transit Gateway route table in Tokyo."""
-        chosen = filters or (("type", "*"),)
-        answer = self.tokyo.search_transit_gateway_routes(
-            TransitGatewayRouteTableId=table,
-            Filters=[{"Name": name, "Values": [value]} for name, value in chosen],
-        )
+        answer = self.search(table, *(where(*each) for each in filters or [("type", "*")]))
         assert answer["AdditionalRoutesAvailable"] is False
         return {route["DestinationCidrBlock"]: route for route in answer["Routes"]}
 
-    def create(self, table: str, destination: str, attachment: str | None, **more: Any) -> Any:
-        return self._write("create", table, destination, attachment, more)
-
-    def replace(self, table: str, destination: str, attachment: str | None, **more: Any) -> Any:
-        return self._write("replace", table, destination, attachment, more)
-
-    def _write(
-        self, verb: str, table: str, destination: str, attachment: str | None, more: dict[str, Any]
-    ) -> Any:
+    def write(self, verb: str, table: str, cidr: str, to: str | None = None, **more: Any) -> Any:
+        """Write a route in Tokyo; returns the route in the answer."""
         method = getattr(self.tokyo, f"{verb}_transit_gateway_route")
-        target = {"TransitGatewayAttachmentId": attachment} if attachment else {}
-        return method(
-            TransitGatewayRouteTableId=table, DestinationCidrBlock=destination, **target, **more
-        )
+        more |= {"TransitGatewayAttachmentId": to} if to else {}
+        return method(TransitGatewayRouteTableId=table, DestinationCidrBlock=cidr, **more)["Route"]
 
-    def delete(self, table: str, destination: str, **more: Any) -> Any:
-        return self.tokyo.delete_transit_gateway_route(
-            TransitGatewayRouteTableId=table, DestinationCidrBlock=destination, **more
-        )
+    create = functools.partialmethod(write, "create")
+    replace = functools.partialmethod(write, "replace")
+    delete = functools.partialmethod(write, "delete")
+
+
+def _items(answer: dict[str, Any]) -> list[dict[str, Any]]:
+    (items,) = [value for value in answer.values() if isinstance(value, list)]
+    return items
+
+
+def _ids(items: list[dict[str, Any]], key: str = "TransitGatewayAttachmentId") -> list[str]:
+    return sorted(item[key] for item in items)
+
+
+def _leads(route: dict[str, Any]) -> str:
+    """Return the attachment that a route leads to."""
+    (attachment,) = route["TransitGatewayAttachments"]
+    return attachment["TransitGatewayAttachmentId"]
+
+
+def _pair(table: str, attachment: str) -> dict[str, str]:
+    """Return the parameters of an association or a propagation."""
+    return {"TransitGatewayRouteTableId": table, "TransitGatewayAttachmentId": attachment}
 
 
 @pytest.fixture(scope="module")
 def aws(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Aws]:
-    with running(tmp_path_factory.mktemp("aws"), _lab()) as daemon:
+    with aws_daemon.running(tmp_path_factory.mktemp("aws"), _lab()) as daemon:
         daemon.control.set_policy(ROLE, [allow("ec2:*")])
         yield daemon
 
@@ -203,17 +200,15 @@ def ec2(aws: Aws, _clients: Ec2) -> Iterator[Ec2]:
 @pytest.fixture
 def table(ec2: Ec2) -> Iterator[str]:
     """Create an empty route table of Tokyo's hub."""
-    asked = {"TransitGatewayId": ec2.gateway()}
-    answer = ec2.tokyo.create_transit_gateway_route_table(**asked)
+    answer = ec2.tokyo.create_transit_gateway_route_table(TransitGatewayId=ec2.gateway())
     made = answer["TransitGatewayRouteTable"]["TransitGatewayRouteTableId"]
     yield made
-    named = {"TransitGatewayRouteTableId": made}
-    ec2.aws.control.aws(TOKYO, "ec2", "DeleteTransitGatewayRouteTable", **named)
+    ec2.aws.call("DeleteTransitGatewayRouteTable", TransitGatewayRouteTableId=made)
 
 
 @pytest.fixture
 def attachment(ec2: Ec2) -> Iterator[str]:
-    """Create a VPC with an attachment to Tokyo's hub; returns attachment and subnet."""
+    """Create a VPC with an attachment to Tokyo's hub; returns the attachment."""
     tokyo = ec2.tokyo
     vpc = tokyo.create_vpc(CidrBlock="10.8.0.0/16")["Vpc"]["VpcId"]
     subnet = tokyo.create_subnet(VpcId=vpc, CidrBlock="10.8.1.0/24")["Subnet"]["SubnetId"]
@@ -222,13 +217,11 @@ def attachment(ec2: Ec2) -> Iterator[str]:
     )
     made = answer["TransitGatewayVpcAttachment"]["TransitGatewayAttachmentId"]
     yield made
-    control = ec2.aws.control
     states = {item["id"]: item["state"] for item in _state(ec2.aws, TOKYO)["tgw_attachments"]}
     if states[made] == "available":
-        named = {"TransitGatewayAttachmentId": made}
-        control.aws(TOKYO, "ec2", "DeleteTransitGatewayVpcAttachment", **named)
-    control.aws(TOKYO, "ec2", "DeleteSubnet", SubnetId=subnet)
-    control.aws(TOKYO, "ec2", "DeleteVpc", VpcId=vpc)
+        ec2.aws.call("DeleteTransitGatewayVpcAttachment", TransitGatewayAttachmentId=made)
+    ec2.aws.call("DeleteSubnet", SubnetId=subnet)
+    ec2.aws.call("DeleteVpc", VpcId=vpc)
 
 
 # Contents of lab.json.
@@ -236,7 +229,7 @@ def attachment(ec2: Ec2) -> Iterator[str]:
 
 def test_instances_have_the_ids_asked_for(aws: Aws) -> None:
     assert [aws.instance("n1"), aws.instance("n2")] == [FIRST, SECOND]
-    answer = aws.control.aws(OSAKA, "ec2", "DescribeInstances", InstanceIds=[SECOND])
+    answer = aws.call("DescribeInstances", OSAKA, InstanceIds=[SECOND])
     assert answer["Reservations"][0]["Instances"][0]["InstanceId"] == SECOND
     assert aws.metadata("meta-data/instance-id", "n1") == FIRST
 
@@ -244,7 +237,7 @@ def test_instances_have_the_ids_asked_for(aws: Aws) -> None:
 def test_the_state_has_gateways_tables_and_attachments(aws: Aws, ec2: Ec2) -> None:
     found = _state(aws, OSAKA)
     hub, tokyo = ec2.hub(OSAKA), ec2.hub()
-    (mine,) = set(ec2.peering(f"{TOKYO}/hub", f"{OSAKA}/hub"))
+    (mine,) = set(ec2.peering())
     vpc = hub["vpcs"]["main"]["attachment"]
     attachments = {item["id"]: item for item in found["tgw_attachments"]}
     assert attachments[mine] == {
@@ -293,72 +286,48 @@ def cloud() -> Iterator[Cloud]:
     regions.reset()
 
 
-def _without(*path: str) -> Callable[[dict[str, Any]], None]:
-    def change(lab: dict[str, Any]) -> None:
-        place = lab
-        for part in path[:-1]:
-            place = place[part]
-        del place[path[-1]]
-
-    return change
-
-
-def _with(value: Any, *path: str) -> Callable[[dict[str, Any]], None]:
-    def change(lab: dict[str, Any]) -> None:
-        place = lab
-        for part in path[:-1]:
-            place = place[part]
-        place[path[-1]] = value
-
-    return change
-
-
 _HUB = ("regions", TOKYO, "transit_gateways", "hub")
 _ROUTES = (*_HUB, "route_tables", "vpcs", "routes")
 _TABLES = ("regions", TOKYO, "vpcs", "main", "route_tables")
 
 
 @pytest.mark.parametrize(
-    ("change", "complaint"),
+    ("path", "value", "complaint"),
     [
-        (_with("i-1", "nodes", "n1", "instance"), "'n1': instance 'i-1' is not an id"),
-        (_without(*_HUB, "vpcs"), f"Transit Gateway {TOKYO}/hub has no 'vpcs'"),
-        (_without(*_HUB, "vpcs", "main", "subnets"), "VPC 'main' has no 'subnets'"),
-        (_with({"table": "x", "subnets": []}, *_HUB, "vpcs", "x"), "VPC 'x' does not exist"),
-        (_with("x", *_HUB, "vpcs", "main", "table"), "'x' does not exist; allowed: vpcs, peers"),
-        (_with([{"from": "a"}], "peerings"), "peering has no 'to'"),
-        (_with("vpc:x", *_ROUTES, VIP), "VPC 'x' does not exist; allowed: main"),
-        (_with("peering:x/hub", *_ROUTES, VIP), "peer 'x/hub' does not exist; allowed: "),
-        (_with("n1", *_ROUTES, VIP), "target 'n1' is invalid; allowed: vpc:NAME"),
-        (_with({}, *_ROUTES, VIP), f"route {VIP} has no 'propagated'"),
-        (_with("tgw:x", *_TABLES, "private-a", "routes", VIP), "'x' does not exist; allowed: hub"),
+        (("nodes", "n1", "instance"), "i-1", "'n1': instance 'i-1' is not an id"),
+        ((*_HUB, "vpcs"), None, f"Transit Gateway {TOKYO}/hub has no 'vpcs'"),
+        ((*_HUB, "vpcs", "main", "subnets"), None, "VPC 'main' has no 'subnets'"),
+        ((*_HUB, "vpcs", "x"), {"table": "x", "subnets": []}, "VPC 'x' does not exist"),
+        ((*_HUB, "vpcs", "main", "table"), "x", "'x' does not exist; allowed: vpcs, peers"),
+        (("peerings",), [{"from": "a"}], "peering has no 'to'"),
+        ((*_ROUTES, VIP), "vpc:x", "VPC 'x' does not exist; allowed: main"),
+        ((*_ROUTES, VIP), "peering:x/hub", "peer 'x/hub' does not exist; allowed: "),
+        ((*_ROUTES, VIP), "n1", "target 'n1' is invalid; allowed: vpc:NAME"),
+        ((*_ROUTES, VIP), {}, f"route {VIP} has no 'propagated'"),
+        ((*_TABLES, "private-a", "routes", VIP), "tgw:x", "'x' does not exist; allowed: hub"),
     ],
 )
-def test_lab_json_is_checked(
-    cloud: Cloud, change: Callable[[dict[str, Any]], None], complaint: str
-) -> None:
+def test_lab_json_is_checked(cloud: Cloud, path: tuple, value: Any, complaint: str) -> None:
+    """None removes an entry."""
     lab = _lab()
-    change(lab)
+    place = functools.reduce(operator.getitem, path[:-1], lab)
+    place[path[-1]] = value
+    if value is None:
+        del place[path[-1]]
     seeder = Seeder(cloud, lab)
-    with pytest.raises(LabError) as caught:
+    with pytest.raises(LabError, match=re.escape(complaint)):
         seeder.check()
         seeder.build(resolve(list(lab["regions"]), lab["api_net"]))
-    assert complaint in str(caught.value)
 
 
 # Describing.
-
-
-def _found(answer: dict[str, Any], key: str) -> list[str]:
-    (items,) = [value for value in answer.values() if isinstance(value, list)]
-    return sorted(item[key] for item in items)
 
 
 def test_gateways_are_found_by_id_and_filter(ec2: Ec2) -> None:
     hub, second = ec2.gateway(), ec2.gateway(name="second")
 
     def found(**wanted: Any) -> list[str]:
-        return _found(ec2.tokyo.describe_transit_gateways(**wanted), "TransitGatewayId")
+        return _ids(_items(ec2.tokyo.describe_transit_gateways(**wanted)), "TransitGatewayId")
 
     assert found() == sorted([hub, second])
     assert found(TransitGatewayIds=[second]) == [second]
@@ -367,15 +336,15 @@ def test_gateways_are_found_by_id_and_filter(ec2: Ec2) -> None:
         "tag:Name": "second",
         "transit-gateway-id": second,
     }.items():
-        assert found(Filters=[{"Name": name, "Values": [value]}]) == [second], name
-    assert found(Filters=[{"Name": "state", "Values": ["deleted"]}]) == []
-    assert found(Filters=[{"Name": "state", "Values": ["deleted", "available"]}]) == found()
-    with refused("InvalidTransitGatewayID.NotFound", 400, "tgw-0badc0de0badc0de0"):
-        found(TransitGatewayIds=["tgw-0badc0de0badc0de0"])
+        assert found(Filters=[where(name, value)]) == [second], name
+    assert found(Filters=[where("state", "deleted")]) == []
+    assert found(Filters=[where("state", "deleted", "available")]) == found()
+    with refused("InvalidTransitGatewayID.NotFound", 400, NO_GATEWAY):
+        found(TransitGatewayIds=[NO_GATEWAY])
     with refused("InvalidTransitGatewayID.Malformed", 400):
         found(TransitGatewayIds=["tgw-x"])
     with refused("InvalidParameterValue", 400, "The filter 'colour' is invalid"):
-        found(Filters=[{"Name": "colour", "Values": ["red"]}])
+        found(Filters=[where("colour", "red")])
 
 
 def test_a_gateway_is_described_as_on_aws(ec2: Ec2) -> None:
@@ -390,14 +359,10 @@ def test_a_gateway_is_described_as_on_aws(ec2: Ec2) -> None:
 
 def test_an_attachment_is_listed_as_each_side_sees_it(ec2: Ec2) -> None:
     def rows(region: str) -> dict[str, dict[str, Any]]:
-        answer = ec2.clients[region].describe_transit_gateway_attachments(
-            Filters=[{"Name": "resource-type", "Values": ["peering"]}]
-        )
-        return {
-            row["TransitGatewayAttachmentId"]: row for row in answer["TransitGatewayAttachments"]
-        }
+        found = ec2.describe("attachments", region, Filters=[where("resource-type", "peering")])
+        return {row["TransitGatewayAttachmentId"]: row for row in found}
 
-    (both,) = set(ec2.peering(f"{TOKYO}/hub", f"{OSAKA}/hub"))
+    (both,) = set(ec2.peering())
     for region, peer in ((TOKYO, OSAKA), (OSAKA, TOKYO)):
         row = rows(region)[both]
         assert row["TransitGatewayId"] == ec2.gateway(region)
@@ -406,7 +371,7 @@ def test_an_attachment_is_listed_as_each_side_sees_it(ec2: Ec2) -> None:
         association = {"TransitGatewayRouteTableId": table, "State": "associated"}
         assert row["Association"] == association
         assert (row["State"], row["ResourceOwnerId"]) == ("available", ACCOUNT)
-    mine, theirs = ec2.peering(f"{TOKYO}/hub", f"{TOKYO}/second")
+    mine, theirs = ec2.peering(f"{TOKYO}/second")
     assert mine != theirs
     sides = {item: rows(TOKYO)[item] for item in (mine, theirs)}
     hub, second = ec2.gateway(), ec2.gateway(name="second")
@@ -418,45 +383,38 @@ def test_attachments_are_found_by_filter(ec2: Ec2) -> None:
     main = ec2.vpc_attachment()
 
     def found(**wanted: Any) -> list[str]:
-        answer = ec2.tokyo.describe_transit_gateway_attachments(**wanted)
-        return _found(answer, "TransitGatewayAttachmentId")
+        return _ids(ec2.describe("attachments", **wanted))
 
     def among(name: str, value: str) -> list[str]:
-        usable = {"Name": "state", "Values": ["available"]}
-        return found(Filters=[{"Name": name, "Values": [value]}, usable])
+        return found(Filters=[where(name, value), where("state", "available")])
 
     for name, value in {
         "association.transit-gateway-route-table-id": ec2.table("vpcs"),
-        "resource-id": ec2.vpc(),
+        "resource-id": ec2.vpc()["id"],
         "resource-type": "vpc",
         "tag:Name": "main",
         "transit-gateway-attachment-id": main,
     }.items():
         assert among(name, value) == [main], name
-    _, theirs = ec2.peering(f"{TOKYO}/hub", f"{TOKYO}/second")
+    _, theirs = ec2.peering(f"{TOKYO}/second")
     assert among("transit-gateway-id", ec2.gateway(name="second")) == [theirs]
     assert found(TransitGatewayAttachmentIds=[theirs]) == [theirs]
-    with refused("InvalidTransitGatewayAttachmentID.NotFound", 400, "tgw-attach-0badc0de0badc0de0"):
-        found(TransitGatewayAttachmentIds=["tgw-attach-0badc0de0badc0de0"])
+    with refused(ATTACHMENT_NOT_FOUND, 400, NO_ATTACHMENT):
+        found(TransitGatewayAttachmentIds=[NO_ATTACHMENT])
     with refused("InvalidTransitGatewayAttachmentID.Malformed", 400):
-        found(TransitGatewayAttachmentIds=["tgw-0badc0de0badc0de0"])
+        found(TransitGatewayAttachmentIds=[NO_GATEWAY])
 
 
 def test_vpc_attachments_have_their_subnets(ec2: Ec2) -> None:
-    wanted = [{"Name": "vpc-id", "Values": [ec2.vpc()]}]
-    (found,) = ec2.tokyo.describe_transit_gateway_vpc_attachments(Filters=wanted)[
-        "TransitGatewayVpcAttachments"
-    ]
-    vpc = ec2.aws.topology["regions"][TOKYO]["vpcs"]["main"]
+    (found,) = ec2.describe("vpc_attachments", Filters=[where("vpc-id", ec2.vpc()["id"])])
     assert found["TransitGatewayAttachmentId"] == ec2.vpc_attachment()
-    assert found["SubnetIds"] == [subnet["id"] for subnet in vpc["subnets"].values()]
+    assert found["SubnetIds"] == [subnet["id"] for subnet in ec2.vpc()["subnets"].values()]
     assert found["Options"]["Ipv6Support"] == "enable"
 
 
 def test_route_tables_are_found_by_id_and_filter(ec2: Ec2) -> None:
     def found(**wanted: Any) -> list[str]:
-        answer = ec2.tokyo.describe_transit_gateway_route_tables(**wanted)
-        return _found(answer, "TransitGatewayRouteTableId")
+        return _ids(ec2.describe("route_tables", **wanted), "TransitGatewayRouteTableId")
 
     main = ec2.table("main", hub="second")
     assert found(TransitGatewayRouteTableIds=[main]) == [main]
@@ -465,176 +423,127 @@ def test_route_tables_are_found_by_id_and_filter(ec2: Ec2) -> None:
         "transit-gateway-route-table-id": main,
         "tag:Name": "main",
     }.items():
-        assert found(Filters=[{"Name": name, "Values": [value]}]) == [main], name
-    default = [{"Name": "default-association-route-table", "Values": ["true"]}]
-    assert found(Filters=default) == []
-    with refused("InvalidRouteTableID.NotFound", 400, "tgw-rtb-0badc0de0badc0de0"):
-        found(TransitGatewayRouteTableIds=["tgw-rtb-0badc0de0badc0de0"])
+        assert found(Filters=[where(name, value)]) == [main], name
+    assert found(Filters=[where("default-association-route-table", "true")]) == []
+    with refused("InvalidRouteTableID.NotFound", 400, NO_TABLE):
+        found(TransitGatewayRouteTableIds=[NO_TABLE])
 
 
 def test_answers_come_in_pages(ec2: Ec2, table: str) -> None:
     blocks = {f"10.9.{number}.0/24" for number in range(7)}
     for block in blocks:
         ec2.create(table, block, ec2.vpc_attachment())
-    asked = {
-        "TransitGatewayRouteTableId": table,
-        "Filters": [{"Name": "type", "Values": ["static"]}],
-        "MaxResults": 5,
-    }
-    first = ec2.tokyo.search_transit_gateway_routes(**asked)
+    first = ec2.search(table, where("type", "static"), MaxResults=5)
     assert (len(first["Routes"]), first["AdditionalRoutesAvailable"]) == (5, True)
-    rest = ec2.tokyo.search_transit_gateway_routes(**asked, NextToken=first["NextToken"])
+    rest = ec2.search(table, where("type", "static"), MaxResults=5, NextToken=first["NextToken"])
     assert rest["AdditionalRoutesAvailable"] is False
     assert "NextToken" not in rest
     routes = first["Routes"] + rest["Routes"]
     assert {route["DestinationCidrBlock"] for route in routes} == blocks
-    for operation in (
-        "describe_transit_gateways",
-        "describe_transit_gateway_attachments",
-        "describe_transit_gateway_peering_attachments",
-        "describe_transit_gateway_route_tables",
-        "describe_transit_gateway_vpc_attachments",
-    ):
-        method = getattr(ec2.tokyo, operation)
+    for operation in LISTS:
         with refused("InvalidParameterValue", 400, "Value ( x ) for parameter NextToken"):
-            method(NextToken="x")
+            getattr(ec2.tokyo, operation)(NextToken="x")
 
 
 def test_route_tables_come_in_pages(ec2: Ec2) -> None:
-    asked = {"TransitGatewayId": ec2.gateway(SINGAPORE)}
-    client = ec2.clients[SINGAPORE]
-    made = [
-        client.create_transit_gateway_route_table(**asked)["TransitGatewayRouteTable"]
-        for _ in range(4)
-    ]
-    pages = list(
-        client.get_paginator("describe_transit_gateway_route_tables").paginate(MaxResults=5)
-    )
-    assert [len(page["TransitGatewayRouteTables"]) for page in pages] == [5, 1]
-    for item in made:
-        named = {"TransitGatewayRouteTableId": item["TransitGatewayRouteTableId"]}
-        client.delete_transit_gateway_route_table(**named)
+    client, gateway = ec2.clients[SINGAPORE], ec2.gateway(SINGAPORE)
+    made = [client.create_transit_gateway_route_table(TransitGatewayId=gateway) for _ in range(4)]
+    pages = client.get_paginator("describe_transit_gateway_route_tables").paginate(MaxResults=5)
+    assert [len(_items(page)) for page in pages] == [5, 1]
+    for answer in made:
+        table = answer["TransitGatewayRouteTable"]["TransitGatewayRouteTableId"]
+        client.delete_transit_gateway_route_table(TransitGatewayRouteTableId=table)
 
 
 # Searching routes.
 
 
 def test_routes_say_where_they_lead(ec2: Ec2) -> None:
-    exact = ec2.routes(ec2.table("peers"), ("route-search.exact-match", VIP))
-    attachment = {
-        "ResourceId": ec2.vpc(),
-        "TransitGatewayAttachmentId": ec2.vpc_attachment(),
-        "ResourceType": "vpc",
-    }
-    assert exact == {
-        VIP: {
-            "DestinationCidrBlock": VIP,
-            "TransitGatewayAttachments": [attachment],
-            "Type": "static",
-            "State": "active",
-        }
-    }
+    def to(kind: str, resource: str, attachment: str) -> list[dict[str, str]]:
+        named = {"ResourceType": kind, "ResourceId": resource}
+        return [{"TransitGatewayAttachmentId": attachment, **named}]
+
+    (exact,) = ec2.routes(ec2.table("peers"), ("route-search.exact-match", VIP)).values()
+    vpc = to("vpc", ec2.vpc()["id"], ec2.vpc_attachment())
+    assert exact.pop("TransitGatewayAttachments") == vpc
+    assert exact == {"DestinationCidrBlock": VIP, "Type": "static", "State": "active"}
     main = ec2.routes(ec2.table("main", hub="second"))
-    _, theirs = ec2.peering(f"{TOKYO}/hub", f"{TOKYO}/second")
-    (leads,) = main["192.0.2.0/24"]["TransitGatewayAttachments"]
-    assert leads == {
-        "ResourceId": ec2.gateway(),
-        "TransitGatewayAttachmentId": theirs,
-        "ResourceType": "peering",
-    }
+    _, theirs = ec2.peering(f"{TOKYO}/second")
+    assert main["192.0.2.0/24"]["TransitGatewayAttachments"] == to("peering", ec2.gateway(), theirs)
     hole = main["203.0.113.0/24"]
     assert (hole["State"], hole["Type"]) == ("blackhole", "static")
     assert "TransitGatewayAttachments" not in hole
 
 
 def test_routes_are_found_by_filter(ec2: Ec2, table: str) -> None:
-    main, (peer, _) = ec2.vpc_attachment(), ec2.peering(f"{TOKYO}/hub", f"{OSAKA}/hub")
+    main, (peer, _) = ec2.vpc_attachment(), ec2.peering()
     for block in ("10.0.0.0/8", "10.20.0.0/16", "10.20.30.0/24", "2001:db8:200::/48", VIP6):
         ec2.create(table, block, main)
-    ec2.create(table, "10.20.30.40/32", None, Blackhole=True)
+    ec2.create(table, "10.20.30.40/32", Blackhole=True)
     ec2.create(table, "10.30.0.0/16", peer)
 
-    def found(*filters: tuple[str, str]) -> list[str]:
-        return list(ec2.routes(table, *filters))
-
-    def search(how: str, value: str) -> list[str]:
-        return found((f"route-search.{how}", value))
-
-    assert search("exact-match", "10.20.0.0/16") == ["10.20.0.0/16"]
-    assert search("exact-match", "10.20.0.0/17") == []
-    assert search("exact-match", "2001:DB8:200:0::10/128") == [VIP6]
-    assert search("longest-prefix-match", "10.20.30.41/32") == ["10.20.30.0/24"]
-    assert search("longest-prefix-match", "10.20.30.40") == ["10.20.30.40/32"]
-    assert search("longest-prefix-match", "10.20.0.0/15") == ["10.0.0.0/8"]
-    assert search("longest-prefix-match", "2001:db8:200::11/128") == ["2001:db8:200::/48"]
-    assert search("longest-prefix-match", "192.0.2.1/32") == []
-    assert search("subnet-of-match", "10.20.0.0/16") == [
-        "10.20.0.0/16",
-        "10.20.30.0/24",
-        "10.20.30.40/32",
-    ]
-    assert search("supernet-of-match", "10.20.30.0/24") == [
-        "10.0.0.0/8",
-        "10.20.0.0/16",
-        "10.20.30.0/24",
-    ]
-    assert found(("state", "blackhole")) == ["10.20.30.40/32"]
-    assert found(("type", "propagated")) == []
-    assert found(("attachment.transit-gateway-attachment-id", peer)) == ["10.30.0.0/16"]
-    assert found(("attachment.resource-id", ec2.gateway(OSAKA))) == ["10.30.0.0/16"]
-    assert found(("attachment.resource-type", "peering")) == ["10.30.0.0/16"]
-    both = (("route-search.exact-match", "10.20.0.0/16"), ("state", "blackhole"))
-    assert found(*both) == []
+    exact, longest = "route-search.exact-match", "route-search.longest-prefix-match"
+    nested = ["10.0.0.0/8", "10.20.0.0/16", "10.20.30.0/24", "10.20.30.40/32"]
+    for name, value, expected in (
+        (exact, "10.20.0.0/16", ["10.20.0.0/16"]),
+        (exact, "10.20.0.0/17", []),
+        (exact, "2001:DB8:200:0::10/128", [VIP6]),
+        (longest, "10.20.30.41/32", ["10.20.30.0/24"]),
+        (longest, "10.20.30.40", ["10.20.30.40/32"]),
+        (longest, "10.20.0.0/15", ["10.0.0.0/8"]),
+        (longest, "2001:db8:200::11/128", ["2001:db8:200::/48"]),
+        (longest, "192.0.2.1/32", []),
+        ("route-search.subnet-of-match", "10.20.0.0/16", nested[1:]),
+        ("route-search.supernet-of-match", "10.20.30.0/24", nested[:-1]),
+        ("state", "blackhole", ["10.20.30.40/32"]),
+        ("type", "propagated", []),
+        ("attachment.transit-gateway-attachment-id", peer, ["10.30.0.0/16"]),
+        ("attachment.resource-id", ec2.gateway(OSAKA), ["10.30.0.0/16"]),
+        ("attachment.resource-type", "peering", ["10.30.0.0/16"]),
+    ):
+        assert list(ec2.routes(table, (name, value))) == expected, (name, value)
+    assert ec2.routes(table, (exact, "10.20.0.0/16"), ("state", "blackhole")) == {}
     with refused("InvalidParameterValue", 400, "The filter 'tag:Name' is invalid"):
-        found(("tag:Name", "x"))
+        ec2.routes(table, ("tag:Name", "x"))
     with refused("InvalidParameterValue", 400, "10.0.0"):
-        search("exact-match", "10.0.0")
-    with refused("InvalidRouteTableID.NotFound", 400, "tgw-rtb-0badc0de0badc0de0"):
-        ec2.routes("tgw-rtb-0badc0de0badc0de0")
+        ec2.routes(table, (exact, "10.0.0"))
+    with refused("InvalidRouteTableID.NotFound", 400, NO_TABLE):
+        ec2.routes(NO_TABLE)
     with refused("InvalidRouteTableId.Malformed", 400):
         ec2.routes("rtb-0badc0de0badc0de0")
 
 
-def test_invalid_requests_are_refused(ec2: Ec2, table: str) -> None:
-    def code(action: str, **params: str) -> str:
-        sent = {"Action": action, "Version": "2016-11-15", **params}
-        status, _, body = ec2.aws.post(sent)
-        assert status == 400
-        return re.search(rb"<Code>(.*)</Code>", body)[1].decode()
-
-    search = {"action": "SearchTransitGatewayRoutes", "TransitGatewayRouteTableId": table}
-    assert code(**search) == "MissingParameter"
-    filters = {"Filter.1.Name": "type", "Filter.1.Value.1": "static"}
-    assert code(**search, **filters, MaxResults="4") == "InvalidParameterValue"
-    assert code(**search, **filters, Colour="red") == "UnknownParameter"
-    for action in (
-        "DescribeTransitGatewayAttachments",
-        "DescribeTransitGatewayPeeringAttachments",
-        "DescribeTransitGatewayRouteTables",
-    ):
-        assert code(action, MaxResults="1001") == "InvalidParameterValue"
+def test_invalid_requests_are_refused(aws: Aws, ec2: Ec2, table: str) -> None:
+    named = {"TransitGatewayRouteTableId": table}
+    search = named | {"Filter.1.Name": "type", "Filter.1.Value.1": "static"}
     write = {"DestinationCidrBlock": VIP, "TransitGatewayAttachmentId": ec2.vpc_attachment()}
-    for action in ("CreateTransitGatewayRoute", "ReplaceTransitGatewayRoute"):
-        assert code(action, **write) == "MissingParameter"
+    for action, params, code in (
+        ("SearchTransitGatewayRoutes", named, "MissingParameter"),
+        ("SearchTransitGatewayRoutes", search | {"MaxResults": "4"}, "InvalidParameterValue"),
+        ("SearchTransitGatewayRoutes", search | {"Colour": "red"}, "UnknownParameter"),
+        ("DescribeTransitGatewayAttachments", {"MaxResults": 1001}, "InvalidParameterValue"),
+        ("DescribeTransitGatewayPeeringAttachments", {"MaxResults": 1001}, "InvalidParameterValue"),
+        ("DescribeTransitGatewayRouteTables", {"MaxResults": 1001}, "InvalidParameterValue"),
+        ("CreateTransitGatewayRoute", write, "MissingParameter"),
+        ("ReplaceTransitGatewayRoute", write, "MissingParameter"),
+    ):
+        assert refusal(aws.post(action, params)) == (400, code), action
 
 
 # Changing routes.
 
 
 def test_a_route_is_created_replaced_and_deleted(ec2: Ec2, table: str) -> None:
-    main, (peer, _) = ec2.vpc_attachment(), ec2.peering(f"{TOKYO}/hub", f"{OSAKA}/hub")
-
-    def leads(answer: dict[str, Any]) -> str:
-        return answer["Route"]["TransitGatewayAttachments"][0]["TransitGatewayAttachmentId"]
+    main, (peer, _) = ec2.vpc_attachment(), ec2.peering()
 
     for destination in (VIP, VIP6):
-        assert leads(ec2.create(table, destination, main)) == main
-        assert leads(ec2.replace(table, destination, peer)) == peer
+        assert _leads(ec2.create(table, destination, main)) == main
+        assert _leads(ec2.replace(table, destination, peer)) == peer
         (seen,) = ec2.routes(table, ("route-search.exact-match", destination)).values()
         assert seen["TransitGatewayAttachments"][0]["ResourceId"] == ec2.gateway(OSAKA)
-        hole = ec2.replace(table, destination, None, Blackhole=True)["Route"]
+        hole = ec2.replace(table, destination, Blackhole=True)
         assert hole == {"DestinationCidrBlock": destination, "Type": "static", "State": "blackhole"}
-        assert ec2.delete(table, destination)["Route"]["State"] == "deleted"
+        assert ec2.delete(table, destination)["State"] == "deleted"
         assert ec2.routes(table) == {}
 
 
@@ -644,58 +553,44 @@ def test_a_destination_loses_its_host_bits(ec2: Ec2, table: str) -> None:
 
 
 def test_writes_are_refused_and_destroy_nothing(ec2: Ec2, table: str) -> None:
-    main = ec2.vpc_attachment()
-    _, foreign = ec2.peering(f"{TOKYO}/hub", f"{TOKYO}/second")
+    main, osaka = ec2.vpc_attachment(), ec2.vpc_attachment(OSAKA)
+    _, foreign = ec2.peering(f"{TOKYO}/second")
     ec2.create(table, VIP, main)
     before = ec2.routes(table)
-    unknown = "tgw-rtb-0badc0de0badc0de0"
     for write in (ec2.create, ec2.replace):
-        with refused("InvalidRouteTableID.NotFound", 400, unknown):
-            write(unknown, VIP, main)
-        attachment = "tgw-attach-0badc0de0badc0de0"
-        with refused("InvalidTransitGatewayAttachmentID.NotFound", 400, attachment):
-            write(table, VIP, attachment)
-        # An attachment of another region cannot be used.
-        osaka = ec2.vpc_attachment(OSAKA)
-        with refused("InvalidTransitGatewayAttachmentID.NotFound", 400, osaka):
-            write(table, VIP, osaka)
-        with refused("InvalidParameterValue", 400, "different Transit Gateways"):
-            write(table, VIP, foreign)
-        with refused("InvalidParameterValue", 400, "not a valid CIDR block"):
-            write(table, "10.1.0.10", main)
-        with refused("MissingParameter", 400):
-            write(table, VIP, None)
+        for code, text, route in (
+            ("InvalidRouteTableID.NotFound", NO_TABLE, (NO_TABLE, VIP, main)),
+            (ATTACHMENT_NOT_FOUND, NO_ATTACHMENT, (table, VIP, NO_ATTACHMENT)),
+            (ATTACHMENT_NOT_FOUND, osaka, (table, VIP, osaka)),
+            ("InvalidParameterValue", "different Transit Gateways", (table, VIP, foreign)),
+            ("InvalidParameterValue", "not a valid CIDR block", (table, "10.1.0.10", main)),
+            ("MissingParameter", "", (table, VIP)),
+        ):
+            with refused(code, 400, text):
+                write(*route)
         with refused("InvalidParameterCombination", 400):
             write(table, VIP, main, Blackhole=True)
         assert ec2.routes(table) == before
     with refused("RouteAlreadyExists", 400, VIP):
-        ec2.create(table, VIP, None, Blackhole=True)
+        ec2.create(table, VIP, Blackhole=True)
     with refused("InvalidRoute.NotFound", 400, VIP6):
         ec2.replace(table, VIP6, main)
     with refused("InvalidRoute.NotFound", 400, VIP6):
         ec2.delete(table, VIP6)
-    with refused("InvalidRouteTableID.NotFound", 400, unknown):
-        ec2.delete(unknown, VIP)
+    with refused("InvalidRouteTableID.NotFound", 400, NO_TABLE):
+        ec2.delete(NO_TABLE, VIP)
     assert ec2.routes(table) == before
 
 
 def test_dry_runs_change_nothing(ec2: Ec2, table: str) -> None:
-    main, peer = ec2.vpc_attachment(), ec2.peering(f"{TOKYO}/hub", f"{OSAKA}/hub")[0]
+    main, peer = ec2.vpc_attachment(), ec2.peering()[0]
     ec2.create(table, VIP, main)
     before = ec2.routes(table)
-    with refused("DryRunOperation", 412):
-        ec2.create(table, VIP6, main, DryRun=True)
-    with refused("DryRunOperation", 412):
-        ec2.replace(table, VIP, peer, DryRun=True)
-    with refused("DryRunOperation", 412):
-        ec2.delete(table, VIP, DryRun=True)
+    for verb, *route in (("create", VIP6, main), ("replace", VIP, peer), ("delete", VIP)):
+        with refused("DryRunOperation", 412):
+            ec2.write(verb, table, *route, DryRun=True)
     assert ec2.routes(table) == before
-    for operation in (
-        "describe_transit_gateways",
-        "describe_transit_gateway_attachments",
-        "describe_transit_gateway_peering_attachments",
-        "describe_transit_gateway_route_tables",
-    ):
+    for operation in LISTS:
         with refused("DryRunOperation", 412):
             getattr(ec2.tokyo, operation)(DryRun=True)
 
@@ -708,15 +603,14 @@ def _leave(ec2: Ec2, attachment: str) -> None:
     assert answer["TransitGatewayVpcAttachment"]["State"] == "deleted"
 
 
-def test_a_route_to_an_attachment_that_is_gone_is_a_blackhole(
+def test_a_route_to_a_deleted_attachment_is_a_blackhole(
     ec2: Ec2, table: str, attachment: str
 ) -> None:
     ec2.create(table, VIP, attachment)
     assert ec2.routes(table)[VIP]["State"] == "active"
     _leave(ec2, attachment)
     found = ec2.routes(table)[VIP]
-    (leads,) = found["TransitGatewayAttachments"]
-    assert (found["State"], leads["TransitGatewayAttachmentId"]) == ("blackhole", attachment)
+    assert (found["State"], _leads(found)) == ("blackhole", attachment)
     with refused("IncorrectState", 400, attachment):
         ec2.replace(table, VIP, attachment)
     ec2.replace(table, VIP, ec2.vpc_attachment())
@@ -725,171 +619,122 @@ def test_a_route_to_an_attachment_that_is_gone_is_a_blackhole(
 
 def test_a_vpc_can_route_to_a_gateway_it_is_attached_to(ec2: Ec2, attachment: str) -> None:
     hub, tokyo = ec2.gateway(), ec2.tokyo
-    (row,) = tokyo.describe_transit_gateway_attachments(TransitGatewayAttachmentIds=[attachment])[
-        "TransitGatewayAttachments"
-    ]
-    vpc = [{"Name": "vpc-id", "Values": [row["ResourceId"]]}]
 
-    def routes() -> dict[str, dict[str, Any]]:
-        (found,) = tokyo.describe_route_tables(Filters=vpc)["RouteTables"]
-        return {
-            route.get("DestinationCidrBlock") or route["DestinationIpv6CidrBlock"]: route
-            for route in found["Routes"]
-        }
+    def table_of_vpc(*filters: dict[str, Any]) -> dict[str, Any]:
+        vpc = where("vpc-id", ec2.attached(attachment)["ResourceId"])
+        (found,) = tokyo.describe_route_tables(Filters=[*filters, vpc])["RouteTables"]
+        return found
 
-    (table,) = _found(tokyo.describe_route_tables(Filters=vpc), "RouteTableId")
+    def routes() -> list[tuple[str, str]]:
+        found = aws_daemon.by_destination(table_of_vpc())
+        return [(found[each]["TransitGatewayId"], found[each]["State"]) for each in (VIP, VIP6)]
+
+    table = table_of_vpc()["RouteTableId"]
     to_hub = {"RouteTableId": table, "TransitGatewayId": hub}
     tokyo.create_route(DestinationCidrBlock=VIP, **to_hub)
     tokyo.create_route(DestinationIpv6CidrBlock=VIP6, **to_hub)
-    for destination in (VIP, VIP6):
-        found = routes()[destination]
-        assert (found["TransitGatewayId"], found["State"]) == (hub, "active")
-    filters = [{"Name": "route.transit-gateway-id", "Values": [hub]}, *vpc]
-    assert _found(tokyo.describe_route_tables(Filters=filters), "RouteTableId") == [table]
-    second = ec2.gateway(name="second")
+    assert routes() == [(hub, "active")] * 2
+    assert table_of_vpc(where("route.transit-gateway-id", hub))["RouteTableId"] == table
     for write in (tokyo.replace_route, tokyo.create_route):
-        for gateway in (second, "tgw-0badc0de0badc0de0", ec2.gateway(OSAKA)):
+        for gateway in (ec2.gateway(name="second"), NO_GATEWAY, ec2.gateway(OSAKA)):
             with refused("InvalidTransitGatewayID.NotFound", 400, gateway):
                 write(RouteTableId=table, DestinationCidrBlock=VIP, TransitGatewayId=gateway)
-    assert routes()[VIP]["TransitGatewayId"] == hub
+    assert routes() == [(hub, "active")] * 2
     tokyo.replace_route(DestinationCidrBlock=VIP, **to_hub)
     _leave(ec2, attachment)
-    for destination in (VIP, VIP6):
-        found = routes()[destination]
-        assert (found["TransitGatewayId"], found["State"]) == (hub, "blackhole")
+    assert routes() == [(hub, "blackhole")] * 2
     with refused("InvalidTransitGatewayID.NotFound", 400, hub):
         tokyo.replace_route(DestinationCidrBlock=VIP, **to_hub)
 
 
 def test_a_route_moves_between_an_interface_and_a_gateway(aws: Aws, ec2: Ec2) -> None:
-    asked = {"RouteTableId": ec2.private(), "DestinationCidrBlock": VIP}
-    ec2.tokyo.replace_route(**asked, TransitGatewayId=ec2.gateway())
-    routes = aws.routes(ec2.private())
-    assert routes[VIP]["TransitGatewayId"] == ec2.gateway()
-    assert "NetworkInterfaceId" not in routes[VIP]
-    ec2.tokyo.replace_route(**asked, NetworkInterfaceId=aws.eni("n1"))
-    routes = aws.routes(ec2.private())
-    assert routes[VIP]["NetworkInterfaceId"] == aws.eni("n1")
-    assert "TransitGatewayId" not in routes[VIP]
+    table = aws.table("private-a")
+    targets = {"TransitGatewayId": ec2.gateway(), "NetworkInterfaceId": aws.eni("n1")}
+    for kind, target in targets.items():
+        ec2.tokyo.replace_route(RouteTableId=table, DestinationCidrBlock=VIP, **{kind: target})
+        route = aws.routes(table)[VIP]
+        assert {each: route[each] for each in targets if each in route} == {kind: target}
 
 
 def test_a_vpc_is_attached_once_with_a_subnet_in_each_zone(ec2: Ec2, attachment: str) -> None:
-    tokyo = ec2.tokyo
-    (row,) = tokyo.describe_transit_gateway_vpc_attachments(
-        TransitGatewayAttachmentIds=[attachment]
-    )["TransitGatewayVpcAttachments"]
-    asked = {"TransitGatewayId": ec2.gateway(), "VpcId": row["VpcId"]}
-    attach = tokyo.create_transit_gateway_vpc_attachment
-    with refused("DuplicateTransitGatewayAttachment", 400, ec2.gateway()):
-        attach(**asked, SubnetIds=row["SubnetIds"])
-    private = ec2.aws.topology["regions"][TOKYO]["vpcs"]["main"]["subnets"]["private-a"]["id"]
-    with refused("InvalidParameterValue", 400, private):
-        attach(**asked, SubnetIds=[private])
-    with refused("DuplicateSubnetsInSameZone", 400):
-        attach(**asked, SubnetIds=row["SubnetIds"] * 2)
-    with refused("InvalidSubnetID.NotFound", 400):
-        attach(**asked, SubnetIds=["subnet-0badc0de0badc0de0"])
-    with refused("InvalidTransitGatewayID.NotFound", 400, "tgw-0badc0de0badc0de0"):
-        attach(
-            TransitGatewayId="tgw-0badc0de0badc0de0",
-            VpcId=row["VpcId"],
-            SubnetIds=row["SubnetIds"],
-        )
+    row, hub = ec2.attached(attachment, "vpc_attachments"), ec2.gateway()
+    attach = functools.partial(ec2.tokyo.create_transit_gateway_vpc_attachment, VpcId=row["VpcId"])
+    private = ec2.vpc()["subnets"]["private-a"]["id"]
+    for code, text, gateway, subnets in (
+        ("DuplicateTransitGatewayAttachment", hub, hub, row["SubnetIds"]),
+        ("InvalidParameterValue", private, hub, [private]),
+        ("DuplicateSubnetsInSameZone", "", hub, row["SubnetIds"] * 2),
+        ("InvalidSubnetID.NotFound", "", hub, ["subnet-0badc0de0badc0de0"]),
+        ("InvalidTransitGatewayID.NotFound", NO_GATEWAY, NO_GATEWAY, row["SubnetIds"]),
+    ):
+        with refused(code, 400, text):
+            attach(TransitGatewayId=gateway, SubnetIds=subnets)
     # A peering is not listed among the VPC attachments.
-    peer = ec2.peering(f"{TOKYO}/hub", f"{OSAKA}/hub")[0]
-    with refused("InvalidTransitGatewayAttachmentID.NotFound", 400, peer):
-        tokyo.delete_transit_gateway_vpc_attachment(TransitGatewayAttachmentId=peer)
+    with refused(ATTACHMENT_NOT_FOUND, 400, ec2.peering()[0]):
+        _leave(ec2, ec2.peering()[0])
 
 
 # Route tables: associations and propagations.
 
 
 def test_an_attachment_has_one_table(ec2: Ec2, table: str, attachment: str) -> None:
-    tokyo = ec2.tokyo
-
-    def related(table: str) -> dict[str, str]:
-        return {"TransitGatewayRouteTableId": table, "TransitGatewayAttachmentId": attachment}
-
-    answer = tokyo.associate_transit_gateway_route_table(**related(table))
-    assert answer["Association"]["TransitGatewayRouteTableId"] == table
+    tokyo, own, other = ec2.tokyo, _pair(table, attachment), _pair(ec2.table("vpcs"), attachment)
+    associate = tokyo.associate_transit_gateway_route_table
+    assert associate(**own)["Association"]["TransitGatewayRouteTableId"] == table
     with refused("Resource.AlreadyAssociated", 400, attachment):
-        tokyo.associate_transit_gateway_route_table(**related(ec2.table("vpcs")))
+        associate(**other)
     found = tokyo.get_transit_gateway_route_table_associations(TransitGatewayRouteTableId=table)
-    assert _found(found, "TransitGatewayAttachmentId") == [attachment]
+    assert _ids(_items(found)) == [attachment]
     with refused("IncorrectState", 400, table):
         tokyo.delete_transit_gateway_route_table(TransitGatewayRouteTableId=table)
     with refused("InvalidAssociation.NotFound", 400):
-        tokyo.disassociate_transit_gateway_route_table(**related(ec2.table("vpcs")))
-    tokyo.disassociate_transit_gateway_route_table(**related(table))
-    (row,) = tokyo.describe_transit_gateway_attachments(TransitGatewayAttachmentIds=[attachment])[
-        "TransitGatewayAttachments"
-    ]
-    assert "Association" not in row
+        tokyo.disassociate_transit_gateway_route_table(**other)
+    tokyo.disassociate_transit_gateway_route_table(**own)
+    assert "Association" not in ec2.attached(attachment)
     with refused("InvalidParameterValue", 400, "different Transit Gateways"):
-        tokyo.associate_transit_gateway_route_table(**related(ec2.table("main", hub="second")))
+        associate(**_pair(ec2.table("main", hub="second"), attachment))
 
 
 def test_the_blocks_of_a_vpc_propagate(ec2: Ec2, table: str, attachment: str) -> None:
-    tokyo = ec2.tokyo
-    main, block = ec2.vpc_attachment(), "10.8.0.0/16"
-
-    def enable(attachment: str) -> None:
-        tokyo.enable_transit_gateway_route_table_propagation(
-            TransitGatewayRouteTableId=table, TransitGatewayAttachmentId=attachment
-        )
-
-    enable(main)
-    enable(attachment)
+    tokyo, main, block = ec2.tokyo, ec2.vpc_attachment(), "10.8.0.0/16"
+    enable = tokyo.enable_transit_gateway_route_table_propagation
+    enable(**_pair(table, main))
+    enable(**_pair(table, attachment))
     with refused("TransitGatewayRouteTablePropagation.Duplicate", 400, main):
-        enable(main)
+        enable(**_pair(table, main))
     with refused("UnsupportedOperation", 400, "peering"):
-        enable(ec2.peering(f"{TOKYO}/hub", f"{OSAKA}/hub")[0])
+        enable(**_pair(table, ec2.peering()[0]))
     found = ec2.routes(table, ("type", "propagated"))
     assert list(found) == ["10.0.0.0/16", block, "2001:db8:100::/56"]
-    assert found[block]["TransitGatewayAttachments"][0]["TransitGatewayAttachmentId"] == attachment
+    assert _leads(found[block]) == attachment
     # The first attachment that propagates a destination wins.
     ec2.aws.control.announce(TOKYO, table, block, main)
-    found = ec2.routes(table, ("type", "propagated"))
-    assert found[block]["TransitGatewayAttachments"][0]["TransitGatewayAttachmentId"] == attachment
+    assert _leads(ec2.routes(table, ("type", "propagated"))[block]) == attachment
     ec2.aws.control.announce(TOKYO, table, block, None)
     # A propagated route can be neither replaced nor deleted; a static one hides it.
     with refused("InvalidRoute.NotFound", 400, block):
         ec2.replace(table, block, main)
     with refused("InvalidRoute.NotFound", 400, block):
         ec2.delete(table, block)
-    assert ec2.create(table, block, main)["Route"]["Type"] == "static"
+    assert ec2.create(table, block, main)["Type"] == "static"
     assert list(ec2.routes(table, ("type", "static"))) == [block]
     ec2.delete(table, block)
     assert ec2.routes(table)[block]["Type"] == "propagated"
     _leave(ec2, attachment)
     assert block not in ec2.routes(table)
-    asked = {"TransitGatewayRouteTableId": table}
-    found = tokyo.get_transit_gateway_route_table_propagations(**asked)
-    assert _found(found, "TransitGatewayAttachmentId") == [main]
-    gone = {**asked, "TransitGatewayAttachmentId": main}
-    tokyo.disable_transit_gateway_route_table_propagation(**gone)
+    found = tokyo.get_transit_gateway_route_table_propagations(TransitGatewayRouteTableId=table)
+    assert _ids(_items(found)) == [main]
+    tokyo.disable_transit_gateway_route_table_propagation(**_pair(table, main))
     assert ec2.routes(table) == {}
     with refused("TransitGatewayRouteTablePropagation.NotFound", 400, main):
-        tokyo.disable_transit_gateway_route_table_propagation(**gone)
+        tokyo.disable_transit_gateway_route_table_propagation(**_pair(table, main))
 
 
-def test_ipv6_blocks_propagate_with_ipv6_support_alone(
-    aws: Aws, ec2: Ec2, table: str, attachment: str
-) -> None:
-    (row,) = ec2.tokyo.describe_transit_gateway_vpc_attachments(
-        TransitGatewayAttachmentIds=[attachment]
-    )["TransitGatewayVpcAttachments"]
+def test_ipv6_blocks_propagate_only_with_support(ec2: Ec2, table: str, attachment: str) -> None:
+    row = ec2.attached(attachment, "vpc_attachments")
     assert row["Options"]["Ipv6Support"] == "disable"
-    aws.control.aws(
-        TOKYO,
-        "ec2",
-        "AssociateVpcCidrBlock",
-        VpcId=row["VpcId"],
-        AmazonProvidedIpv6CidrBlock=True,
-    )
-    ec2.tokyo.enable_transit_gateway_route_table_propagation(
-        TransitGatewayRouteTableId=table, TransitGatewayAttachmentId=attachment
-    )
+    ec2.aws.call("AssociateVpcCidrBlock", VpcId=row["VpcId"], AmazonProvidedIpv6CidrBlock=True)
+    ec2.tokyo.enable_transit_gateway_route_table_propagation(**_pair(table, attachment))
     assert list(ec2.routes(table)) == ["10.8.0.0/16"]
 
 
@@ -904,7 +749,7 @@ def test_a_router_behind_an_attachment_announces_routes(aws: Aws, ec2: Ec2, tabl
     assert list(second) == ["198.51.100.0/24"]
     aws.control.announce(TOKYO, table, VIP, None)
     assert ec2.routes(table) == {}
-    _, foreign = ec2.peering(f"{TOKYO}/hub", f"{TOKYO}/second")
+    _, foreign = ec2.peering(f"{TOKYO}/second")
     with pytest.raises(ControlError, match=f"attachment: '{foreign}' is invalid"):
         aws.control.announce(TOKYO, table, VIP, foreign)
     with pytest.raises(ControlError, match="table: 'x' is invalid"):
@@ -919,22 +764,15 @@ def test_a_gateway_associates_new_attachments_by_default(ec2: Ec2) -> None:
     default = gateway["Options"]["AssociationDefaultRouteTableId"]
     assert gateway["Options"]["PropagationDefaultRouteTableId"] == default
     named = {"TransitGatewayId": gateway["TransitGatewayId"]}
-    subnets = ec2.aws.topology["regions"][OSAKA]["vpcs"]["main"]["subnets"]
-    made = osaka.create_transit_gateway_vpc_attachment(
-        **named, VpcId=ec2.vpc(OSAKA), SubnetIds=[subnets["private-a"]["id"]]
-    )["TransitGatewayVpcAttachment"]
-    asked = {"TransitGatewayAttachmentIds": [made["TransitGatewayAttachmentId"]]}
-    (row,) = osaka.describe_transit_gateway_attachments(**asked)["TransitGatewayAttachments"]
-    assert row["Association"]["TransitGatewayRouteTableId"] == default
-    routes = osaka.search_transit_gateway_routes(
-        TransitGatewayRouteTableId=default, Filters=[{"Name": "type", "Values": ["propagated"]}]
-    )["Routes"]
+    vpc, subnets = ec2.vpc(OSAKA)["id"], [ec2.vpc(OSAKA)["subnets"]["private-a"]["id"]]
+    answer = osaka.create_transit_gateway_vpc_attachment(**named, VpcId=vpc, SubnetIds=subnets)
+    made = answer["TransitGatewayVpcAttachment"]["TransitGatewayAttachmentId"]
+    assert ec2.attached(made, region=OSAKA)["Association"]["TransitGatewayRouteTableId"] == default
+    routes = ec2.search(default, where("type", "propagated"), region=OSAKA)["Routes"]
     assert [route["DestinationCidrBlock"] for route in routes] == ["10.2.0.0/16"]
-    with refused("IncorrectState", 400, made["TransitGatewayAttachmentId"]):
+    with refused("IncorrectState", 400, made):
         osaka.delete_transit_gateway(**named)
-    osaka.delete_transit_gateway_vpc_attachment(
-        TransitGatewayAttachmentId=made["TransitGatewayAttachmentId"]
-    )
+    osaka.delete_transit_gateway_vpc_attachment(TransitGatewayAttachmentId=made)
     osaka.delete_transit_gateway(**named)
     with refused("InvalidTransitGatewayID.NotFound", 400):
         osaka.describe_transit_gateways(TransitGatewayIds=[gateway["TransitGatewayId"]])
@@ -950,22 +788,16 @@ def test_a_gateway_is_not_modified_here(ec2: Ec2) -> None:
 # Peerings.
 
 
-def _ask(ec2: Ec2, mine: str, peer: str, region: str, **more: Any) -> dict[str, Any]:
-    asked = {
-        "TransitGatewayId": mine,
-        "PeerTransitGatewayId": peer,
-        "PeerAccountId": ACCOUNT,
-        "PeerRegion": region,
-    }
-    answer = ec2.tokyo.create_transit_gateway_peering_attachment(**{**asked, **more})
+def _ask(ec2: Ec2, mine: str, peer: str, region: str, account: str = ACCOUNT) -> dict[str, Any]:
+    answer = ec2.tokyo.create_transit_gateway_peering_attachment(
+        TransitGatewayId=mine, PeerTransitGatewayId=peer, PeerAccountId=account, PeerRegion=region
+    )
     return answer["TransitGatewayPeeringAttachment"]
 
 
-def _peering(client: Any, attachment: str) -> dict[str, Any]:
-    (found,) = client.describe_transit_gateway_peering_attachments(
-        TransitGatewayAttachmentIds=[attachment]
-    )["TransitGatewayPeeringAttachments"]
-    return found
+def _states(ec2: Ec2, attachment: str, *regions: str) -> set[str]:
+    """Return the states of a peering, as seen in some regions."""
+    return {ec2.attached(attachment, "peering_attachments", each)["State"] for each in regions}
 
 
 def test_regions_peer_with_one_attachment_id(ec2: Ec2, table: str) -> None:
@@ -976,9 +808,8 @@ def test_regions_peer_with_one_attachment_id(ec2: Ec2, table: str) -> None:
     (both,) = attachment.values()
     assert asked["State"] == "pendingAcceptance"
     assert "AccepterTransitGatewayAttachmentId" not in asked
-    for client in (tokyo, osaka):
-        found = _peering(client, both)
-        side = {"OwnerId": ACCOUNT}
+    for region in (TOKYO, OSAKA):
+        found, side = ec2.attached(both, "peering_attachments", region), {"OwnerId": ACCOUNT}
         mine = {**side, "TransitGatewayId": ec2.gateway(), "Region": TOKYO}
         assert found["RequesterTgwInfo"] == mine
         assert found["AccepterTgwInfo"] == {**side, "TransitGatewayId": far, "Region": OSAKA}
@@ -990,12 +821,12 @@ def test_regions_peer_with_one_attachment_id(ec2: Ec2, table: str) -> None:
     osaka.accept_transit_gateway_peering_attachment(**attachment)
     with refused("IncorrectState", 400, both):
         osaka.accept_transit_gateway_peering_attachment(**attachment)
-    assert [_peering(client, both)["State"] for client in (tokyo, osaka)] == ["available"] * 2
+    assert _states(ec2, both, TOKYO, OSAKA) == {"available"}
     ec2.create(table, VIP, both)
     assert ec2.routes(table)[VIP]["State"] == "active"
     # Deleting one side deletes both.
     osaka.delete_transit_gateway_peering_attachment(**attachment)
-    assert [_peering(client, both)["State"] for client in (tokyo, osaka)] == ["deleted"] * 2
+    assert _states(ec2, both, TOKYO, OSAKA) == {"deleted"}
     assert ec2.routes(table)[VIP]["State"] == "blackhole"
     osaka.delete_transit_gateway(TransitGatewayId=far)
 
@@ -1009,15 +840,14 @@ def test_gateways_of_a_region_peer_with_an_attachment_each(ec2: Ec2, table: str)
     with refused("InvalidParameterValue", 400, "as the source of the peering request"):
         tokyo.accept_transit_gateway_peering_attachment(TransitGatewayAttachmentId=mine)
     tokyo.accept_transit_gateway_peering_attachment(TransitGatewayAttachmentId=theirs)
-    assert [_peering(tokyo, item)["State"] for item in (mine, theirs)] == ["available"] * 2
-    filters = [{"Name": "transit-gateway-id", "Values": [near]}]
-    found = tokyo.describe_transit_gateway_peering_attachments(Filters=filters)
-    assert _found(found, "TransitGatewayAttachmentId") == [theirs]
+    assert _states(ec2, mine, TOKYO) == _states(ec2, theirs, TOKYO) == {"available"}
+    found = ec2.describe("peering_attachments", Filters=[where("transit-gateway-id", near)])
+    assert _ids(found) == [theirs]
     ec2.create(table, VIP, mine)
     with refused("InvalidParameterValue", 400, "different Transit Gateways"):
         ec2.create(table, VIP6, theirs)
     tokyo.delete_transit_gateway_peering_attachment(TransitGatewayAttachmentId=mine)
-    assert _peering(tokyo, theirs)["State"] == "deleted"
+    assert _states(ec2, theirs, TOKYO) == {"deleted"}
     tokyo.delete_transit_gateway(TransitGatewayId=near)
 
 
@@ -1026,21 +856,21 @@ def test_a_peering_can_be_rejected(ec2: Ec2) -> None:
     attachment = {"TransitGatewayAttachmentId": asked["TransitGatewayAttachmentId"]}
     ec2.clients[OSAKA].reject_transit_gateway_peering_attachment(**attachment)
     (both,) = attachment.values()
-    assert _peering(ec2.tokyo, both)["State"] == "rejected"
+    assert _states(ec2, both, TOKYO) == {"rejected"}
     ec2.tokyo.delete_transit_gateway_peering_attachment(**attachment)
-    assert _peering(ec2.clients[OSAKA], both)["State"] == "deleted"
+    assert _states(ec2, both, OSAKA) == {"deleted"}
 
 
 def test_a_peering_needs_a_peer(ec2: Ec2) -> None:
     hub = ec2.gateway()
-    with refused("InvalidTransitGatewayID.NotFound", 400, "tgw-0badc0de0badc0de0"):
-        _ask(ec2, hub, "tgw-0badc0de0badc0de0", OSAKA)
+    with refused("InvalidTransitGatewayID.NotFound", 400, NO_GATEWAY):
+        _ask(ec2, hub, NO_GATEWAY, OSAKA)
     with refused("InvalidTransitGatewayID.NotFound", 400):
         _ask(ec2, hub, ec2.gateway(OSAKA), SINGAPORE)
     with refused("InvalidParameterValue", 400, "itself"):
         _ask(ec2, hub, hub, TOKYO)
     with refused("InvalidParameterValue", 400, "No peer 210987654321"):
-        _ask(ec2, hub, ec2.gateway(OSAKA), OSAKA, PeerAccountId="210987654321")
+        _ask(ec2, hub, ec2.gateway(OSAKA), OSAKA, account="210987654321")
 
 
 # Permissions, quotas, faults, log and events.
@@ -1049,11 +879,9 @@ def test_a_peering_needs_a_peer(ec2: Ec2) -> None:
 def test_each_permission_is_needed(aws: Aws, ec2: Ec2, table: str) -> None:
     main = ec2.vpc_attachment()
     calls: dict[str, Callable[[], Any]] = {
-        "DescribeTransitGatewayAttachments": ec2.tokyo.describe_transit_gateway_attachments,
-        "DescribeTransitGatewayPeeringAttachments": (
-            ec2.tokyo.describe_transit_gateway_peering_attachments
-        ),
-        "DescribeTransitGatewayRouteTables": ec2.tokyo.describe_transit_gateway_route_tables,
+        "DescribeTransitGatewayAttachments": lambda: ec2.describe("attachments"),
+        "DescribeTransitGatewayPeeringAttachments": lambda: ec2.describe("peering_attachments"),
+        "DescribeTransitGatewayRouteTables": lambda: ec2.describe("route_tables"),
         "SearchTransitGatewayRoutes": lambda: ec2.routes(table),
         "CreateTransitGatewayRoute": lambda: ec2.create(table, VIP, main),
         "ReplaceTransitGatewayRoute": lambda: ec2.replace(table, VIP, main),
@@ -1069,11 +897,8 @@ def test_each_permission_is_needed(aws: Aws, ec2: Ec2, table: str) -> None:
 
 def test_permission_can_be_for_one_table(aws: Aws, ec2: Ec2, table: str) -> None:
     main = ec2.vpc_attachment()
-    place = f"arn:aws:ec2:{TOKYO}:{ACCOUNT}"
-    resources = [
-        f"{place}:transit-gateway-route-table/{table}",
-        f"{place}:transit-gateway-attachment/*",
-    ]
+    arn = f"arn:aws:ec2:{TOKYO}:{ACCOUNT}:transit-gateway"
+    resources = [f"{arn}-route-table/{table}", f"{arn}-attachment/*"]
     aws.control.set_policy(ROLE, [allow("ec2:*", resource=resources)])
     ec2.create(table, VIP, main)
     assert list(ec2.routes(table)) == [VIP]
@@ -1081,8 +906,7 @@ def test_permission_can_be_for_one_table(aws: Aws, ec2: Ec2, table: str) -> None
     with refused("UnauthorizedOperation", 403, f"transit-gateway-route-table/{other}"):
         ec2.replace(other, VIP, main)
     with refused("UnauthorizedOperation", 403):
-        ec2.tokyo.describe_transit_gateway_attachments()
-    aws.control.set_policy(ROLE, [allow("ec2:*")])
+        ec2.describe("attachments")
 
 
 def test_permission_can_be_for_one_region(aws: Aws, ec2: Ec2) -> None:
@@ -1094,41 +918,31 @@ def test_permission_can_be_for_one_region(aws: Aws, ec2: Ec2) -> None:
 
 
 def test_a_region_has_quotas_of_its_own(aws: Aws, ec2: Ec2) -> None:
-    def write(region: str) -> None:
-        ec2.clients[region].replace_transit_gateway_route(
-            TransitGatewayRouteTableId=ec2.table("vpcs", region),
-            DestinationCidrBlock=VIP,
-            TransitGatewayAttachmentId=ec2.vpc_attachment(region),
-            DryRun=True,
-        )
+    def write(region: str) -> str | None:
+        route = _pair(ec2.table("vpcs", region), ec2.vpc_attachment(region))
+        replace = ec2.clients[region].replace_transit_gateway_route
+        return error_of(replace, **route, DestinationCidrBlock=VIP, DryRun=True)
 
     aws.control.settings(quotas=True)
-    codes = []
-    for _ in range(100):
-        try:
-            write(OSAKA)
-        except botocore.exceptions.ClientError as error:
-            codes.append(error.response["Error"]["Code"])
-        if codes[-1] != "DryRunOperation":
-            break
-    assert codes[-1] == "RequestLimitExceeded"
-    with refused("DryRunOperation"):
-        write(TOKYO)
+    codes = (write(OSAKA) for _ in range(100))
+    assert next(code for code in codes if code != "DryRunOperation") == "RequestLimitExceeded"
+    assert write(TOKYO) == "DryRunOperation"
     ec2.clients[OSAKA].describe_transit_gateways()
 
 
-def _fault_table(blocked: list[tuple[str, str, str]]) -> FaultTable:
-    endpoints = resolve(list(NETS), "198.18.0.0/24")
+def _fault_table(blocked: set[str]) -> FaultTable:
+    """Return rules for one node, which keep the addresses that they block in a set."""
     return FaultTable(
         ["n1"],
-        endpoints,
-        block=lambda node, found, how: blocked.extend((node, item, how) for item in found),
-        unblock=lambda node, found: _forget(blocked, node, found),
+        resolve(list(NETS), "198.18.0.0/24"),
+        block=lambda _node, addresses, _how: blocked.update(addresses),
+        unblock=lambda _node, addresses: blocked.difference_update(addresses),
     )
 
 
-def _forget(blocked: list[tuple[str, str, str]], node: str, addresses: list[str]) -> None:
-    blocked[:] = [item for item in blocked if item[0] != node or item[1] not in addresses]
+def _addresses_in_osaka(aws: Aws) -> dict[str, str]:
+    services = aws.topology["services"]
+    return {item["service"]: item["address"] for item in services if item["region"] == OSAKA}
 
 
 def test_no_request_waits_for_packet_filters() -> None:
@@ -1155,22 +969,17 @@ def test_no_request_waits_for_packet_filters() -> None:
 
 @pytest.mark.parametrize("kind", sorted(AWS_KINDS))
 def test_any_fault_can_be_of_one_region(aws: Aws, kind: str) -> None:
-    blocked: list[tuple[str, str, str]] = []
+    blocked: set[str] = set()
     table = _fault_table(blocked)
     # Route 53 is not in the lab's regions; its own faults are for the region in its signatures.
-    only = {"pending": "route53", "prior": "route53", "protected": "route53"}
-    service, region = only.get(kind, "ec2"), OSAKA
-    action = "ChangeResourceRecordSets" if kind in only else "ReplaceTransitGatewayRoute"
-    table.add({"service": service, "kind": kind, "region": region})
+    service, action = "ec2", "ReplaceTransitGatewayRoute"
+    if kind in ("pending", "prior", "protected"):
+        service, action = "route53", "ChangeResourceRecordSets"
+    table.add({"service": service, "kind": kind, "region": OSAKA})
     if kind in WIRE_KINDS:
-        addresses = {
-            item["address"]
-            for item in aws.topology["services"]
-            if (item["service"], item["region"]) == ("ec2", OSAKA)
-        }
-        assert {address for _, address, _ in blocked} == addresses
+        assert blocked == {_addresses_in_osaka(aws)["ec2"]}
         table.clear()
-        assert blocked == []
+        assert blocked == set()
     elif kind == "badcert":
         assert not table.bad_certificate("ec2", TOKYO, "n1")
         assert table.bad_certificate("ec2", OSAKA, "n1")
@@ -1180,51 +989,36 @@ def test_any_fault_can_be_of_one_region(aws: Aws, kind: str) -> None:
 
 
 def test_a_region_can_be_cut_off_by_its_addresses(aws: Aws) -> None:
-    blocked: list[tuple[str, str, str]] = []
+    blocked: set[str] = set()
     _fault_table(blocked).add({"service": "*", "kind": "drop", "region": OSAKA})
-    mine = {item["address"] for item in aws.topology["services"] if item["region"] == OSAKA}
-    assert {address for _, address, _ in blocked} == mine
-    assert len(mine) == 3
+    assert blocked == set(_addresses_in_osaka(aws).values())
+    assert len(blocked) == 3
 
 
 def test_faults_of_a_region_leave_the_others_alone(aws: Aws, ec2: Ec2) -> None:
-    aws.control.add_fault("ec2", "throttle", region=OSAKA, action="SearchTransitGatewayRoutes")
-    searched = {"Filters": [{"Name": "route-search.exact-match", "Values": [VIP]}]}
-
-    def search(region: str) -> None:
-        ec2.clients[region].search_transit_gateway_routes(
-            TransitGatewayRouteTableId=ec2.table("vpcs", region), **searched
-        )
-
+    action, exact = "SearchTransitGatewayRoutes", where("route-search.exact-match", VIP)
+    aws.control.add_fault("ec2", "throttle", region=OSAKA, action=action)
     aws.control.clear_requests()
-    search(TOKYO)
+    ec2.search(ec2.table("vpcs"), exact)
     with refused("RequestLimitExceeded", 503):
-        search(OSAKA)
-    seen = [
-        (entry["region"], entry["action"], entry["status"], entry["fault"])
-        for entry in aws.control.requests()
-    ]
-    action = "SearchTransitGatewayRoutes"
+        ec2.search(ec2.table("vpcs", OSAKA), exact, region=OSAKA)
+    seen = [(e["region"], e["action"], e["status"], e["fault"]) for e in aws.control.requests()]
     assert seen == [(TOKYO, action, 200, None), (OSAKA, action, 503, "throttle")]
 
 
 def test_reads_lag_in_a_region(aws: Aws, ec2: Ec2, table: str, attachment: str) -> None:
-    main, peer = ec2.vpc_attachment(), ec2.peering(f"{TOKYO}/hub", f"{OSAKA}/hub")[0]
+    main, peer = ec2.vpc_attachment(), ec2.peering()[0]
     ec2.create(table, VIP, main)
     aws.control.add_fault("ec2", "stale", region=TOKYO, param=60)
     aws.control.add_fault("ec2", "stale", region=OSAKA, param=60)
 
     def seen() -> str:
-        found = ec2.routes(table, ("route-search.exact-match", VIP))
-        return found[VIP]["TransitGatewayAttachments"][0]["TransitGatewayAttachmentId"]
+        return _leads(ec2.routes(table, ("route-search.exact-match", VIP))[VIP])
 
     ec2.replace(table, VIP, peer)
     assert seen() == main
     _leave(ec2, attachment)
-    (row,) = ec2.tokyo.describe_transit_gateway_attachments(
-        TransitGatewayAttachmentIds=[attachment]
-    )["TransitGatewayAttachments"]
-    assert row["State"] == "available"
+    assert ec2.attached(attachment)["State"] == "available"
     aws.control.clear_faults()
     assert seen() == peer
     aws.control.settings(read_delay_s=1)
@@ -1233,29 +1027,24 @@ def test_reads_lag_in_a_region(aws: Aws, ec2: Ec2, table: str, attachment: str) 
 
 
 def test_changes_are_events(aws: Aws, ec2: Ec2, table: str, attachment: str) -> None:
-    def last() -> dict[str, Any]:
-        lines = (aws.state_dir / "events.jsonl").read_text().splitlines()
-        return json.loads(lines[-1])
 
     main = ec2.vpc_attachment()
     ec2.create(table, VIP, attachment)
-    where = {"what": "tgw-route", "region": TOKYO, "table": table, "table_id": table}
+    place = {"what": "tgw-route", "region": TOKYO, "table": table, "table_id": table}
     route = {"target": attachment, "state": "active", "type": "static"}
-    created = {**where, "destination": VIP, "old": None, "new": route}
-    event = last()
+    created = {**place, "destination": VIP, "old": None, "new": route}
+    event = aws.last_event()
     assert event["action"] == "CreateTransitGatewayRoute"
     assert event["changes"] == [created]
     ec2.replace(table, VIP, main)
     moved = {**created, "old": route, "new": {**route, "target": main}}
-    assert last()["changes"] == [moved]
-    ec2.tokyo.associate_transit_gateway_route_table(
-        TransitGatewayRouteTableId=table, TransitGatewayAttachmentId=attachment
-    )
-    changes = {change["what"]: change for change in last()["changes"]}
+    assert aws.last_event()["changes"] == [moved]
+    ec2.tokyo.associate_transit_gateway_route_table(**_pair(table, attachment))
+    changes = {change["what"]: change for change in aws.last_event()["changes"]}
     assert changes["tgw-table"]["new"]["associations"] == [attachment]
     assert changes["tgw_attachment"]["new"]["table"] == table
     _leave(ec2, attachment)
-    changes = {change["what"]: change for change in last()["changes"]}
+    changes = {change["what"]: change for change in aws.last_event()["changes"]}
     assert changes["tgw_attachment"]["new"]["state"] == "deleted"
 
 
@@ -1264,13 +1053,9 @@ def test_shared_gateway_is_visible_only_to_its_owner(aws: Aws, ec2: Ec2) -> None
     table = ec2.table("peers")
     aws.control.give(ec2.gateway(), "333333333333")
     try:
-        for kind in ("attachments", "peering_attachments", "route_tables"):
-            answer = getattr(ec2.tokyo, f"describe_transit_gateway_{kind}")()
-            rows = next(value for name, value in answer.items() if name.startswith("Transit"))
-            assert ec2.gateway() not in {row.get("TransitGatewayId") for row in rows}
-        attached = ec2.tokyo.describe_transit_gateway_vpc_attachments()
-        mine = attached["TransitGatewayVpcAttachments"]
-        assert ec2.gateway() in {row["TransitGatewayId"] for row in mine}
+        for kind in KINDS:
+            gateways = {row.get("TransitGatewayId") for row in ec2.describe(kind)}
+            assert (ec2.gateway() in gateways) == (kind == "vpc_attachments")
         with refused("InvalidRouteTableID.NotFound"):
             ec2.routes(table)
         with refused("UnauthorizedOperation", 403):
