@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """The endpoints of common/aws/endpoint.c against botocore's partitions and endpoint rule sets."""
 
+import functools
 import re
 import subprocess
-from collections.abc import Iterator
 from itertools import product
 from typing import NamedTuple
 from urllib.parse import urlsplit
@@ -28,23 +28,14 @@ class Case(NamedTuple):
     fips: bool
 
 
-@pytest.fixture(scope="module")
-def partitions() -> list[dict]:
-    """botocore's partitions."""
-    loader = botocore.session.get_session().get_component("data_loader")
-    return loader.load_data("partitions")["partitions"]
+LOADER = botocore.session.get_session().get_component("data_loader")
+PARTITIONS = LOADER.load_data("partitions")["partitions"]
 
 
-@pytest.fixture(scope="module")
-def providers(partitions: list[dict]) -> dict[str, EndpointProvider]:
-    """The rule set of each service."""
-    loader = botocore.session.get_session().get_component("data_loader")
-    return {
-        prefix: EndpointProvider(
-            loader.load_service_model(name, "endpoint-rule-set-1"), {"partitions": partitions}
-        )
-        for prefix, name in SERVICES.items()
-    }
+@functools.cache
+def rules_of(service: str) -> EndpointProvider:
+    rules = LOADER.load_service_model(SERVICES[service], "endpoint-rule-set-1")
+    return EndpointProvider(rules, {"partitions": PARTITIONS})
 
 
 def by_tool(cases: list[Case]) -> list[str]:
@@ -55,19 +46,14 @@ def by_tool(cases: list[Case]) -> list[str]:
 def answers_to(questions: list[str]) -> list[str]:
     """Return the library's output, one line for each request."""
     lines = "".join(f"{question}\n" for question in questions)
-    done = subprocess.run(
-        [TOOL], input=lines, capture_output=True, text=True, check=True, timeout=60
-    )
-    answers = done.stdout.splitlines()
+    answers = subprocess.check_output([TOOL], input=lines, text=True, timeout=60).splitlines()
     assert len(answers) == len(questions)
     return answers
 
 
-def by_botocore(provider: EndpointProvider, case: Case) -> str:
-    """Return host and signing region by botocore's rules, which name no region if it is the
-    same.
-    """
-    found = provider.resolve_endpoint(
+def by_botocore(case: Case) -> str:
+    """Return host and signing region; botocore's rules name no region if it is the same."""
+    found = rules_of(case.service).resolve_endpoint(
         Region=case.region, UseDualStack=case.dualstack, UseFIPS=case.fips
     )
     url = urlsplit(found.url)
@@ -76,51 +62,41 @@ def by_botocore(provider: EndpointProvider, case: Case) -> str:
     return f"{url.hostname} {schemes[0].get('signingRegion', case.region)}"
 
 
-def future_regions(partition: dict) -> Iterator[str]:
-    """Return invented regions that match the partition's regular expression."""
-    for region in partition["regions"]:
-        match = re.fullmatch(r"(.+)-([a-z]+)-(\d+)", region)
-        if match is not None:
-            yield f"{match[1]}-{match[2]}-{int(match[3]) + 8}"
-            yield f"{match[1]}-nowhere-23"
-
-
 def regions_of(partition: dict) -> set[str]:
-    """Return every region of the partition, and invented ones."""
-    invented = {r for r in future_regions(partition) if re.match(partition["regionRegex"], r)}
-    return invented | set(partition["regions"])
+    """Return every region of the partition, and invented ones that match its expression."""
+    invented = []
+    for region in partition["regions"]:
+        if match := re.fullmatch(r"(.+)-([a-z]+)-(\d+)", region):
+            invented += [f"{match[1]}-{match[2]}-{int(match[3]) + 8}", f"{match[1]}-nowhere-23"]
+    return {*partition["regions"], *filter(re.compile(partition["regionRegex"]).match, invented)}
 
 
-def test_every_region_equals_botocore(
-    partitions: list[dict], providers: dict[str, EndpointProvider]
-) -> None:
+def test_every_region_equals_botocore() -> None:
     """Host and signing region are equal for every service, region and variant."""
     cases = [
         Case(service, region, *variant)
-        for partition in partitions
+        for partition in PARTITIONS
         for region in sorted(regions_of(partition))
         for service in SERVICES
         for variant in VARIANTS
     ]
-    assert len(partitions) >= 8
+    assert len(PARTITIONS) >= 8
     assert len(cases) > 1500
     for case, answer in zip(cases, by_tool(cases), strict=True):
-        assert answer == by_botocore(providers[case.service], case), case
+        assert answer == by_botocore(case), case
 
 
-def test_template_that_fits_ec2_fits_every_service(
-    partitions: list[dict], providers: dict[str, EndpointProvider]
-) -> None:
+def test_template_that_fits_ec2_fits_every_service() -> None:
     """A user may set endpoint_url to a template such as https://{service}.{region}.api.aws."""
     questions, expected = [], []
-    for partition in partitions:
+    for partition in PARTITIONS:
         regions = [r for r in partition["regions"] if not r.endswith("-global")]
         for region, variant in product(sorted(regions), VARIANTS):
-            host = by_botocore(providers["ec2"], Case("ec2", region, *variant)).split()[0]
+            host = by_botocore(Case("ec2", region, *variant)).split()[0]
             template = host.replace("ec2", "{service}").replace(region, "{region}")
             assert template.count("{") == 2
             for service in SERVICES:
-                real = by_botocore(providers[service], Case(service, region, *variant)).split()[0]
+                real = by_botocore(Case(service, region, *variant)).split()[0]
                 questions.append(f"{service} {region} https://{template}:443/x")
                 expected.append(f"https://{real}:443/x")
     assert len(questions) > 500
@@ -141,19 +117,17 @@ def test_host_names_outside_aws_are_not_changed(template: str) -> None:
     assert answer == template.format(service="route53", region="eu-west-1")
 
 
-def test_every_partition_has_future_regions(partitions: list[dict]) -> None:
+def test_every_partition_has_future_regions() -> None:
     """The comparison above covers unknown regions in every partition."""
-    for partition in partitions:
+    for partition in PARTITIONS:
         assert regions_of(partition) - set(partition["regions"]), partition["id"]
 
 
-def test_unknown_prefix_is_the_commercial_partition(
-    providers: dict[str, EndpointProvider],
-) -> None:
+def test_unknown_prefix_is_the_commercial_partition() -> None:
     """botocore does the same with an unknown region."""
     cases = [Case(service, "qq-north-1", *variant) for service in SERVICES for variant in VARIANTS]
     for case, answer in zip(cases, by_tool(cases), strict=True):
-        assert answer == by_botocore(providers[case.service], case), case
+        assert answer == by_botocore(case), case
 
 
 @pytest.mark.parametrize(

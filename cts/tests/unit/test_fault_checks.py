@@ -35,33 +35,33 @@ ASKED = {
 }
 
 
-def seen(action: str, outcome: Outcome) -> Result:
-    """Return the result of a monitor or stop on n1."""
-    figures = resource_usage.ResourceUsage(outcome.code, 20, 18000, 0.1)
-    return Result(
-        action, outcome, "", {"n1"}, [], deadline_s=2.5, figures=figures, limit=PLAIN.limit
-    )
+SERVED = {**ASKED, "fault": None, "code": None}
+# The right outcome of a monitor without permissions.
+WARNED = Outcome("monitor", DEGRADED, "", REASON_LINE, [ASKED])
 
 
-def right() -> tuple[Result, Required]:
-    """Return a monitor without permissions, and its required result."""
-    outcome = Outcome("monitor", DEGRADED, "", REASON_LINE, [ASKED])
-    result = seen(MONITOR, outcome)
-    wanted = required(ROUTE, DENIED, MONITOR)
+def wanted_of(row: str, action: str = MONITOR) -> Required:
+    wanted = required(ROUTE, next(each for each in ROWS if each.id == row), action)
     assert isinstance(wanted, Required)
-    return result, wanted
+    return wanted
 
 
-def wrongs(outcome: dict[str, Any] | None = None, **changes: Any) -> str:
-    """Return the problems found after some changes to the result."""
-    result, wanted = right()
-    changed = dataclasses.replace(result.outcome, **outcome or {})
-    result = dataclasses.replace(result, **{"outcome": changed} | changes)
-    return "\n".join(check_result("route-table-vip", "A1", result, wanted).wrong)
+def checked(
+    row: str = "A1", outcome: Outcome = WARNED, wanted: Required | None = None, **changes: Any
+) -> Any:
+    """Return the cell of an action on n1, by default of a monitor, under the fault of a row."""
+    figures = resource_usage.ResourceUsage(outcome.code, 20, 18000, 0.1)
+    limits = {"deadline_s": 2.5, "figures": figures, "limit": PLAIN.limit}
+    result = dataclasses.replace(Result(MONITOR, outcome, "", {"n1"}, [], **limits), **changes)
+    return check_result(ROUTE.name, row, result, wanted or wanted_of(row))
+
+
+def healthy(*requests: dict[str, Any], stderr: str = "") -> Outcome:
+    return Outcome("monitor", 0, "", stderr, list(requests))
 
 
 def test_cell_with_nothing_wrong_is_right() -> None:
-    cell = check_result("route-table-vip", "A1", *right())
+    cell = checked()
     assert cell.wrong == ()
     assert cell.seen.code == cell.seen.wanted_code == DEGRADED
     assert cell.seen.reason == REASON_LINE.removeprefix(REASON).strip()
@@ -69,16 +69,13 @@ def test_cell_with_nothing_wrong_is_right() -> None:
 
 
 def test_connection_that_broke_before_its_request_is_listed() -> None:
-    result, wanted = right()
     broken = {**ASKED, "service": None, "action": None, "code": None, "fault": "reset"}
-    outcome = dataclasses.replace(result.outcome, requests=[ASKED, broken])
-    cell = check_result(
-        "route-table-vip", "A1", dataclasses.replace(result, outcome=outcome), wanted
-    )
+    cell = checked(outcome=dataclasses.replace(WARNED, requests=[ASKED, broken]))
     assert cell.seen.calls == ("DescribeRouteTables", "no request")
 
 
-WRITE = {**ASKED, "action": "ReplaceRoute", "fault": None, "code": None}
+WRITE = {**SERVED, "action": "ReplaceRoute"}
+TOO_BIG = resource_usage.ResourceUsage(190, 1, (MAX_MEMORY >> 10) + 1, 1)
 RENEWAL = {**ASKED, "service": "imds", "action": "GET /iam/security-credentials/ocf-aws-node"}
 
 
@@ -106,73 +103,53 @@ RENEWAL = {**ASKED, "service": "imds", "action": "GET /iam/security-credentials/
         ({}, {"action": STOP, "probe": 0}, "a probe after the stop returned 0"),
         ({}, {"files": ["/tmp/x"]}, "files left: /tmp/x"),
         ({}, {"log": "pcmk: out of memory"}, "bytes needed"),
-        (
-            {},
-            {"figures": resource_usage.ResourceUsage(190, 1, (MAX_MEMORY >> 10) + 1, 1)},
-            "bytes needed",
-        ),
+        ({}, {"figures": TOO_BIG}, "bytes needed"),
         ({}, {"figures": None}, "nothing was measured"),
         ({}, {"contains_secret": True}, "a secret is in its output"),
         ({}, {"reports": ["Invalid read of size 1"]}, "Invalid read"),
     ],
 )
 def test_each_check_can_fail(outcome: dict[str, Any], changes: dict[str, Any], said: str) -> None:
-    assert said in wrongs(outcome, **changes)
+    assert said in "\n".join(checked("A1", dataclasses.replace(WARNED, **outcome), **changes).wrong)
 
 
 def test_system_call_unknown_to_valgrind_is_not_applicable() -> None:
-    result, wanted = right()
-    unknown = "--7-- WARNING: unhandled amd64-linux syscall: 434\n"
-    cell = check_result(
-        ROUTE.name, DENIED.id, dataclasses.replace(result, reports=[unknown]), wanted
-    )
+    cell = checked(reports=["--7-- WARNING: unhandled amd64-linux syscall: 434\n"])
     assert cell.not_applicable == "valgrind does not support the system call 434"
 
 
 def test_fault_without_effect_is_wrong() -> None:
-    (throttled,) = (row for row in ROWS if row.id == "T1")
-    wanted = required(ROUTE, throttled, MONITOR)
-    outcome = Outcome("monitor", 0, "", "", [{**ASKED, "fault": None, "code": None}])
-    (wrong,) = check_result(ROUTE.name, throttled.id, seen(MONITOR, outcome), wanted).wrong
+    (wrong,) = checked("T1", healthy(SERVED)).wrong
     assert "the fault had no effect: no throttle" in wrong
 
 
-def unmet(row: str, outcome: Outcome, **changes: Any) -> list[str]:
-    """Return the problems found in a healthy monitor under the fault of a row."""
-    (named,) = (each for each in ROWS if each.id == row)
-    result = dataclasses.replace(seen(MONITOR, outcome), **changes)
-    return list(check_result(ROUTE.name, row, result, required(ROUTE, named, MONITOR)).wrong)
-
-
 def test_end_of_a_warning_must_be_logged() -> None:
-    healthy = Outcome("monitor", 0, "", "", [{**ASKED, "fault": None, "code": None}])
-    assert unmet("E2", healthy) == ["Pacemaker's log lacks 'active again without a fault'"]
-    assert unmet("E2", healthy, log="monitor: active again without a fault") == []
+    text = "active again without a fault"
+    assert checked("E2", healthy(SERVED)).wrong == (f"Pacemaker's log lacks '{text}'",)
+    assert checked("E2", healthy(SERVED), log=f"monitor: {text}").wrong == ()
 
 
 @pytest.mark.parametrize("row", [row.id for row in ROWS if row.id.startswith("L")])
 def test_agent_without_cache_requests_everything(row: str) -> None:
     session = {**RENEWAL, "action": "PUT /latest/api/token"}
     for asked, missing in (([], SESSION), ([session], CREDENTIALS), ([RENEWAL], SESSION)):
-        (wrong,) = unmet(row, Outcome("monitor", 0, "", "", asked))
+        (wrong,) = checked(row, healthy(*asked)).wrong
         assert "not requested, so a cache was used: " in wrong
         assert missing in wrong
-    assert unmet(row, Outcome("monitor", 0, "", "", [session, RENEWAL])) == []
+    assert checked(row, healthy(session, RENEWAL)).wrong == ()
 
 
 def test_fault_that_refuses_no_connection_is_wrong() -> None:
     said = f"{REASON}serving; cannot ask AWS: cannot connect: x; check network and security group\n"
     outcome = Outcome("monitor", DEGRADED, "", said)
-    assert unmet("N1", outcome, refused={("ec2", "ap-northeast-1"): 1}) == []
-    (wrong,) = unmet("N1", outcome, refused={("ec2", "ap-northeast-1"): 0})
+    assert checked("N1", outcome, refused={("ec2", "ap-northeast-1"): 1}).wrong == ()
+    (wrong,) = checked("N1", outcome, refused={("ec2", "ap-northeast-1"): 0}).wrong
     assert wrong == "the fault had no effect: no connection was refused"
 
 
 def test_preflight_lists_errors() -> None:
-    """A successful preflight prints only lines with "ok"; an error is in its own line and in the
-    exit reason.
-    """
-    well, denied = required(ROUTE, ROWS[0], VALIDATE), required(ROUTE, DENIED, VALIDATE)
+    """Success prints only lines with "ok"; an error is in its own line and in the exit reason."""
+    well, denied = wanted_of(ROWS[0].id, VALIDATE), wanted_of("A1", VALIDATE)
     says = "ec2:DescribeRouteTables: IAM denies ec2:DescribeRouteTables; allow it in the IAM policy"
     traced = dataclasses.replace(denied, traces=())
     for code, stderr, wanted, wrong in (
@@ -185,7 +162,7 @@ def test_preflight_lists_errors() -> None:
     ):
         outcome = Outcome("validate-all", code, "", stderr)
         wanted = dataclasses.replace(wanted, calls=None)
-        found = "\n".join(check_result(ROUTE.name, "A1", seen(VALIDATE, outcome), wanted).wrong)
+        found = "\n".join(checked("A1", outcome, wanted, action=VALIDATE).wrong)
         assert wrong in found, stderr
         assert bool(wrong) == bool(found), found
 
@@ -200,24 +177,15 @@ def test_every_action_has_its_step() -> None:
 
 
 def test_healthy_action_prints_nothing_and_makes_the_known_calls() -> None:
-    wanted = required(ROUTE, ROWS[0], MONITOR)
-    asked = {**ASKED, "fault": None, "code": None}
-    told = Outcome("monitor", 0, "", "hm\n", [asked, asked])
-    wrong = check_result(ROUTE.name, ROWS[0].id, seen(MONITOR, told), wanted).wrong
-    assert [text.split(":")[0].split(" ")[0:2] for text in wrong] == [
-        ["unexpected", "output"],
-        ["calls", "were"],
-    ]
+    output, calls = checked(ROWS[0].id, healthy(SERVED, SERVED, stderr="hm\n")).wrong
+    assert output.startswith("unexpected output")
+    assert calls.startswith("calls were")
 
 
 def test_resource_is_not_running_after_a_stop() -> None:
-    wanted = required(ROUTE, ROWS[0], STOP)
-    stopped = seen(STOP, Outcome("stop", 0, "", ""))
-    assert check_result(ROUTE.name, ROWS[0].id, stopped, wanted).wrong == ()
-    running = dataclasses.replace(stopped, probe=0)
-    assert check_result(ROUTE.name, ROWS[0].id, running, wanted).wrong == (
-        "a probe after the stop returned 0",
-    )
+    stop = ROWS[0].id, Outcome("stop", 0, "", ""), wanted_of(ROWS[0].id, STOP)
+    assert checked(*stop, action=STOP).wrong == ()
+    assert checked(*stop, action=STOP, probe=0).wrong == ("a probe after the stop returned 0",)
 
 
 @pytest.mark.parametrize(
@@ -248,18 +216,14 @@ def test_resource_usage_is_measured(tmp_path: Path) -> None:
 
 
 def test_report_shows_all_cells(tmp_path: Path) -> None:
-    result, wanted = right()
-    fine = check_result(ROUTE.name, DENIED.id, result, wanted)
-    broken = dataclasses.replace(result, files=["/tmp/<left>"])
-    wrong = check_result(ROUTE.name, DENIED.id, broken, wanted)
-    not_applicable = dataclasses.replace(
-        fine, seen=None, not_applicable="the action changes nothing at AWS"
-    )
+    fine, wrong = checked(), checked(files=["/tmp/<left>"])
+    why = "the action changes nothing at AWS"
+    not_applicable = dataclasses.replace(fine, seen=None, not_applicable=why)
     report.write(tmp_path, [ROUTE], [DENIED], [fine, wrong, not_applicable], "under test")
     page = (tmp_path / "faults.html").read_text()
     assert "2 cells, 1 right, 1 wrong" in page
     assert "files left: /tmp/&lt;left&gt;" in page
-    assert "the action changes nothing at AWS" in page
+    assert why in page
     # The page has the details of wrong cells.
     assert "action=DescribeRouteTables" in page
     assert "<script" not in page

@@ -13,6 +13,7 @@ from lab.handle import Lab
 
 NODES = ("n1", "n2")
 REQUESTED = "Requesting local execution of start operation for vip on {} | key"
+OFF = {"kind": "power", "state": "off"}
 STOPPED = "Result of stop operation for vip on {}: ok | rc=0"
 
 
@@ -23,12 +24,11 @@ def recorded(directory: Path, log: list[tuple[float, str, str]], events: list[di
         file = directory / node / "log" / "pacemaker" / "pacemaker.log"
         file.parent.mkdir(parents=True)
         with open(file, "w") as lines:
-            for t, where, text in log:
-                if where == node:
-                    moment = datetime.datetime.fromtimestamp(t + offset, datetime.UTC)
-                    stamp = moment.strftime("%b %d %H:%M:%S.%f")[:-3]
-                    line = f"{stamp} {node} pacemaker-controld  [9] (f) \tnotice: {text}\n"
-                    lines.write(line.format(node))
+            for t, _node, text in (entry for entry in log if entry[1] == node):
+                moment = datetime.datetime.fromtimestamp(t + offset, datetime.UTC)
+                stamp = moment.strftime("%b %d %H:%M:%S.%f")[:-3]
+                line = f"{stamp} {node} pacemaker-controld  [9] (f) \tnotice: {text}\n"
+                lines.write(line.format(node))
     files = SimpleNamespace(node=lambda name: directory / name, events=lambda: events)
     return SimpleNamespace(topology=SimpleNamespace(nodes=dict.fromkeys(NODES)), files=files)
 
@@ -38,13 +38,9 @@ def recorded(directory: Path, log: list[tuple[float, str, str]], events: list[di
     [
         pytest.param(31, [], False, id="stopped-before"),
         pytest.param(29, [], True, id="stopped-after"),
-        pytest.param(
-            21, [{"t": 20.0, "kind": "power", "node": "n1", "state": "off"}], False, id="fenced"
-        ),
-        pytest.param(21, [{"t": 22.0, "kind": "kill", "node": "n1"}], True, id="died-after"),
-        pytest.param(
-            21, [{"t": 20.0, "kind": "power", "node": "n2", "state": "off"}], True, id="another-off"
-        ),
+        pytest.param(21, [{"t": 20.0, "node": "n1", **OFF}], False, id="fenced"),
+        pytest.param(21, [{"t": 22.0, "node": "n1", "kind": "kill"}], True, id="died-after"),
+        pytest.param(21, [{"t": 20.0, "node": "n2", **OFF}], True, id="another-off"),
     ],
 )
 def test_resource_active_on_several_nodes(

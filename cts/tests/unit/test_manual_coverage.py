@@ -1,7 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Each command in README.md and docs/ is run by a test that reads it from the page, or is listed
-here.
-"""
+"""Each command in README.md and docs/ is run from its page by a test, or is listed here."""
 
 import re
 from pathlib import Path
@@ -15,10 +13,7 @@ HEADING_OR_BLOCK = re.compile(r"^#+ ([^\n]+)$|^ *```\n.*?^ *```$", re.DOTALL | r
 # Sections whose commands no test reads, with the reason.
 NOT_READ = {
     ("README.md", "Try it"): "the demo and the tests themselves",
-    (
-        "README.md",
-        "Install",
-    ): "changes this machine; test_packages.py builds and unpacks the packages",
+    ("README.md", "Install"): "changes this machine; test_packages.py unpacks the packages",
     ("docs/regions.md", "When a region is lost"): "test_confirm_failover.py runs the same commands",
     ("docs/testing.md", "The lab"): "every test starts a lab",
     ("docs/testing.md", "Faults, crashes and chaos"): "takes hours; make check-long has samples",

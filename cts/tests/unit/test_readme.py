@@ -6,13 +6,11 @@
 
 import json
 import re
-import subprocess
 from pathlib import Path
-from xml.etree import ElementTree
 
 import pytest
-from harness.agent_metadata import WITHOUT_POLICY
-from harness.agent_runner import BUILD
+from harness.agent_metadata import WITHOUT_POLICY, metadata
+from harness.ec2 import actions_of
 from harness.pages import blocks, section, without_blocks
 from lab.state import REPOSITORY
 
@@ -56,10 +54,8 @@ def agent_page(agent: str, language: str) -> Path:
 
 def parameter_rows(agent: str, language: str) -> dict[str, str]:
     """The rows of the tables by parameter, from the metadata."""
-    program = BUILD / "agents" / agent
-    metadata = subprocess.run([program, "meta-data"], check=True, capture_output=True, text=True)
     rows = {}
-    for parameter in ElementTree.fromstring(metadata.stdout).iter("parameter"):
+    for parameter in metadata(agent).iter("parameter"):
         default = parameter.find("content").get("default")
         required = {"en": "required", "ja": "必須"}[language]
         shown = f"`{default}`" if default is not None else ""
@@ -103,11 +99,9 @@ def anchors(page: Path) -> set[str]:
 @of_each_agent
 def test_each_parameter_is_described_in_both_languages(agent: str) -> None:
     """A row without a text compiles, and its element is missing from the metadata."""
-    program = BUILD / "agents" / agent
-    metadata = subprocess.run([program, "meta-data"], check=True, capture_output=True, text=True)
     lacking = [
         f"{parameter.get('name')}: {kind} in {language}"
-        for parameter in ElementTree.fromstring(metadata.stdout).iter("parameter")
+        for parameter in metadata(agent).iter("parameter")
         for kind in ("shortdesc", "longdesc")
         for language in LANGUAGES
         if not parameter.findtext(f"{kind}[@lang='{language}']")
@@ -160,11 +154,7 @@ def test_each_agent_is_in_the_table_of_agents_and_has_an_example(agent: str, lan
 @pytest.mark.parametrize("agent", [name for name in AGENTS if name not in WITHOUT_POLICY])
 def test_policy_is_linked_with_all_its_actions(agent: str, language: str) -> None:
     policy = f"xml/iam/{agent}.json"
-    statements = json.loads((REPOSITORY / policy).read_text())["Statement"]
-    allowed = set()
-    for statement in statements:
-        action = statement["Action"]
-        allowed |= {action} if isinstance(action, str) else set(action)
+    allowed = set(actions_of(json.loads((REPOSITORY / policy).read_text())))
     lines = section(pages(language)["security.md"], IAM[language]).splitlines()
     (row,) = [line for line in lines if policy in line]
     assert set(re.findall(r"`([a-z0-9]+:[A-Za-z0-9]+)`", row)) == allowed
@@ -217,18 +207,13 @@ def write_tables() -> None:
         have = {agent: parameter_rows(agent, language) for agent in AGENTS}
         every = {name: row for rows in have.values() for name, row in rows.items()}
         shared = shared_table(language)
-        tables = {
-            agent_page(agent, language): (
-                PARAMETERS[language],
-                [row for name, row in rows.items() if name not in shared],
-            )
-            for agent, rows in have.items()
-        }
-        tables[pages(language)["parameters.md"]] = (
-            SHARED[language],
-            [every[name] for name in shared if name in every],
-        )
-        for page, (title, rows) in tables.items():
+        # Each table as its page, its title and its rows.
+        common = [every[name] for name in shared if name in every]
+        tables = [(pages(language)["parameters.md"], SHARED[language], common)]
+        for agent, rows in have.items():
+            own = [row for name, row in rows.items() if name not in shared]
+            tables.append((agent_page(agent, language), PARAMETERS[language], own))
+        for page, title, rows in tables:
             text = page.read_text()
             before, heading, after = text.partition(f"\n## {title}\n")
             head, rule, rest = after.partition("|---|---|---|\n")

@@ -11,8 +11,9 @@ from lab.state import REPOSITORY
 
 FILES = sorted((REPOSITORY / "xml" / "scenarios").glob("*.xml"))
 
+pytestmark = pytest.mark.parametrize("path", FILES, ids=lambda path: path.stem)
 
-@pytest.mark.parametrize("path", FILES, ids=lambda path: path.stem)
+
 def test_resource_that_waits_for_the_operator_does_so_for_ever(path: Path) -> None:
     """When a failure expires, Pacemaker starts a resource again that it has stopped for it. It would
     then take the address or record back from the other region.
@@ -24,7 +25,6 @@ def test_resource_that_waits_for_the_operator_does_so_for_ever(path: Path) -> No
             assert expires.get("value") == "0"
 
 
-@pytest.mark.parametrize("path", FILES, ids=lambda path: path.stem)
 def test_clients_reach_the_address_on_interfaces_as_aws_creates_them(path: Path) -> None:
     """AWS drops packets to an address of a route while the source/destination check is on."""
     addresses = [
@@ -41,6 +41,5 @@ def test_clients_reach_the_address_on_interfaces_as_aws_creates_them(path: Path)
         assert setting is not None, resource.get("id")
 
 
-@pytest.mark.parametrize("path", FILES, ids=lambda path: path.stem)
 def test_pcs_can_change_the_file(path: Path, tmp_path: Path) -> None:
     pcs.change_file(Path(shutil.copy(path, tmp_path)))

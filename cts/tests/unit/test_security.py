@@ -5,8 +5,6 @@ The tests need no lab: the agent runs on this host with servers on loopback, in 
 test.
 """
 
-from __future__ import annotations
-
 import http.server
 import json
 import os
@@ -14,7 +12,7 @@ import stat
 import subprocess
 import threading
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from pathlib import Path
 
 import pytest
@@ -44,46 +42,37 @@ TIMEOUT_MS = 3000
 Page = tuple[int, dict[str, str], str]
 
 
-@dataclass
-class Server:
-    """An HTTP server with a fixed answer, and the requests it received."""
+class Handler(http.server.BaseHTTPRequestHandler):
+    protocol_version = "HTTP/1.1"
 
-    answer: Callable[[str, str], Page]
-    asked: list[tuple[str, str, dict[str, str], str]] = field(default_factory=list)
-    url: str = ""
+    def _reply(self) -> None:
+        body = self.rfile.read(int(self.headers.get("Content-Length") or 0))
+        self.server.asked.append((self.command, self.path, dict(self.headers), body.decode()))
+        status, headers, text = self.server.answer(self.command, self.path)
+        self.send_response(status)
+        for name, value in (headers | {"Content-Length": len(text.encode())}).items():
+            self.send_header(name, value)
+        self.end_headers()
+        self.wfile.write(text.encode())
+
+    do_GET = do_PUT = do_POST = _reply
+
+    def log_message(self, format: str, *args: object) -> None:
+        """Requests are stored, not printed."""
+
+
+class Server(http.server.ThreadingHTTPServer):
+    """An HTTP server on a free port, with a fixed answer, and the requests it received."""
+
+    def __init__(self, answer: Callable[[str, str], Page]):
+        super().__init__(("127.0.0.1", 0), Handler)
+        self.answer, self.asked = answer, []
+        self.url = f"http://127.0.0.1:{self.server_address[1]}"
+        threading.Thread(target=self.serve_forever, args=[0.05], daemon=True).start()
 
     def headers(self) -> str:
         """Return everything that was sent to the server as one text."""
         return "\n".join(map(str, self.asked))
-
-
-def serve(server: Server) -> http.server.ThreadingHTTPServer:
-    """Start a server on a free port."""
-
-    class Handler(http.server.BaseHTTPRequestHandler):
-        protocol_version = "HTTP/1.1"
-
-        def _reply(self) -> None:
-            body = self.rfile.read(int(self.headers.get("Content-Length") or 0))
-            server.asked.append((self.command, self.path, dict(self.headers), body.decode()))
-            status, headers, text = server.answer(self.command, self.path)
-            data = text.encode()
-            self.send_response(status)
-            for name, value in headers.items():
-                self.send_header(name, value)
-            self.send_header("Content-Length", str(len(data)))
-            self.end_headers()
-            self.wfile.write(data)
-
-        do_GET = do_PUT = do_POST = _reply
-
-        def log_message(self, format: str, *args: object) -> None:
-            """Requests are stored, not printed."""
-
-    found = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler)
-    server.url = f"http://127.0.0.1:{found.server_address[1]}"
-    threading.Thread(target=found.serve_forever, args=[0.05], daemon=True).start()
-    return found
 
 
 def metadata(method: str, path: str) -> Page:
@@ -150,9 +139,7 @@ class HostileHost:
         )
 
     def end(self, process: subprocess.Popen[str]) -> str:
-        """Return the output. Output and log must contain neither secrets nor terminal control
-        characters.
-        """
+        """Return the output. Neither it nor the log may contain secrets or control characters."""
         stdout, stderr = process.communicate(timeout=60)
         assert process.returncode != 0, "these servers grant nothing"
         assert stdout == ""
@@ -172,11 +159,10 @@ class HostileHost:
 def host(agents: Path, tmp_path: Path) -> Iterator[HostileHost]:
     """Servers that refuse all requests, and an empty state directory."""
     servers = [Server(refuse()), Server(metadata), Server(refuse())]
-    listening = [serve(server) for server in servers]
     found = HostileHost(agents / AGENT, tmp_path, *servers)
     found.rsctmp.mkdir(mode=0o755)
     yield found
-    for server in listening:
+    for server in servers:
         server.shutdown()
         server.server_close()
 
@@ -317,9 +303,7 @@ def test_state_of_another_is_not_used(
 
 
 def test_state_replaced_while_running(host: HostileHost) -> None:
-    """A user who can write to the parent directory may replace the state directory, but gains
-    nothing.
-    """
+    """A user who can write to the parent directory may replace it, but gains nothing."""
 
     def replace(method: str, path: str) -> Page:
         if host.state.stat().st_uid != NOBODY:

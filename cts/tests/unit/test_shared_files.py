@@ -16,27 +16,26 @@ VALUES = ["AKIA1", "s/+=", "a:b", "arn:aws:iam::1:role/x", "v#w", "two words", "
 PROFILES = ["default", "cluster", "my cluster"]
 
 
+@pytest.fixture
+def path(tmp_path: Path) -> Path:
+    """An empty file that only its owner can read."""
+    (tmp_path / "config").touch(0o600)
+    return tmp_path / "config"
+
+
+def tool(path: Path, *arguments: str, check: bool = True) -> subprocess.CompletedProcess[str]:
+    command = [TOOL, path, *arguments]
+    return subprocess.run(command, capture_output=True, text=True, check=check, timeout=60)
+
+
 def by_tool(path: Path, profile: str) -> dict[str, str] | None:
     """Return a profile's settings according to this project; None if there is no such profile."""
-    done = subprocess.run(
-        [TOOL, path, profile, *KEYS], capture_output=True, text=True, check=True, timeout=60
-    )
-    if done.stdout == "no profile\n":
-        return None
-    return dict(line.split("=", 1) for line in done.stdout.splitlines())
-
-
-def refusal(path: Path) -> str:
-    """Return what is wrong with a file."""
-    return subprocess.run(
-        [TOOL, path, "default"], capture_output=True, text=True, check=False, timeout=60
-    ).stderr
+    lines = tool(path, profile, *KEYS).stdout.splitlines()
+    return None if lines == ["no profile"] else dict(line.split("=", 1) for line in lines)
 
 
 def by_botocore(path: Path, profile: str) -> dict[str, str] | None:
-    """Return the same from botocore, without empty values and nested settings, which the agents
-    ignore.
-    """
+    """Return the same from botocore, without the empty and nested settings that agents ignore."""
     settings = load_config(str(path))["profiles"].get(profile)
     if settings is None:
         return None
@@ -64,15 +63,13 @@ def section(rng: random.Random, profile: str) -> list[str]:
 
 
 @pytest.mark.parametrize("seed", range(60))
-def test_random_files_are_read_as_botocore_reads_them(tmp_path: Path, seed: int) -> None:
+def test_random_files_are_read_as_botocore_reads_them(path: Path, seed: int) -> None:
     """Agents find the same settings as the AWS CLI."""
     rng = random.Random(seed)
-    path = tmp_path / "config"
     lines = [
         line for name in rng.sample(PROFILES, rng.randint(1, 3)) for line in section(rng, name)
     ]
     path.write_bytes(rng.choice(["\n", "\r\n", "\r"]).join([*lines, ""]).encode())
-    path.chmod(0o600)
     for profile in PROFILES:
         assert by_tool(path, profile) == by_botocore(path, profile), path.read_text()
 
@@ -85,21 +82,18 @@ def test_random_files_are_read_as_botocore_reads_them(tmp_path: Path, seed: int)
         ("［default］\naws_access_key_id = AKIA1\n", ":1: full-width characters"),  # noqa: RUF001
     ],
 )
-def test_full_width_signs_are_named(tmp_path: Path, text: str, reason: str) -> None:
+def test_full_width_signs_are_named(path: Path, text: str, reason: str) -> None:
     """A sign that only looks right is found by its line."""
-    path = tmp_path / "credentials"
     path.write_text(text)
-    path.chmod(0o600)
-    told = refusal(path)
-    assert f"{path}{reason}" in told
+    assert f"{path}{reason}" in tool(path, "default", check=False).stderr
 
 
-def test_file_in_utf_16_is_named(tmp_path: Path) -> None:
+def test_file_in_utf_16_is_named(path: Path) -> None:
     """Editors on Windows can save text in this encoding."""
-    path = tmp_path / "credentials"
     path.write_text("[default]\naws_access_key_id = AKIA1\n", encoding="utf-16")
-    path.chmod(0o600)
-    assert refusal(path) == f"{path}: text in UTF-16: save it as UTF-8\n"
+    assert (
+        tool(path, "default", check=False).stderr == f"{path}: text in UTF-16: save it as UTF-8\n"
+    )
 
 
 ENDPOINTS = """
@@ -123,11 +117,9 @@ route_53 =
 
 
 @pytest.mark.parametrize("profile", ["both", "general", "services-alone"])
-def test_endpoints_of_a_profile_are_those_of_botocore(tmp_path: Path, profile: str) -> None:
+def test_endpoints_of_a_profile_are_those_of_botocore(path: Path, profile: str) -> None:
     """With endpoint_url and services, interface endpoints without private DNS can be configured."""
-    path = tmp_path / "config"
     path.write_text(ENDPOINTS)
-    path.chmod(0o600)
     config = load_config(str(path))
     services = {
         "ec2": "ec2",
@@ -136,21 +128,15 @@ def test_endpoints_of_a_profile_are_those_of_botocore(tmp_path: Path, profile: s
         "elbv2": "elastic_load_balancing_v2",
     }
     for client, service in services.items():
-        found = subprocess.run(
-            [TOOL, path, profile, f"@{service}"], capture_output=True, text=True, check=True
-        ).stdout
+        found = tool(path, profile, f"@{service}").stdout
         provider = ConfiguredEndpointProvider(config, config["profiles"][profile], client, {})
         expected = provider.provide()
         assert found == (f"@{service}={expected}\n" if expected else ""), client
 
 
-def test_botocore_accepts_the_test_files(tmp_path: Path) -> None:
-    """botocore accepts the files of the tests above, so they would reveal a parser that is too
-    strict.
-    """
-    path = tmp_path / "config"
+def test_botocore_accepts_the_test_files(path: Path) -> None:
+    """So the files of the tests above would reveal a parser that is too strict."""
     path.write_text('[profile "my cluster"]\n  AWS_ACCESS_KEY_ID: AKIA1\n  region = eu-west-1\n')
-    path.chmod(0o600)
     expected = {"aws_access_key_id": "AKIA1", "region": "eu-west-1"}
     assert by_botocore(path, "my cluster") == expected
     assert by_tool(path, "my cluster") == expected
