@@ -14,6 +14,7 @@ from pathlib import Path
 
 from harness.agent_runner import AGENTS, BUILD
 from harness.all_agents_cluster import AllAgentsCluster, bring_up
+from harness.progress import say
 from lab.aws.client import ControlError
 from lab.state import REPOSITORY, LabError, clean_up_on_sigterm
 
@@ -28,17 +29,11 @@ OUTAGES = 5
 OUTPUT = REPOSITORY / "build" / "chaos"
 
 
-def log(text: str) -> None:
-    """Print a progress message with the time of day."""
-    print(f"{time.strftime('%H:%M:%S')}  {text}", flush=True)
-
-
 def targets(cluster: AllAgentsCluster) -> Targets:
     """Return everything that events can affect."""
     groups = cluster.groups
     return Targets(
         nodes={name: node.region for name, node in cluster.lab.topology.nodes.items()},
-        clients=tuple(sorted({group.client for group in groups.values()})),
         groups={name: group.nodes for name, group in groups.items()},
         agents={resource: a for group in groups.values() for resource, a in group.agents.items()},
     )
@@ -47,30 +42,30 @@ def targets(cluster: AllAgentsCluster) -> Targets:
 def run(options: argparse.Namespace, nodes: int, directory: Path) -> History:
     """Run the cluster once and write all results to a directory."""
     directory.mkdir(parents=True, exist_ok=True)
-    log(f"starting a lab with {nodes} nodes, services and clients")
+    say(f"starting a lab with {nodes} nodes, services and clients")
     name = f"{options.lab}{nodes}"
     with bring_up(name, nodes, options.agents) as cluster:
         events = schedule.make(options.seed, options.minutes, targets(cluster))
         (directory / "schedule.txt").write_text(schedule.text(events))
         print(schedule.text(events), end="", flush=True)
-        with cluster.clients(directory) as records, record.Owners(cluster).watched():
+        with cluster.clients(directory) as records, record.owners_recorded(cluster):
             record.wait_agreed(cluster, records)
             began = time.monotonic()
-            log(f"starting {len(events)} events")
-            Player(cluster, events, log).run()
-            log("all failures are undone; waiting until the cluster, AWS and the clients agree")
+            say(f"starting {len(events)} events")
+            Player(cluster, events).run()
+            say("all failures are undone; waiting until the cluster, AWS and the clients agree")
             ends = record.wait_agreed(cluster, records)
             left = record.find_remains(cluster, ends)
             history = record.read(cluster, options.seed, began, records, ends, left)
     history.save(directory / "history.json")
-    log(f"the lab was removed; its logs are in {BUILD / 'check' / name}")
+    say(f"the lab was removed; its logs are in {BUILD / 'check' / name}")
     return history
 
 
 def print_result(history: History, directory: Path) -> None:
     """Write the report of a run, and print its violations and longest outages."""
     report.write(directory / "report.html", history)
-    log(f"{len(history.nodes)} nodes: {figures([history])}; {directory / 'report.html'}")
+    say(f"{len(history.nodes)} nodes: {figures([history])}; {directory / 'report.html'}")
     for violation in judge.violations(history):
         print(f"    {violation}", flush=True)
     for outage in judge.outages(history)[:OUTAGES]:
@@ -90,36 +85,15 @@ def figures(histories: list[History]) -> str:
 def parse() -> argparse.Namespace:
     """Parse the command line."""
     parser = argparse.ArgumentParser(prog="chaos", description=__doc__.split("\n", 1)[0])
-    parser.add_argument(
-        "--minutes", type=float, default=MINUTES, help="duration of each run (%(default)s)"
-    )
-    parser.add_argument("--seed", type=int, help="seed of the schedule; random by default")
-    parser.add_argument(
-        "--nodes",
-        type=int,
-        nargs="+",
-        choices=SIZES,
-        default=SIZES,
-        help="numbers of nodes, one run for each (2 4)",
-    )
-    parser.add_argument(
-        "--agents", type=Path, default=AGENTS, help="directory of the agents (%(default)s)"
-    )
-    parser.add_argument(
-        "--output", type=Path, default=OUTPUT, help="directory for the reports (%(default)s)"
-    )
-    parser.add_argument("--lab", default="chaos", help="beginning of the labs' names")
-    parser.add_argument(
-        "--judge",
-        type=Path,
-        nargs="+",
-        metavar="DIRECTORY",
-        help="check the results of earlier runs instead of starting new ones",
-    )
-    options = parser.parse_args()
-    if options.seed is None:
-        options.seed = random.randrange(1_000_000)
-    return options
+    add = parser.add_argument
+    add("--minutes", type=float, default=MINUTES, help="duration of each run (%(default)s)")
+    add("--seed", type=int, default=random.randrange(1_000_000), help="random by default")
+    add("--nodes", type=int, nargs="+", choices=SIZES, default=SIZES, help="one run for each (2 4)")
+    add("--agents", type=Path, default=AGENTS, help="directory of the agents (%(default)s)")
+    add("--output", type=Path, default=OUTPUT, help="directory for the reports (%(default)s)")
+    add("--lab", default="chaos", help="beginning of the labs' names")
+    add("--judge", type=Path, nargs="+", metavar="DIRECTORY", help="only check earlier runs again")
+    return parser.parse_args()
 
 
 def main() -> int:
@@ -129,7 +103,7 @@ def main() -> int:
     histories = []
     try:
         if not options.judge:
-            log(f"seed {options.seed}, {options.minutes:g} minutes for each number of nodes")
+            say(f"seed {options.seed}, {options.minutes:g} minutes for each number of nodes")
         places = options.judge or [options.output / f"{options.seed}-{n}" for n in options.nodes]
         for number, directory in enumerate(places):
             if options.judge:
@@ -139,10 +113,10 @@ def main() -> int:
             print_result(history, directory)
             histories.append(history)
     except (LabError, ControlError) as error:
-        log(f"FAILED: {error}")
+        say(f"FAILED: {error}")
         return 1
     except KeyboardInterrupt:
-        log("interrupted; the lab was removed")
+        say("interrupted; the lab was removed")
         return 130
     print(f"chaos: {figures(histories)}")
     return 1 if any(judge.violations(history) for history in histories) else 0

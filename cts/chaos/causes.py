@@ -7,7 +7,6 @@ another node, and a start calls the services of its agent from a node where the 
 Delays do not count towards the time limits, and simultaneous delays count once.
 """
 
-import itertools
 from collections.abc import Hashable, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 
@@ -67,13 +66,11 @@ _AGENT_OF_ALL_REGIONS = "transit-gateway-vip"
 
 @dataclass(frozen=True)
 class _NeededCalls:
-    """Calls to AWS that a recovery needs: the service, the regions (None is any), and the nodes
-    they may come from.
-    """
+    """Calls to AWS that a recovery needs, from any of the nodes. Regions of None are all."""
 
     service: str
-    nodes: frozenset[str]
-    regions: frozenset[str] | None
+    nodes: set[str]
+    regions: set[str] | None
 
 
 @dataclass(frozen=True)
@@ -212,13 +209,9 @@ class _PossibleCause:
 
     def since_fencing(self) -> Iterator[float]:
         """Return the limit by the time since the fencing that the event caused."""
-        fenced = [
-            verdict.t
-            for verdict in self.history.verdicts
-            if verdict.what == "fenced"
-            and verdict.node in affected_nodes(self.event, self.history)
-            and self.event.began < verdict.t <= self.until
-        ]
+        nodes = affected_nodes(self.event, self.history)
+        times = (fencing.t for fencing in self.history.fencings if fencing.node in nodes)
+        fenced = [t for t in times if self.event.began < t <= self.until]
         if self.group and fenced and FENCING in effects(self.event, self.history):
             yield self._starts_ended(min(fenced), MOVE_S)
 
@@ -243,16 +236,18 @@ class _PossibleCause:
 
     def bound(self, since: float, within_s: float, needs: list[_NeededCalls]) -> float:
         """Return the time plus a number of seconds in which the needed calls were not delayed."""
-        spans = _merged(_delay_periods(self.history, self.event, since, needs))
-        return _limit_without_delays(
-            since, within_s, [span for span in spans if span.began <= self.until]
-        )
+        delays = []
+        for other in _delays_of(self.history, self.event, needs):
+            began = max(since, _delays_from(self.history, self.event, other))
+            ended, hangs_until = max(since, other.ended), other.ended + RETRY_PAUSE_S
+            if hangs_until > since:
+                delays.append(_Delay(began, ended, hangs_until - ended))
+        begun = [delay for delay in _merged(delays) if delay.began <= self.until]
+        return _limit_without_delays(since, within_s, begun)
 
 
 def active_periods(history: History, group: Group) -> Iterator[ActivePeriod]:
-    """Return the periods in which a node had the whole group active, each from the end of its last
-    start.
-    """
+    """Return the periods in which a node had the whole group, from the end of its last start."""
     last = group.resources[-1]
     started = sorted(
         (operation.t, operation.node)
@@ -275,12 +270,8 @@ def active_periods(history: History, group: Group) -> Iterator[ActivePeriod]:
 
 def start_failures(history: History, group: Group) -> list[Failure]:
     """Return the failed starts of a group's resources, oldest first."""
-    found = [
-        failure
-        for failure in history.failures
-        if failure.resource in group.resources and failure.action == "start_0"
-    ]
-    return sorted(found, key=lambda failure: failure.t)
+    own = (failure for failure in history.failures if failure.resource in group.resources)
+    return sorted((each for each in own if each.action == "start_0"), key=lambda each: each.t)
 
 
 def _limit_without_delays(t: float, within_s: float, delays: list[_Delay]) -> float:
@@ -312,42 +303,27 @@ def _merged(spans: Iterable[_Delay]) -> list[_Delay]:
     return merged
 
 
-def _delay_periods(
-    history: History, event: PlayedEvent, since: float, needs: list[_NeededCalls]
-) -> Iterator[_Delay]:
-    """Return the periods with delays from a time on, including those after which calls may still
-    hang.
-    """
-    for other, _need in _delays_of(history, event, needs):
-        until = other.ended + RETRY_PAUSE_S
-        ended = max(since, other.ended)
-        if until > since:
-            began = max(since, _delays_from(history, event, other))
-            yield _Delay(began, ended, until - ended)
-
-
 # --- delaying events -----------------------------------------------------------------------------
 
 
 def delaying_events(history: History, event: PlayedEvent) -> list[PlayedEvent]:
     """Return the events that delay a start or fencing after an event."""
-    found = _delays_of(history, event, list(_needed_calls(history, event)))
-    return list({id(other): other for other, _need in found}.values())
+    return _delays_of(history, event, list(_needed_calls(history, event)))
 
 
 def _delays_of(
     history: History, event: PlayedEvent, needs: list[_NeededCalls]
-) -> Iterator[tuple[PlayedEvent, _NeededCalls]]:
-    """Return the delaying events after an event, each with the calls that it delays."""
-    for other, need in itertools.product(history.troubles, needs):
-        if (
-            other is not event
-            and other.began <= event.began + MAX_RECOVERY_S
-            and event.began <= other.ended + RETRY_PAUSE_S
-            and _delays_from(history, event, other) <= max(event.began, other.ended)
-            and _delays(other, need)
-        ):
-            yield other, need
+) -> list[PlayedEvent]:
+    """Return the events that delay some of these calls after an event."""
+    return [
+        other
+        for other in history.troubles
+        if other is not event
+        and other.began <= event.began + MAX_RECOVERY_S
+        and event.began <= other.ended + RETRY_PAUSE_S
+        and _delays_from(history, event, other) <= max(event.began, other.ended)
+        and any(_delays(other, need) for need in needs)
+    ]
 
 
 def _needed_calls(history: History, event: PlayedEvent) -> Iterator[_NeededCalls]:
@@ -367,7 +343,7 @@ def _needed_calls(history: History, event: PlayedEvent) -> Iterator[_NeededCalls
 def _fencing_calls(history: History) -> list[_NeededCalls]:
     """Return the calls of fencing, from any node because Pacemaker chooses one."""
     # The region is any, because each node's fence device calls the region of its own node.
-    return [_NeededCalls(EC2, frozenset(history.nodes), None)]
+    return [_NeededCalls(EC2, set(history.nodes), None)]
 
 
 def _empties_node(event: PlayedEvent) -> bool:
@@ -394,11 +370,7 @@ def _start_calls(history: History, group: Group) -> Iterator[_NeededCalls]:
         if resource in _CALLED_SERVICES:
             everywhere = resource == _AGENT_OF_ALL_REGIONS or not history.regions
             regions = None if everywhere else {history.regions[node] for node in group.nodes}
-            yield _NeededCalls(
-                _CALLED_SERVICES[resource],
-                frozenset(group.nodes),
-                frozenset(regions) if regions else None,
-            )
+            yield _NeededCalls(_CALLED_SERVICES[resource], set(group.nodes), regions)
 
 
 def delays_group(history: History, other: PlayedEvent, group: Group) -> bool:

@@ -9,16 +9,14 @@ import dataclasses
 import json
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any
+from typing import Any, get_args, get_origin, get_type_hints
 
 from lab.history import ActivePeriod, Failure, NodeEvent, Operation
 
 
 @dataclass(frozen=True)
 class AnswerPeriod:
-    """A period in which a client's requests were answered by `who`, or not answered if it is
-    None.
-    """
+    """A period in which `who` answered a client's requests; None stands for no answer."""
 
     began: float
     ended: float
@@ -27,9 +25,7 @@ class AnswerPeriod:
 
 @dataclass(frozen=True)
 class AwsOwners:
-    """The nodes that AWS leads the clients of a group to from a time on; None stands for no
-    node.
-    """
+    """The nodes that AWS leads a group's clients to from a time on; None stands for no node."""
 
     t: float
     nodes: tuple[str | None, ...]
@@ -37,9 +33,7 @@ class AwsOwners:
 
 @dataclass(frozen=True)
 class FinalOwners:
-    """The owner of a group at the end, after all failures have been undone, as seen by cluster, AWS
-    and client.
-    """
+    """The owner of a group after all failures have been undone, by cluster, AWS and client."""
 
     cluster: str | None
     aws: tuple[str | None, ...]
@@ -110,6 +104,11 @@ class History:
     regions: dict[str, str] = dataclasses.field(default_factory=dict)  # the region of each node
     left: tuple[str, ...] = ()  # processes and files that should not exist
 
+    @property
+    def fencings(self) -> list[NodeEvent]:
+        """The nodes that were fenced, also before the run."""
+        return [verdict for verdict in self.verdicts if verdict.what == "fenced"]
+
     def save(self, file: Path) -> None:
         """Write the record as JSON."""
         file.write_text(json.dumps(dataclasses.asdict(self), indent=1))
@@ -120,36 +119,13 @@ class History:
         return _made(cls, json.loads(file.read_text()))
 
 
-# The types of the items in each class's lists; the items of `holdings` are in a dictionary.
-_ITEMS: dict[type, dict[str, type]] = {
-    History: {
-        "groups": Group,
-        "troubles": PlayedEvent,
-        "missed": PlayedEvent,
-        "operations": Operation,
-        "failures": Failure,
-        "verdicts": NodeEvent,
-        "stopped": NodeEvent,
-        "power": Power,
-    },
-    Group: {"answers": AnswerPeriod, "shown": AwsOwners},
-}
-
-
-def _made(kind: type, values: dict[str, Any]) -> Any:
-    """Create an object of a class in this file from its JSON."""
-    items = _ITEMS.get(kind, {})
-    made: dict[str, Any] = {}
-    for name, value in values.items():
-        if name in items:
-            made[name] = tuple(_made(items[name], each) for each in value)
-        elif name == "holdings":
-            made[name] = {
-                resource: tuple(_made(ActivePeriod, each) for each in found)
-                for resource, found in value.items()
-            }
-        elif name == "end":
-            made[name] = _made(FinalOwners, value)
-        else:
-            made[name] = tuple(value) if isinstance(value, list) else value
-    return kind(**made)
+def _made(kind: Any, value: Any) -> Any:
+    """Create a value of a type in this file from its JSON."""
+    if isinstance(kind, type) and dataclasses.is_dataclass(kind):
+        fields = get_type_hints(kind)
+        return kind(**{name: _made(fields[name], each) for name, each in value.items()})
+    if get_origin(kind) is tuple:
+        return tuple(_made(get_args(kind)[0], each) for each in value)
+    if get_origin(kind) is dict:
+        return {key: _made(get_args(kind)[1], each) for key, each in value.items()}
+    return value

@@ -9,8 +9,9 @@ effect on the group. causes.py decides which event can cause what.
 
 import dataclasses
 import itertools
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from dataclasses import dataclass
+from typing import Any
 
 from lab.history import ActivePeriod, Failure, active_on_several
 
@@ -45,6 +46,9 @@ LOG_DELAY_S = 0.5
 # log anyway.
 IGNORED_OUTAGE_S = 1.0
 
+# When and how an invariant was violated.
+Findings = Iterator[tuple[float, str]]
+
 
 @dataclass(frozen=True)
 class Violation:
@@ -60,9 +64,7 @@ class Violation:
 
 @dataclass(frozen=True)
 class Failover:
-    """A group that started on another node, with the event that caused it; None if there is
-    none.
-    """
+    """A group that started on another node, with the event that caused it, if there is one."""
 
     t: float
     group: str
@@ -73,7 +75,11 @@ class Failover:
 
 def violations(history: History) -> list[Violation]:
     """Return all violations, oldest first."""
-    found = itertools.chain.from_iterable(check(history) for check in _CHECKS)
+    found = [
+        Violation(t, invariant, text)
+        for invariant, check in _INVARIANTS.items()
+        for t, text in check(history)
+    ]
     return sorted(found, key=lambda violation: violation.t)
 
 
@@ -97,31 +103,24 @@ def _moves(history: History, group: Group) -> Iterator[Failover]:
 # --- the invariants ------------------------------------------------------------------------------
 
 
-def _one_owner(history: History) -> Iterator[Violation]:
+def _one_owner(history: History) -> Findings:
     """At most one node has a resource at a time, and a node that is off has none."""
     for group in history.groups:
         for resource, found in group.holdings.items():
             for one, other in active_on_several(list(found)):
                 began, ended = max(one.began, other.began), min(one.ended, other.ended)
-                yield Violation(
-                    began,
-                    "one owner",
-                    f"{resource} was on {one.node} and {other.node} for {ended - began:.1f} s",
-                )
+                nodes = f"{one.node} and {other.node}"
+                yield began, f"{resource} was on {nodes} for {ended - began:.1f} s"
 
 
-def _answered_by_owner(history: History) -> Iterator[Violation]:
+def _answered_by_owner(history: History) -> Findings:
     """Only the node that has the group answers its clients."""
     for group in history.groups:
         held = [holding for found in group.holdings.values() for holding in found]
         for period in group.answers:
             if period.who is not None and not _had_group(held, period):
-                yield Violation(
-                    period.began,
-                    "answered by owner",
-                    f"{period.who} answered clients of {group.name} until +{period.ended:.1f} s, "
-                    "without having it",
-                )
+                what = f"{period.who} answered clients of {group.name}"
+                yield period.began, f"{what} until +{period.ended:.1f} s, without having it"
 
 
 def _had_group(held: list[ActivePeriod], period: AnswerPeriod) -> bool:
@@ -165,11 +164,6 @@ class Outage:
         """The allowed duration of the outage."""
         return max(0.0, self.explained_until - self.period.began)
 
-    @property
-    def kept(self) -> bool:
-        """Whether the outage ended in time."""
-        return self.cause is not None and self.period.ended <= self.explained_until
-
     def __str__(self) -> str:
         client = f" ({self.group.client})" if self.group.client else ""
         return (
@@ -179,7 +173,7 @@ class Outage:
 
 
 def outages(history: History) -> list[Outage]:
-    """Return all outages longer than BLIP_S, the longest first."""
+    """Return all outages longer than IGNORED_OUTAGE_S, the longest first."""
     found = [
         _outage(history, group, period)
         for group in history.groups
@@ -190,100 +184,72 @@ def outages(history: History) -> list[Outage]:
 
 
 def _outage(history: History, group: Group, period: AnswerPeriod) -> Outage:
+    """If no event explains the whole outage, its cause is the last that can have begun it."""
+    earlier = [
+        event
+        for event in history.troubles
+        if OUTAGE in effects(event, history)
+        and event.began - TOLERANCE_S <= period.began
+        and affects_group(event, group, history)
+    ]
     enough = possible_causes(history, OUTAGE, period.began, period.ended, group=group)
-    cause = next(iter(enough), None) or _nearest(history, OUTAGE, period.began, group)
+    cause = max(enough or earlier, key=lambda event: event.began, default=None)
     until = deadline(history, cause, OUTAGE, period.ended, group) if cause else period.began
     return Outage(group, period, cause, until)
 
 
-def _clients_served(history: History) -> Iterator[Violation]:
+def _clients_served(history: History) -> Findings:
     """A client gets no answer only after an event that affects it, and only for a limited time."""
     for outage in outages(history):
-        if not outage.kept:
-            why = (
-                f"{outage.cause} explains it until +{outage.explained_until:.1f} s"
-                if outage.cause
-                else "no event explains it"
-            )
-            yield Violation(
-                outage.t,
-                "clients served",
-                f"no answer for clients of {outage.group.name} for {outage.lasted_s:.1f} s, "
-                f"until +{outage.period.ended:.1f} s; {why}",
-            )
+        what = f"no answer for clients of {outage.group.name} for {outage.lasted_s:.1f} s"
+        what += f", until +{outage.period.ended:.1f} s"
+        if outage.cause is None:
+            yield outage.t, f"{what}; no event explains it"
+        elif outage.period.ended > (limit := outage.explained_until):
+            yield outage.t, f"{what}; {outage.cause} explains it until +{limit:.1f} s"
 
 
-def _nearest(history: History, effect: str, t: float, group: Group) -> PlayedEvent | None:
-    """Return the last event before a time that can have such an effect on a group, however old."""
-    before = [
-        event
-        for event in history.troubles
-        if effect in effects(event, history)
-        and event.began - TOLERANCE_S <= t
-        and affects_group(event, group, history)
-    ]
-    return max(before, key=lambda event: event.began, default=None)
-
-
-def _failovers_explained(history: History) -> Iterator[Violation]:
+def _failovers_explained(history: History) -> Findings:
     """A group moves only if its node was affected, by plan, or after its agent was killed, and once
     for each event.
     """
-    groups = {group.name: group for group in history.groups}
-    for failover in failovers(history):
-        if failover.cause is None:
-            yield Violation(
-                failover.t,
-                "failover explained",
-                f"{failover.group} moved from {failover.left} to {failover.to}; "
-                f"{_describe_unexplained(history, FAILOVER, failover.t, groups[failover.group])}",
-            )
+    for group in history.groups:
+        for move in _moves(history, group):
+            if move.cause is None:
+                why = _describe_unexplained(history, FAILOVER, move.t, group=group)
+                yield move.t, f"{move.group} moved from {move.left} to {move.to}; {why}"
 
 
-def _describe_unexplained(history: History, effect: str, t: float, group: Group) -> str:
-    """Describe the events around a time, none of which explains the effect, or which already
-    explain another one.
-    """
-    spent = next(iter(possible_causes(history, effect, t, group=group)), None)
-    return f"{spent} already explains another one" if spent else _describe_events_at(history, t)
+def _describe_unexplained(history: History, effect: str, t: float, **where: Any) -> str:
+    """Describe the events around a time: none explains the effect, or it explains another one."""
+    spent = possible_causes(history, effect, t, **where)
+    return f"{spent[0]} already explains another one" if spent else _describe_events_at(history, t)
 
 
-def _fenced_first(history: History) -> Iterator[Violation]:
+def _fenced_first(history: History) -> Findings:
     """The resources of a lost node start elsewhere only after that node was fenced."""
     for group in history.groups:
         for resource, found in group.holdings.items():
             for earlier, later in itertools.pairwise(found):
                 lost = not _stopped(history, resource, earlier)
                 apart = earlier.node != later.node and earlier.ended <= later.began
-                if later.began < 0 or not lost or not apart:
-                    continue
-                fenced = any(
-                    verdict.what == "fenced"
-                    and verdict.node == earlier.node
-                    and earlier.began < verdict.t <= later.began + TOLERANCE_S
-                    for verdict in history.verdicts
-                )
-                if not fenced:
-                    yield Violation(
-                        later.began,
-                        "fenced first",
-                        f"{resource} started on {later.node}, and {earlier.node}, which was lost "
-                        "with it, had not been fenced",
-                    )
+                fencings = (each.t for each in history.fencings if each.node == earlier.node)
+                fenced = any(earlier.began < t <= later.began + TOLERANCE_S for t in fencings)
+                if later.began >= 0 and lost and apart and not fenced:
+                    why = f"{earlier.node}, which was lost with it, had not been fenced"
+                    yield later.began, f"{resource} started on {later.node}, and {why}"
 
 
-def _fenced_when_stopped(history: History) -> Iterator[Violation]:
+def _fenced_when_stopped(history: History) -> Findings:
     """Fencing succeeds only after EC2 has reported the instance as stopped."""
     last: dict[str, float] = {}
-    for verdict in history.verdicts:
-        if verdict.what != "fenced":
-            continue
-        since = last.get(verdict.node, float("-inf"))
-        last[verdict.node] = verdict.t
-        stopped = (stop.t for stop in history.stopped if stop.node == verdict.node)
-        if verdict.t >= 0 and not any(since < t <= verdict.t for t in stopped):
-            text = f"{verdict.node} was fenced, but EC2 had not reported its instance as stopped"
-            yield Violation(verdict.t, "fenced when stopped", text)
+    for fencing in history.fencings:
+        since = last.get(fencing.node, float("-inf"))
+        last[fencing.node] = fencing.t
+        stopped = (stop.t for stop in history.stopped if stop.node == fencing.node)
+        if fencing.t >= 0 and not any(since < t <= fencing.t for t in stopped):
+            text = f"{fencing.node} was fenced, but EC2 had not reported its instance as stopped"
+            yield fencing.t, text
 
 
 def _stopped(history: History, resource: str, holding: ActivePeriod) -> bool:
@@ -296,7 +262,7 @@ def _stopped(history: History, resource: str, holding: ActivePeriod) -> bool:
     )
 
 
-def _restarts_explained(history: History) -> Iterator[Violation]:
+def _restarts_explained(history: History) -> Findings:
     """A group restarts on its node only after its agent was killed or the node was affected."""
     for group in history.groups:
         for resource, found in group.holdings.items():
@@ -308,34 +274,22 @@ def _restarts_explained(history: History) -> Iterator[Violation]:
             causes = causes_of(history, RESTART, [later.began for later in again], group)
             for later, cause in zip(again, causes, strict=True):
                 if cause is None:
-                    yield Violation(
-                        later.began,
-                        "restart explained",
-                        f"{resource} was restarted on {later.node}; "
-                        f"{_describe_unexplained(history, RESTART, later.began, group)}",
-                    )
+                    why = _describe_unexplained(history, RESTART, later.began, group=group)
+                    yield later.began, f"{resource} was restarted on {later.node}; {why}"
 
 
-def _fencings_explained(history: History) -> Iterator[Violation]:
+def _fencings_explained(history: History) -> Findings:
     """A node is fenced only if it was affected or a stop was killed, and once for each event."""
-    fencings = [
-        verdict for verdict in history.verdicts if verdict.what == "fenced" and verdict.t >= 0
-    ]
-    causes = [
-        possible_causes(history, FENCING, fencing.t, node=fencing.node) for fencing in fencings
-    ]
+    fencings = [fencing for fencing in history.fencings if fencing.t >= 0]
+    causes = [possible_causes(history, FENCING, each.t, node=each.node) for each in fencings]
     shares = assign_causes([[id(cause) for cause in each] for each in causes])
-    for fencing, found, share in zip(fencings, causes, shares, strict=True):
+    for fencing, share in zip(fencings, shares, strict=True):
         if share is None:
-            spent = (
-                f"{found[0]} already explains another one"
-                if found
-                else _describe_events_at(history, fencing.t)
-            )
-            yield Violation(fencing.t, "fencing explained", f"{fencing.node} was fenced; {spent}")
+            why = _describe_unexplained(history, FENCING, fencing.t, node=fencing.node)
+            yield fencing.t, f"{fencing.node} was fenced; {why}"
 
 
-def _failures_explained(history: History) -> Iterator[Violation]:
+def _failures_explained(history: History) -> Findings:
     """A fail-count rises only after an agent was killed, its node was affected, or a necessary
     start was delayed, and once for each of these.
     """
@@ -347,12 +301,9 @@ def _failures_explained(history: History) -> Iterator[Violation]:
     for failure, found, share in zip(failures, causes, assign_causes(causes), strict=True):
         if share is None:
             spent = "its possible causes already explain other failures" if found else None
-            yield Violation(
-                failure.t,
-                "fail-count explained",
-                f"{failure.action} of {failure.resource} failed on {failure.node} "
-                f"({failure.result}); {spent or _describe_events_at(history, failure.t)}",
-            )
+            why = spent or _describe_events_at(history, failure.t)
+            what = f"{failure.action} of {failure.resource} failed on {failure.node}"
+            yield failure.t, f"{what} ({failure.result}); {why}"
 
 
 def _failure_causes(history: History, failure: Failure, group: Group) -> Iterator[tuple]:
@@ -368,21 +319,15 @@ def _failure_causes(history: History, failure: Failure, group: Group) -> Iterato
         elif failure.node in affected_nodes(event, history):
             yield id(event), *action
     if failure.action == "start_0":
-        for necessary in _causes_of_start(history, failure, group):
-            for delaying in delaying_events(history, necessary):
+        moving = possible_causes(history, FAILOVER, failure.t, group=group)
+        restarting = possible_causes(history, RESTART, failure.t, group=group)
+        for event in moving + restarting:
+            for delaying in delaying_events(history, event):
                 if delaying.began <= failure.t <= delaying.ended + RETRY_PAUSE_S:
                     yield id(delaying), *action
 
 
-def _causes_of_start(history: History, failure: Failure, group: Group) -> list[PlayedEvent]:
-    """Return the events that made a start necessary."""
-    return [
-        *possible_causes(history, FAILOVER, failure.t, group=group),
-        *possible_causes(history, RESTART, failure.t, group=group),
-    ]
-
-
-def _owner_in_aws(history: History) -> Iterator[Violation]:
+def _owner_in_aws(history: History) -> Findings:
     """AWS leads clients of a group to the active node and to no other."""
     for group in history.groups:
         for active in active_periods(history, group):
@@ -394,20 +339,14 @@ def _owner_in_aws(history: History) -> Iterator[Violation]:
                 ):
                     continue
                 names = ", ".join(sorted(node or "nowhere" for node in nodes)) or "nowhere"
-                yield Violation(
-                    began,
-                    "owner in AWS",
-                    f"AWS led clients of {group.name} to {names} until +{ended:.1f} s, while the "
-                    f"cluster ran it on {active.node}",
-                )
+                what = f"AWS led clients of {group.name} to {names} until +{ended:.1f} s"
+                yield began, f"{what}, while the cluster ran it on {active.node}"
 
 
 def _wrong_owner_periods(
     group: Group, active: ActivePeriod
 ) -> Iterator[tuple[float, float, set[str | None]]]:
-    """Return the periods in which AWS did not lead to the active node, with the nodes it last led
-    to.
-    """
+    """Return the periods in which AWS did not lead to the active node, and where it led last."""
     ends = [shown.t for shown in group.shown[1:]] + [active.ended]
     turns = [
         (max(shown.t, active.began), min(end, active.ended), set(shown.nodes))
@@ -433,13 +372,13 @@ def _were_writes_delayed(
     )
 
 
-def _recovered(history: History) -> Iterator[Violation]:
+def _recovered(history: History) -> Findings:
     """The cluster recovers from every event without a cleanup by an operator."""
     for t in history.broken:
-        yield Violation(t, "recovered", "the cluster did not recover by itself")
+        yield t, "the cluster did not recover by itself"
 
 
-def _all_agree(history: History) -> Iterator[Violation]:
+def _all_agree(history: History) -> Findings:
     """At the end the cluster, AWS and the client name the same node for every group."""
     for group in history.groups:
         end = group.end
@@ -448,18 +387,14 @@ def _all_agree(history: History) -> Iterator[Violation]:
                 ", ".join(sorted(who or "nobody" for who in seen)) or "nobody"
                 for seen in (end.aws, end.client)
             )
-            yield Violation(
-                history.ended,
-                "all agree",
-                f"{group.name} is on {end.cluster or 'no node'} by the cluster, on {aws} by AWS, "
-                f"and {client} answers",
-            )
+            where = f"on {end.cluster or 'no node'} by the cluster, on {aws} by AWS"
+            yield history.ended, f"{group.name} is {where}, and {client} answers"
 
 
-def _nothing_left(history: History) -> Iterator[Violation]:
+def _nothing_left(history: History) -> Findings:
     """No process of an agent and no temporary file is left behind."""
     for what in history.left:
-        yield Violation(history.ended, "nothing left", what)
+        yield history.ended, what
 
 
 def _describe_events_at(history: History, t: float) -> str:
@@ -472,18 +407,18 @@ def _describe_events_at(history: History, t: float) -> str:
     return "events at that time: " + "; ".join(near) if near else "no event at that time"
 
 
-_CHECKS: tuple[Callable[[History], Iterator[Violation]], ...] = (
-    _one_owner,
-    _answered_by_owner,
-    _clients_served,
-    _failovers_explained,
-    _fenced_first,
-    _fenced_when_stopped,
-    _restarts_explained,
-    _fencings_explained,
-    _failures_explained,
-    _owner_in_aws,
-    _recovered,
-    _all_agree,
-    _nothing_left,
-)
+_INVARIANTS = {
+    "one owner": _one_owner,
+    "answered by owner": _answered_by_owner,
+    "clients served": _clients_served,
+    "failover explained": _failovers_explained,
+    "fenced first": _fenced_first,
+    "fenced when stopped": _fenced_when_stopped,
+    "restart explained": _restarts_explained,
+    "fencing explained": _fencings_explained,
+    "fail-count explained": _failures_explained,
+    "owner in AWS": _owner_in_aws,
+    "recovered": _recovered,
+    "all agree": _all_agree,
+    "nothing left": _nothing_left,
+}

@@ -23,6 +23,7 @@ from concurrent.futures import Future, ThreadPoolExecutor, wait
 from typing import Any
 
 from harness.all_agents_cluster import AllAgentsCluster, Group
+from harness.progress import say
 from lab.state import LabError, until
 
 from chaos import schedule
@@ -34,8 +35,6 @@ CHAOS = "chaos"
 # and an attempt to fence that hangs is ended after a minute.
 HEALTHY_S = 240
 LOOK_S = 1.0
-# Nobody cleans up after a killed start: Pacemaker retries after this time.
-FAILURE_TIMEOUT_S = 60
 
 
 class Player:
@@ -44,15 +43,11 @@ class Player:
     All effects are undone at the end, even after an error.
     """
 
-    def __init__(
-        self, cluster: AllAgentsCluster, events: list[Event], log: Callable[[str], None] = print
-    ):
+    def __init__(self, cluster: AllAgentsCluster, events: list[Event]):
         self._cluster, self._lab = cluster, cluster.lab
         self._events = events
-        self._log = log
         self._numbers = itertools.count(1)
         self._over = threading.Event()
-        self._failure: BaseException | None = None
         self._actions: dict[str, Callable[[Event], None]] = {
             schedule.KILL: self._kill,
             schedule.FREEZE: self._freeze,
@@ -70,8 +65,6 @@ class Player:
 
     def run(self) -> None:
         """Execute all events, and wait until the cluster is healthy again."""
-        empty_cache = f"failure-timeout={FAILURE_TIMEOUT_S}s"
-        self._in_cluster("pcs", "resource", "defaults", "update", empty_cache)
         try:
             with ThreadPoolExecutor(max(1, len(self._events))) as pool:
                 try:
@@ -84,7 +77,9 @@ class Player:
                 event.result()
             self._wait_healthy("the end")
         finally:
-            self._undo()
+            self._lab.repair()
+            for name in self._lab.topology.nodes:
+                self._lab.clock(name, 0)
 
     def _play(self, pool: ThreadPoolExecutor) -> list[Future]:
         """Start all events at their time, until one fails; returns those that were started."""
@@ -119,7 +114,7 @@ class Player:
         number = next(self._numbers)
         where = f" ({', '.join(nodes)})" if nodes and nodes != (event.target,) else ""
         given = "".join(f" {name}={value}" for name, value in event.params.items())
-        self._log(f"{event.kind} {event.target}{where}{given}")
+        say(f"{event.kind} {event.target}{where}{given}")
         about = {"what": event.kind, "target": event.target, "params": event.params}
         self._lab.files.event(CHAOS, phase="began", number=number, nodes=list(nodes), **about)
         try:
@@ -127,9 +122,12 @@ class Player:
         finally:
             self._lab.files.event(CHAOS, phase="ended", number=number)
 
-    def _wait_duration(self, event: Event) -> None:
-        """Wait for the duration of an event."""
-        self._over.wait(event.lasts)
+    @contextlib.contextmanager
+    def _lasting(self, event: Event, *nodes: str) -> Iterator[contextlib.ExitStack]:
+        """Record an event and wait for its duration. The stack undoes it, also after an error."""
+        with self._recorded(event, *nodes), contextlib.ExitStack() as undo:
+            yield undo
+            self._over.wait(event.lasts)
 
     # --- the cluster ---
 
@@ -142,7 +140,7 @@ class Player:
                 until(self._is_healthy_or_over, HEALTHY_S, "the cluster to be healthy", LOOK_S)
                 return
             except LabError as error:
-                self._log(f"BROKEN before {before}: {error}")
+                say(f"BROKEN before {before}: {error}")
                 self._lab.files.event(CHAOS, phase="broken", before=before, after_s=HEALTHY_S)
             with contextlib.suppress(LabError):
                 self._in_cluster("crm_resource", "--cleanup")
@@ -203,7 +201,7 @@ class Player:
         name = self._node(event.target)
         with self._recorded(event, name):
             self._lab.freeze(name)
-            self._wait_duration(event)
+            self._over.wait(event.lasts)
             # The node may have been fenced meanwhile.
             with contextlib.suppress(LabError, FileNotFoundError):
                 self._lab.thaw(name)
@@ -212,37 +210,27 @@ class Player:
         name = self._node(event.target)
         others = [other for other in self._lab.topology.nodes if other != name]
         ends = (others if event.params["nodes"] else []) + ([AWS] if event.params["aws"] else [])
-        with self._recorded(event, name):
-            try:
-                for end in ends:
-                    self._lab.cut(name, end)
-                self._wait_duration(event)
-            finally:
-                for end in ends:
-                    self._lab.mend(name, end)
+        with self._lasting(event, name) as undo:
+            for end in ends:
+                undo.callback(self._lab.mend, name, end)
+                self._lab.cut(name, end)
 
     def _region(self, event: Event) -> None:
         inside = [n for n, m in self._lab.topology.nodes.items() if m.region == event.target]
         # The loss of the endpoints affects all nodes.
-        with self._recorded(event, *(inside if event.params["network"] else [])):
-            try:
-                self._lab.cut_region(event.target, **event.params)
-                self._wait_duration(event)
-            finally:
-                self._lab.heal_region(event.target)
+        with self._lasting(event, *(inside if event.params["network"] else [])) as undo:
+            undo.callback(self._lab.heal_region, event.target)
+            self._lab.cut_region(event.target, **event.params)
 
     def _standby(self, event: Event) -> None:
         name = self._node(event.target)
-        with self._recorded(event, name):
-            try:
-                self._in_cluster("pcs", "node", "standby", name)
-                self._wait_duration(event)
-            finally:
-                self._in_cluster("pcs", "node", "unstandby", name)
+        with self._lasting(event, name) as undo:
+            undo.callback(self._in_cluster, "pcs", "node", "unstandby", name)
+            self._in_cluster("pcs", "node", "standby", name)
 
     def _move(self, event: Event) -> None:
         with self._moving(event):
-            self._wait_duration(event)
+            self._over.wait(event.lasts)
 
     @contextlib.contextmanager
     def _moving(self, event: Event) -> Iterator[None]:
@@ -274,24 +262,18 @@ class Player:
         self._fault(event, event.kind, node=event.target, **event.params)
 
     def _fault(self, event: Event, service: str, kind: str, node: str | None, **more: Any) -> None:
-        with self._recorded(event, *([node] if node else [])):
+        with self._lasting(event, *([node] if node else [])) as undo:
             rule = self._lab.fault(service, kind, node=node, **more)
-            try:
-                self._wait_duration(event)
-            finally:
-                self._lab.clear_faults(rule)
+            undo.callback(self._lab.clear_faults, rule)
 
     def _rotate(self, event: Event) -> None:
         with self._recorded(event, event.target):
             self._lab.control.rotate(event.target, expire_old=event.params["expire_old"])
 
     def _clock(self, event: Event) -> None:
-        with self._recorded(event, event.target):
-            try:
-                self._lab.clock(event.target, event.params["seconds"])
-                self._wait_duration(event)
-            finally:
-                self._lab.clock(event.target, 0)
+        with self._lasting(event, event.target) as undo:
+            undo.callback(self._lab.clock, event.target, 0)
+            self._lab.clock(event.target, event.params["seconds"])
 
     def _kill_agent(self, event: Event) -> None:
         group = next(
@@ -304,12 +286,8 @@ class Player:
 
     def _kill_action(self, event: Event, group: Group) -> None:
         until_t = time.monotonic() + event.lasts
-        killer = ActionKiller(
-            event.target,
-            group.agents[event.target],
-            event.params["action"],
-            event.params["standby"],
-        )
+        action, standby = event.params["action"], event.params["standby"]
+        killer = ActionKiller(event.target, group.agents[event.target], action, standby)
         node = killer.kill(
             self._lab,
             group.nodes,
@@ -318,17 +296,9 @@ class Player:
             lambda: self._over.is_set() or time.monotonic() > until_t,
         )
         if node is None:
-            self._log(f"{event.kind} {event.target}: found no action to kill")
+            say(f"{event.kind} {event.target}: found no action to kill")
             about = {"what": event.kind, "target": event.target, "params": event.params}
             self._lab.files.event(CHAOS, phase="missed", **about)
             return
         with self._recorded(event, node):
             pass
-
-    # --- cleanup ---
-
-    def _undo(self) -> None:
-        """Undo the effects of events that failed."""
-        self._lab.repair()
-        for name in self._lab.topology.nodes:
-            self._lab.clock(name, 0)

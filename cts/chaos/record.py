@@ -12,7 +12,7 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from dataclasses import replace
 from pathlib import Path
-from typing import Any
+from typing import Any, BinaryIO
 
 from harness.agent_runner import ASIDE, Runner
 from harness.all_agents_cluster import AllAgentsCluster
@@ -24,9 +24,11 @@ from lab.history import ActivePeriod
 from lab.process import PROC, Process
 from lab.state import LabError, until
 
+from chaos.action_killer import EXECUTOR
 from chaos.history import AnswerPeriod, AwsOwners, FinalOwners, Group, History, PlayedEvent, Power
+from chaos.play import CHAOS
 
-OWNERS, CHAOS = "owners", "chaos"
+OWNERS = "owners"
 # Events after which AWS may lead clients to another node.
 _LEADS = (b'"kind": "aws"', b'"kind": "health"')
 _LOOK_S = 0.25
@@ -34,55 +36,40 @@ _LOOK_S = 0.25
 AGREE_S = 150
 # The longest action of an agent, except a start that waits for AWS.
 ENDED_S = 35
-EXECUTOR = "pacemaker-execd"
 LISTENER = "nlb-health-probe"
 
 
 # --- during the run ------------------------------------------------------------------------------
 
 
-class Owners:
-    """Adds the owner of each group at AWS to the lab's event record after each change."""
+@contextmanager
+def owners_recorded(cluster: AllAgentsCluster) -> Iterator[None]:
+    """Add the owner of each group at AWS to the lab's event record after each change."""
+    lab, over = cluster.lab, threading.Event()
+    seen: dict[str, tuple[str | None, ...]] = {}
 
-    def __init__(self, cluster: AllAgentsCluster):
-        self._lab, self._groups = cluster.lab, cluster.groups
-        self._seen: dict[str, AbstractSet[str | None]] = {}
-        self._read = 0
-        self._over = threading.Event()
+    def look() -> None:
+        for name, group in cluster.groups.items():
+            now = _sorted(group.owners(lab))
+            if now != seen.get(name):
+                seen[name] = now
+                lab.files.event(OWNERS, group=name, nodes=now)
 
-    @contextmanager
-    def watched(self) -> Iterator[None]:
-        """Record owners for the duration of a with statement."""
-        self._changed()
-        self._look()
-        with ThreadPoolExecutor(1) as pool:
-            watching = pool.submit(self._watch)
-            try:
-                yield
-            finally:
-                self._over.set()
-            watching.result()
+    def watch(events: BinaryIO) -> None:
+        incomplete = b""  # the last line, as far as it has been written
+        while not over.wait(_LOOK_S):
+            added, _, incomplete = (incomplete + events.read()).rpartition(b"\n")
+            if any(kind in added for kind in _LEADS):
+                look()
 
-    def _watch(self) -> None:
-        while not self._over.wait(_LOOK_S):
-            if self._changed():
-                self._look()
-
-    def _changed(self) -> bool:
-        """Return whether there are new events from AWS since the last call."""
-        with open(self._lab.files.events_jsonl, "rb") as events:
-            events.seek(self._read)
-            added = events.read()
-        whole = added[: added.rfind(b"\n") + 1]
-        self._read += len(whole)
-        return any(kind in whole for kind in _LEADS)
-
-    def _look(self) -> None:
-        for name, group in self._groups.items():
-            now = group.owners(self._lab)
-            if now != self._seen.get(name):
-                self._seen[name] = now
-                self._lab.files.event(OWNERS, group=name, nodes=sorted(now, key=str))
+    with open(lab.files.events_jsonl, "rb") as events, ThreadPoolExecutor(1) as pool:
+        look()
+        watching = pool.submit(watch, events)
+        try:
+            yield
+        finally:
+            over.set()
+        watching.result()
 
 
 # --- end of the run ------------------------------------------------------------------------------
@@ -119,9 +106,7 @@ def _sorted(names: AbstractSet[str | None]) -> tuple[str | None, ...]:
 
 
 def find_remains(cluster: AllAgentsCluster, ends: dict[str, FinalOwners]) -> tuple[str, ...]:
-    """Return processes of agents that no action waits for, and temporary files, if they do not
-    disappear soon.
-    """
+    """Return processes of agents that no action waits for, and temporary files, if they stay."""
     lab = cluster.lab
     listening = {
         ends[name].cluster
@@ -180,7 +165,8 @@ def read(
 ) -> History:
     """Return the history of a run that began at a time of the monotonic clock and ends now."""
     lab = cluster.lab
-    events = lab.files.events()
+    events = [event | {"t": event["t"] - began} for event in lab.files.events()]
+    played = [event for event in events if event["kind"] == CHAOS]
     ended = time.monotonic() - began
 
     def since(found: Iterable[Any]) -> tuple[Any, ...]:
@@ -194,19 +180,19 @@ def read(
             _group(lab, group, events, client.read(records[name]), ends[name], (began, ended))
             for name, group in cluster.groups.items()
         ),
-        troubles=tuple(_troubles(events, began, ended)),
+        troubles=tuple(_troubles(played, ended)),
         operations=since(history.operations(lab)),
         failures=since(history.failures(lab)),
         verdicts=since(history.verdicts(lab)),
         stopped=since(history.stops(lab)),
-        power=since(_power(events)),
-        missed=tuple(_missed(events, began)),
-        regions={name: member.region for name, member in lab.topology.nodes.items()},
-        broken=tuple(
-            event["t"] - began
-            for event in events
-            if event["kind"] == CHAOS and event["phase"] == "broken"
+        power=tuple(_power(events)),
+        missed=tuple(
+            PlayedEvent(event["what"], event["target"], (), event["params"], event["t"], event["t"])
+            for event in played
+            if event["phase"] == "missed"
         ),
+        regions={name: member.region for name, member in lab.topology.nodes.items()},
+        broken=tuple(event["t"] for event in played if event["phase"] == "broken"),
         left=left,
     )
 
@@ -226,7 +212,7 @@ def _group(
         resources=tuple(group.resources),
         nodes=group.nodes,
         answers=tuple(_answers(requests, *run)),
-        shown=tuple(AwsOwners(event["t"] - began, tuple(event["nodes"])) for event in shown),
+        shown=tuple(AwsOwners(event["t"], tuple(event["nodes"])) for event in shown),
         holdings={
             resource: tuple(
                 ActivePeriod(held.node, held.began - began, min(held.ended - began, ended))
@@ -254,34 +240,16 @@ def _answers(requests: list[client.Request], began: float, ended: float) -> Iter
 
 def _power(events: list[dict[str, Any]]) -> Iterator[Power]:
     for event in events:
-        match event["kind"]:
-            case "kill":
-                yield Power(event["t"], event["node"], "off")
-            case "power" if event["state"] == "off":
-                yield Power(event["t"], event["node"], "off")
-            case "boot":
-                yield Power(event["t"], event["node"], "on")
+        if event["kind"] == "boot":
+            yield Power(event["t"], event["node"], "on")
+        elif event["kind"] == "kill" or (event["kind"] == "power" and event["state"] == "off"):
+            yield Power(event["t"], event["node"], "off")
 
 
-def _troubles(events: list[dict[str, Any]], began: float, ended: float) -> Iterator[PlayedEvent]:
+def _troubles(played: list[dict[str, Any]], ended: float) -> Iterator[PlayedEvent]:
     """Return the executed events; those without an end last until the end of the run."""
-    played = [event for event in events if event["kind"] == CHAOS]
-    ends = {event["number"]: event["t"] - began for event in played if event["phase"] == "ended"}
+    ends = {event["number"]: event["t"] for event in played if event["phase"] == "ended"}
     for event in played:
         if event["phase"] == "began":
-            yield PlayedEvent(
-                kind=event["what"],
-                target=event["target"],
-                nodes=tuple(event["nodes"]),
-                params=event["params"],
-                began=event["t"] - began,
-                ended=ends.get(event["number"], ended),
-            )
-
-
-def _missed(events: list[dict[str, Any]], began: float) -> Iterator[PlayedEvent]:
-    """Return the kill-agent events that found no action to kill."""
-    for event in events:
-        if event["kind"] == CHAOS and event["phase"] == "missed":
-            t = event["t"] - began
-            yield PlayedEvent(event["what"], event["target"], (), event["params"], t, t)
+            what = event["what"], event["target"], tuple(event["nodes"]), event["params"]
+            yield PlayedEvent(*what, event["t"], ends.get(event["number"], ended))

@@ -7,19 +7,8 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
-from lab.timeline import (
-    FAINT,
-    FONT,
-    GRID,
-    INK,
-    LOST,
-    NODE_COLOURS,
-    OFF,
-    PALE,
-    caption,
-    rectangle,
-    stroke,
-)
+from lab import timeline
+from lab.timeline import FAINT, FONT, GRID, INK, LOST, NODE_COLOURS, OFF, PALE
 
 from chaos import causes, judge, schedule
 from chaos.history import Group, History, PlayedEvent
@@ -30,6 +19,13 @@ TOP, GAP, THIN = 30, 10, 12
 LABELS = 190
 FROZEN, CUT, AWS = "#90cdf4", "#f6ad55", "#d69e2e"
 PLANNED, KILLED_AGENT = "#805ad5", "#b83280"
+_EVENT_COLOURS = {
+    schedule.KILL: INK,
+    schedule.FREEZE: FROZEN,
+    schedule.KILL_AGENT: KILLED_AGENT,
+    **dict.fromkeys(schedule.PLANNED_KINDS, PLANNED),
+    **dict.fromkeys((schedule.CUT, schedule.REGION), CUT),
+}
 # The number of outages in the table, the longest first.
 OUTAGES = 12
 # The minimum width of a bar.
@@ -70,8 +66,11 @@ class Row:
 
 def write(file: Path, history: History) -> None:
     """Write the page, which needs no other file."""
-    wrong = judge.violations(history)
-    moves = judge.failovers(history)
+    wrong = [(each.t, each.invariant, each.text) for each in judge.violations(history)]
+    moves = [(m.t, m.group, m.left, m.to, m.cause or "nothing") for m in judge.failovers(history)]
+    events = [(each.began, each.ended, each) for each in history.troubles]
+    fencings = [(each.t, each.node) for each in history.fencings if each.t >= 0]
+    failures = [(f.t, f.resource, f.action, f.node, f.result) for f in history.failures if f.t >= 0]
     nodes = len(history.nodes)
     verdict = (
         f"<p class=wrong><b>{len(wrong)} violations.</b></p>"
@@ -85,7 +84,7 @@ def write(file: Path, history: History) -> None:
 <h1>{nodes} nodes, seed {history.seed}, {history.ended / 60:.1f} minutes</h1>
 <p>{len(history.troubles)} events, {len(moves)} failovers.{_missed(history)}</p>
 {verdict}
-{_table(("s", "invariant", "what"), _violation_rows(wrong)) if wrong else ""}
+{_table(("s", "invariant", "what"), wrong) if wrong else ""}
 {_key(history)}
 {_picture(history)}
 <h2>Longest outages</h2>
@@ -93,13 +92,13 @@ def write(file: Path, history: History) -> None:
 <h2>Clients</h2>
 {_table(("group", "may run on", "outages", "longest", "without an answer in all"), _clients(history))}
 <h2>Failovers</h2>
-{_table(("s", "group", "from", "to", "because of"), _failover_rows(moves))}
+{_table(("s", "group", "from", "to", "because of"), moves)}
 <h2>Events</h2>
-{_table(("from s", "to s", "event"), _event_rows(history.troubles))}
+{_table(("from s", "to s", "event"), events)}
 <h2>Fencing</h2>
-{_table(("s", "node"), _verdict_rows(history))}
+{_table(("s", "node"), fencings)}
 <h2>Raised fail-counts</h2>
-{_table(("s", "resource", "action", "node", "result"), _failure_rows(history))}
+{_table(("s", "resource", "action", "node", "result"), failures)}
 </body></html>
 """
     )
@@ -118,34 +117,6 @@ def _cell(value: object) -> str:
     if isinstance(value, float):
         return f"<td class=number>{value:.1f}</td>"
     return f"<td>{html.escape(str(value))}</td>"
-
-
-def _violation_rows(wrong: list[judge.Violation]) -> Iterator[tuple[object, ...]]:
-    return ((each.t, each.invariant, each.text) for each in wrong)
-
-
-def _failover_rows(moves: list[judge.Failover]) -> Iterator[tuple[object, ...]]:
-    return ((m.t, m.group, m.left, m.to, m.cause or "nothing") for m in moves)
-
-
-def _event_rows(troubles: tuple[PlayedEvent, ...]) -> Iterator[tuple[object, ...]]:
-    return ((each.began, each.ended, each) for each in troubles)
-
-
-def _verdict_rows(history: History) -> Iterator[tuple[object, ...]]:
-    return (
-        (verdict.t, verdict.node)
-        for verdict in history.verdicts
-        if verdict.what == "fenced" and verdict.t >= 0
-    )
-
-
-def _failure_rows(history: History) -> Iterator[tuple[object, ...]]:
-    return (
-        (each.t, each.resource, each.action, each.node, each.result)
-        for each in history.failures
-        if each.t >= 0
-    )
 
 
 def _missed(history: History) -> str:
@@ -197,7 +168,7 @@ def _picture(history: History) -> str:
     for row in rows:
         if row.first:
             y += GAP
-        labels.append(caption(LABELS - 8, y + THIN - 1, row.label, anchor="end", size=12))
+        labels.append(timeline.caption(LABELS - 8, y + THIN - 1, row.label, anchor="end", size=12))
         bars += [_bar(bar, y) for bar in row.bars]
         y += THIN + 3
     width = history.ended * PER_SECOND + 20
@@ -214,22 +185,22 @@ def _picture(history: History) -> str:
 def _ticks(ended: float, bottom: float) -> Iterator[str]:
     for t in range(0, int(ended) + 1, TICK_S):
         x = t * PER_SECOND
-        yield stroke(x, TOP - 6, x, bottom, GRID)
-        yield caption(x + 3, TOP - 8, f"{t} s", colour=FAINT, size=11)
+        yield timeline.stroke(x, TOP - 6, x, bottom, GRID)
+        yield timeline.caption(x + 3, TOP - 8, f"{t} s", colour=FAINT, size=11)
 
 
 def _bar(bar: Bar, y: float) -> str:
     began = max(bar.began, 0.0)
     width = max((bar.ended - began) * PER_SECOND, LEAST)
     about = f"{bar.about}, +{bar.began:.1f} to +{bar.ended:.1f} s"
-    return rectangle(began * PER_SECOND, y, width, THIN, bar.colour, bar.opacity, about)
+    return timeline.rectangle(began * PER_SECOND, y, width, THIN, bar.colour, bar.opacity, about)
 
 
 def _rows(history: History) -> Iterator[Row]:
     colours = _colours(history)
     nodes, planned, aws = [], [], []
     for event in history.troubles:
-        bar = Bar(event.began, event.ended, _trouble_colour(event), str(event))
+        bar = _event_bar(event)
         if event.kind in schedule.PLANNED_KINDS or event.kind == schedule.KILL_AGENT:
             planned.append(bar)
         elif causes.effects(event, history):
@@ -260,25 +231,12 @@ def _without_overlap(label: str, bars: list[Bar]) -> Iterator[Row]:
         yield Row("" if number else label, row, first=not number)
 
 
-def _trouble_colour(event: PlayedEvent) -> str:
-    match event.kind:
-        case schedule.KILL:
-            return INK
-        case schedule.FREEZE:
-            return FROZEN
-        case schedule.STANDBY | schedule.MOVE:
-            return PLANNED
-        case schedule.KILL_AGENT:
-            return KILLED_AGENT
-        case schedule.CUT | schedule.REGION:
-            return CUT
-    return AWS
+def _event_bar(event: PlayedEvent) -> Bar:
+    return Bar(event.began, event.ended, _EVENT_COLOURS.get(event.kind, AWS), str(event))
 
 
 def _node_bars(history: History, node: str, colour: str) -> Iterator[Bar]:
-    """Return the periods in which a node was up or off, and above them those in which it was frozen
-    or cut off.
-    """
+    """Return when a node was up or off, and above that when it was frozen or cut off."""
     turns = [power for power in history.power if power.node == node]
     since, state = 0.0, "on"
     for t, following in [*((power.t, power.state) for power in turns), (history.ended, "")]:
@@ -289,41 +247,25 @@ def _node_bars(history: History, node: str, colour: str) -> Iterator[Bar]:
         state = following or state
     for event in history.troubles:
         if node in event.nodes and event.kind in (schedule.FREEZE, schedule.CUT):
-            yield Bar(event.began, event.ended, _trouble_colour(event), str(event))
+            yield _event_bar(event)
 
 
 def _group_rows(history: History, group: Group, colours: dict[str, str]) -> Iterator[Row]:
-    held = [
-        Bar(
-            holding.began,
-            holding.ended,
-            colours[holding.node],
-            f"{resource} on {holding.node}",
-            1 if resource == group.resources[-1] else PALE * 2,
-        )
-        for resource, found in group.holdings.items()
-        for holding in found
-        if holding.ended > 0
-    ]
+    held, aws, answers = [], [], []
+    for resource, found in group.holdings.items():
+        opacity = 1 if resource == group.resources[-1] else PALE * 2
+        for holding in (holding for holding in found if holding.ended > 0):
+            about = f"{resource} on {holding.node}"
+            held.append(Bar(holding.began, holding.ended, colours[holding.node], about, opacity))
     ends = [shown.t for shown in group.shown[1:]] + [history.ended]
-    aws = [
-        Bar(
-            shown.t,
-            end,
-            colours.get(str(shown.nodes[0]), FAINT) if len(shown.nodes) == 1 else OFF,
-            "AWS leads to " + (", ".join(map(str, shown.nodes)) or "no node"),
-        )
-        for shown, end in zip(group.shown, ends, strict=True)
-    ]
-    answers = [
-        Bar(
-            period.began,
-            period.ended,
-            colours.get(period.who, FAINT) if period.who else LOST,
-            f"answered by {period.who}" if period.who else "no answer",
-        )
-        for period in group.answers
-    ]
+    for shown, end in zip(group.shown, ends, strict=True):
+        colour = colours.get(str(shown.nodes[0]), FAINT) if len(shown.nodes) == 1 else OFF
+        nodes = ", ".join(map(str, shown.nodes)) or "no node"
+        aws.append(Bar(shown.t, end, colour, f"AWS leads to {nodes}"))
+    for period in group.answers:
+        colour = colours.get(period.who, FAINT) if period.who else LOST
+        about = f"answered by {period.who}" if period.who else "no answer"
+        answers.append(Bar(period.began, period.ended, colour, about))
     yield Row(f"{group.name}: cluster", held)
     yield Row("AWS", aws, first=False)
     yield Row("clients", answers, first=False)

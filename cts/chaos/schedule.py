@@ -18,11 +18,13 @@ import json
 import random
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field, replace
+from functools import partial
 from typing import Any
 
 AWS = "aws"
 
-# Kinds of events, with their target and parameters.
+# Kinds of events, with their target and parameters. Instead of a node, a group stands for the node
+# that runs it at that moment.
 KILL = "kill"  # a node or group: power loss
 FREEZE = "freeze"  # a node or group: all its processes are stopped, and continue after `lasts`
 CUT = "cut"  # a node or group: {"nodes": from all other nodes, "aws": from AWS's endpoints}
@@ -36,18 +38,12 @@ ROTATE = "rotate"  # a node: {"expire_old": bool}
 KILL_AGENT = "kill-agent"  # a resource: {"action", "standby", "signal", "after_ms"}
 CLOCK = "clock"  # a node: {"seconds": ahead of the other nodes}
 
-KINDS = (
-    *(KILL, FREEZE, CUT, REGION, STANDBY, MOVE),
-    *(API, IMDS, DNS, ROTATE, KILL_AGENT, CLOCK),
-)
+KINDS = (KILL, FREEZE, CUT, REGION, STANDBY, MOVE, API, IMDS, DNS, ROTATE, KILL_AGENT, CLOCK)
 # Events after which a node may lose its resources or be fenced. A cut from AWS alone is none of
 # them.
 NODE_KINDS = (KILL, FREEZE, CUT, REGION)
 # Events that move resources by plan.
 PLANNED_KINDS = (STANDBY, MOVE)
-
-# Events whose target may be a group, which stands for the node that runs it at that moment.
-_ON_A_NODE = (KILL, FREEZE, CUT, STANDBY)
 
 # Corosync's token is 3 s or more. The shortest freeze and the cut of a region's network end well
 # before that, the middle ones after it, before or during the fencing.
@@ -76,7 +72,6 @@ class Targets:
     """Everything that events can affect, with the names in the lab and the cluster."""
 
     nodes: dict[str, str]  # the region of each node
-    clients: tuple[str, ...]
     groups: dict[str, tuple[str, ...]]  # the nodes on which each group may run
     # the agent of each resource without "ocf:aws:"; other projects' agents are left out
     agents: dict[str, str]
@@ -173,47 +168,45 @@ class _RandomEvents:
             self.rng.shuffle(deck)
             yield from deck
 
-    def target(self) -> str:
-        """Return a random target for a disruptive event: mostly a group, whose node has something
-        to lose.
-        """
-        return self.rng.choice(self.groups if self.rng.random() < 0.7 else self.nodes)
-
-    # --- disruptive events -----
-
     def disruptive_cards(self) -> list[EventMaker]:
-        cards: list[EventMaker]
-        cards = [self.kill, self.kill, self.freeze_short, self.freeze_middle, self.freeze_long]
-        cards += [self.cut, self.isolate, self.standby, self.move, self.denied, self.skew]
-        cards += [self.kill_starting, self.kill_stopping] if self.agents else []
-        cards += [self.region_network] if len(self.regions) > 1 else []
+        cards: list[EventMaker] = [self.kill, self.kill]
+        cards += [partial(self.freeze, bounds) for bounds in (_SHORT_S, _MIDDLE_S, _LONG_S)]
+        cards += [partial(self.cut, nodes=True, aws=aws) for aws in (False, True)]
+        cards += [self.standby, self.move]
+        cards += [partial(self.api, "denied"), partial(self.clock, _SKEW_S)]
+        if self.agents:
+            cards += [partial(self.kill_agent, action) for action in ("start", "stop")]
+        if len(self.regions) > 1:
+            cards += [partial(self.region, _SHORT_S, api=False, network=True)]
         return cards
+
+    def outage_cards(self) -> list[EventMaker]:
+        faults = ("refuse", "hang", "e500", "throttle", "throttle")
+        cards: list[EventMaker] = [partial(self.api, kind) for kind in faults]
+        cards += [partial(self.cut, nodes=False, aws=True)]
+        cards += [partial(self.on_node, IMDS, kind) for kind in ("refuse", "hang", "e503")]
+        cards += [self.dns, partial(self.clock, _TOLERATED_SKEW_S), self.rotate, self.rotate]
+        if self.agents:
+            cards += [partial(self.kill_agent, "monitor")]
+        if len(self.regions) > 1:
+            cards += [partial(self.region, _OUTAGE_S, api=True, network=False)]
+        return cards
+
+    def target(self) -> str:
+        """Return a node, or mostly a group, whose node has something to lose."""
+        return self.rng.choice(self.groups if self.rng.random() < 0.7 else self.nodes)
 
     def kill(self, t: float) -> Event:
         return Event(t, KILL, self.target())
 
-    def freeze_short(self, t: float) -> Event:
-        return Event(t, FREEZE, self.target(), lasts=self.seconds(_SHORT_S))
+    def freeze(self, bounds: tuple[float, float], t: float) -> Event:
+        return Event(t, FREEZE, self.target(), lasts=self.seconds(bounds))
 
-    def freeze_middle(self, t: float) -> Event:
-        return Event(t, FREEZE, self.target(), lasts=self.seconds(_MIDDLE_S))
+    def cut(self, t: float, **params: bool) -> Event:
+        return Event(t, CUT, self.target(), params, self.seconds(_OUTAGE_S))
 
-    def freeze_long(self, t: float) -> Event:
-        return Event(t, FREEZE, self.target(), lasts=self.seconds(_LONG_S))
-
-    def cut(self, t: float) -> Event:
-        return self._cut(t, nodes=True, aws=False)
-
-    def isolate(self, t: float) -> Event:
-        return self._cut(t, nodes=True, aws=True)
-
-    def _cut(self, t: float, nodes: bool, aws: bool) -> Event:
-        params = {"nodes": nodes, "aws": aws}
-        return Event(t, CUT, self.target(), params, lasts=self.seconds(_OUTAGE_S))
-
-    def region_network(self, t: float) -> Event:
-        params = {"api": False, "network": True}
-        return Event(t, REGION, self.rng.choice(self.regions), params, self.seconds(_SHORT_S))
+    def region(self, bounds: tuple[float, float], t: float, **params: bool) -> Event:
+        return Event(t, REGION, self.rng.choice(self.regions), params, self.seconds(bounds))
 
     def standby(self, t: float) -> Event:
         return Event(t, STANDBY, self.target(), lasts=self.seconds((20, 30)))
@@ -221,42 +214,7 @@ class _RandomEvents:
     def move(self, t: float) -> Event:
         return Event(t, MOVE, self.rng.choice(self.groups), lasts=self.seconds((20, 30)))
 
-    def denied(self, t: float) -> Event:
-        return self._api(t, "denied")
-
-    def skew(self, t: float) -> Event:
-        return self._clock(t, _SKEW_S)
-
-    def kill_starting(self, t: float) -> Event:
-        return self._kill_agent(t, "start", standby=True, within_s=30)
-
-    def kill_stopping(self, t: float) -> Event:
-        return self._kill_agent(t, "stop", standby=False, within_s=30)
-
-    # --- outages ----------------------------------
-
-    def outage_cards(self) -> list[EventMaker]:
-        cards: list[EventMaker]
-        cards = [self.refuse, self.hang, self.e500, self.throttle, self.throttle, self.cut_aws]
-        cards += [self.imds_refuse, self.imds_hang, self.imds_e503, self.dns, self.clock]
-        cards += [self.rotate, self.rotate]
-        cards += [self.kill_monitor] if self.agents else []
-        cards += [self.region_api] if len(self.regions) > 1 else []
-        return cards
-
-    def refuse(self, t: float) -> Event:
-        return self._api(t, "refuse")
-
-    def hang(self, t: float) -> Event:
-        return self._api(t, "hang")
-
-    def e500(self, t: float) -> Event:
-        return self._api(t, "e500")
-
-    def throttle(self, t: float) -> Event:
-        return self._api(t, "throttle")
-
-    def _api(self, t: float, kind: str) -> Event:
+    def api(self, kind: str, t: float) -> Event:
         services = ["ec2", "ec2", "*"]
         if "route53-record" in self.agents.values():
             services.append("route53")
@@ -267,48 +225,26 @@ class _RandomEvents:
         params = {"kind": kind, "node": node, "region": region}
         return Event(t, API, service, params, self.seconds(_OUTAGE_S))
 
-    def cut_aws(self, t: float) -> Event:
-        return self._cut(t, nodes=False, aws=True)
-
-    def region_api(self, t: float) -> Event:
-        params = {"api": True, "network": False}
-        return Event(t, REGION, self.rng.choice(self.regions), params, self.seconds(_OUTAGE_S))
-
-    def imds_refuse(self, t: float) -> Event:
-        return self._on_node(t, IMDS, "refuse")
-
-    def imds_hang(self, t: float) -> Event:
-        return self._on_node(t, IMDS, "hang")
-
-    def imds_e503(self, t: float) -> Event:
-        return self._on_node(t, IMDS, "e503")
-
     def dns(self, t: float) -> Event:
-        return self._on_node(t, DNS, self.rng.choice(["hang", "servfail"]))
+        return self.on_node(DNS, self.rng.choice(["hang", "servfail"]), t)
 
-    def _on_node(self, t: float, what: str, kind: str) -> Event:
+    def on_node(self, what: str, kind: str, t: float) -> Event:
         return Event(t, what, self.rng.choice(self.nodes), {"kind": kind}, self.seconds(_OUTAGE_S))
 
-    def clock(self, t: float) -> Event:
-        return self._clock(t, _TOLERATED_SKEW_S)
-
-    def _clock(self, t: float, bounds: tuple[int, int]) -> Event:
-        seconds = self.rng.choice([-1, 1]) * self.rng.randint(*bounds)
-        params = {"seconds": seconds}
+    def clock(self, bounds: tuple[int, int], t: float) -> Event:
+        params = {"seconds": self.rng.choice([-1, 1]) * self.rng.randint(*bounds)}
         return Event(t, CLOCK, self.rng.choice(self.nodes), params, self.seconds(_OUTAGE_S))
 
     def rotate(self, t: float) -> Event:
         params = {"expire_old": self.rng.random() < 0.5}
         return Event(t, ROTATE, self.rng.choice(self.nodes), params)
 
-    def kill_monitor(self, t: float) -> Event:
-        return self._kill_agent(t, "monitor", standby=False, within_s=20)
-
-    def _kill_agent(self, t: float, action: str, standby: bool, within_s: float) -> Event:
+    def kill_agent(self, action: str, t: float) -> Event:
+        within_s = 20 if action == "monitor" else 30
         params = {
             "action": action,
             # On a node that does not run the resource, or not yet.
-            "standby": standby,
+            "standby": action == "start",
             "signal": self.rng.choice(["KILL", "TERM"]),
             "after_ms": round(_AFTER_MS ** self.rng.random()),
         }
@@ -344,9 +280,7 @@ def _outage_events(draw: _RandomEvents, ends: float, disruptive: list[Event]) ->
 
 
 def _exclusive_key(event: Event) -> str:
-    """Return the key of events that must not overlap: outages of the API, or those of one kind on a
-    node.
-    """
+    """Return a key that is equal for events that must not overlap."""
     return API if event.kind in (API, REGION, CUT) else f"{event.kind} {event.target}"
 
 

@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """The checks of chaos runs: for each rule a history that violates it, and one that almost does."""
 
-import dataclasses
+import itertools
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -13,6 +14,7 @@ from chaos.history import AnswerPeriod, AwsOwners, FinalOwners, Group, History, 
 from lab.history import ActivePeriod, Failure, NodeEvent, Operation
 
 LENGTH_S = 300.0
+NODES = ("n1", "n2")
 VIP, SERVICE = "elastic-ip", "service"
 
 KILL_N1 = PlayedEvent(schedule.KILL, "n1", ("n1",), {}, 100.0, 100.0)
@@ -52,7 +54,6 @@ def history(
     *tenures: tuple[str, float, float],
     troubles: tuple[PlayedEvent, ...] = (),
     stops: bool = True,
-    nodes: tuple[str, ...] = ("n1", "n2"),
     **more: Any,
 ) -> History:
     """Return a run in which nodes have a group one after the other, and answer while they have it.
@@ -73,7 +74,7 @@ def history(
     group = Group(
         name="web",
         resources=(VIP, SERVICE),
-        nodes=nodes,
+        nodes=NODES,
         answers=tuple(answers),
         shown=tuple(AwsOwners(began, (node,)) for node, began, _ended in tenures),
         holdings={
@@ -82,30 +83,20 @@ def history(
         },
         end=FinalOwners(last, (last,), (last,)),
     )
-    return _with_stops(
-        History(
-            seed=1,
-            ended=LENGTH_S,
-            nodes=nodes,
-            groups=(group,),
-            troubles=troubles,
-            operations=tuple(operations),
-            **more,
-        )
-    )
+    return _with_stops(History(1, LENGTH_S, NODES, (group,), troubles, tuple(operations), **more))
 
 
 def _with_stops(run: History) -> History:
     """Let EC2 stop the instance of each node that was fenced."""
     fenced = (each for each in run.verdicts if each.what == "fenced")
     stopped = tuple(NodeEvent(each.t - 1, "stopped", each.node) for each in fenced)
-    return dataclasses.replace(run, stopped=stopped)
+    return replace(run, stopped=stopped)
 
 
 def changed(found: History, **fields: Any) -> History:
     """Return the same run with other fields of its group."""
     (group,) = found.groups
-    return dataclasses.replace(found, groups=(dataclasses.replace(group, **fields),))
+    return replace(found, groups=(replace(group, **fields),))
 
 
 def broken(found: History) -> set[str]:
@@ -121,7 +112,7 @@ FAILED_OVER = history(("n1", -10.0, 100.0), ("n2", 115.0, LENGTH_S), troubles=(K
 
 def without(**changes: Any) -> History:
     """Return the failover with other fields of the run."""
-    return _with_stops(dataclasses.replace(FAILED_OVER, **changes))
+    return _with_stops(replace(FAILED_OVER, **changes))
 
 
 def fell(back_s: float, *more: PlayedEvent) -> History:
@@ -140,14 +131,15 @@ def moved(*troubles: PlayedEvent, **more: Any) -> History:
     return history(("n1", -10.0, 100.0), ("n2", 103.0, LENGTH_S), troubles=troubles, **more)
 
 
+def answered(run: History, *turns: tuple[float, str | None]) -> History:
+    """Return a run in which n1 answers clients at first, and others from the given times on."""
+    periods = itertools.pairwise([(0.0, "n1"), *turns, (LENGTH_S, None)])
+    return changed(run, answers=tuple(AnswerPeriod(t, end, who) for (t, who), (end, _) in periods))
+
+
 def silent(began: float, ended: float, *troubles: PlayedEvent) -> History:
     """Return a run with an outage while the cluster does nothing."""
-    periods = (
-        AnswerPeriod(0.0, began, "n1"),
-        AnswerPeriod(began, ended, None),
-        AnswerPeriod(ended, LENGTH_S, "n1"),
-    )
-    return changed(history(("n1", -10.0, LENGTH_S), troubles=troubles), answers=periods)
+    return answered(replace(CALM, troubles=troubles), (began, None), (ended, "n1"))
 
 
 def also_held(began: float, ended: float) -> History:
@@ -157,315 +149,167 @@ def also_held(began: float, ended: float) -> History:
     return changed(CALM, holdings=held)
 
 
-def answered(*periods: AnswerPeriod) -> History:
-    """Return the failover with other answers to clients."""
-    return changed(FAILED_OVER, answers=(*FAILED_OVER.groups[0].answers[:2], *periods))
+def shown(turns: dict[float, tuple[str, ...]], *troubles: PlayedEvent) -> History:
+    """Return a run in which AWS leads to other nodes while clients are still served."""
+    owners = (AwsOwners(t, nodes) for t, nodes in {-10.0: ("n1",), **turns}.items())
+    return changed(replace(CALM, troubles=troubles), shown=tuple(owners))
 
 
-def shown(*turns: AwsOwners, troubles: tuple[PlayedEvent, ...] = ()) -> History:
-    """Return a run in which AWS leads to another node while clients are still served."""
-    run = history(("n1", -10.0, LENGTH_S), troubles=troubles)
-    return changed(run, shown=(AwsOwners(-10.0, ("n1",)), *turns))
+def fenced(t: float, node: str = "n1") -> NodeEvent:
+    return NodeEvent(t, "fenced", node)
+
+
+def fenced_in_vain(trouble: PlayedEvent) -> History:
+    """Return a run in which the group stays where it is, although its node is fenced."""
+    return _with_stops(replace(CALM, troubles=(trouble,), verdicts=(fenced(103),)))
 
 
 def failed(action: str, t: float, *troubles: PlayedEvent, base: History = CALM) -> History:
     """Return a run with a failed action on the first node."""
     failure = Failure(t, action, VIP, "n1", "error")
-    return dataclasses.replace(base, troubles=troubles, failures=(failure,))
+    return replace(base, troubles=troubles, failures=(failure,))
 
 
 STANDBY = PlayedEvent(schedule.STANDBY, "n1", ("n1",), {}, 98.0, 120.0)
+SKEWED_N1 = on_node(schedule.CLOCK, "n1", 99, 120, seconds=7200)
 MOVE = PlayedEvent(schedule.MOVE, "web", ("n1",), {}, 98.0, 120.0)
+
+
+# Histories by the rules that they violate.
+HISTORIES = {
+    (): {
+        "calm": CALM,
+        "killed": FAILED_OVER,
+        "moved": moved(MOVE),
+        "record-is-late": answered(moved(MOVE), (100.4, "n2")),
+        "blip": silent(100, 100.9),
+        "frozen": silent(100, 102, freeze(100, 101.5)),
+        "slow-failover": fell(151),
+        "hindered": fell(190, api(90, 130)),
+        "answers-soon-after-its-start": answered(FAILED_OVER, (100, None), (134, "n2")),
+        "standby": moved(STANDBY),
+        "start-killed": moved(agent_killed(99, "start")),
+        "monitor-killed-no-api": moved(agent_killed(99, "monitor"), api(95, 140)),
+        "by-a-killed-monitor": restarted(agent_killed(99, "monitor")),
+        "cut-off": without(troubles=(cut(100, 130),)),
+        "fenced-for-a-killed-stop": without(troubles=(agent_killed(99, "stop"),)),
+        "killed-and-failed": failed("monitor_10000", 100, agent_killed(99, "monitor")),
+        "start-hindered": failed("start_0", 103, MOVE, api(95, 110), base=moved(MOVE)),
+        "failed-when-thawed": failed("monitor_10000", 100, freeze(90, 99)),
+        "soon-put-right": shown({100: ("n2",), 119: ("n1",)}),
+        "nowhere-for-a-moment": shown({290: ()}),
+        "could-not-be-put-right": shown({100: ("n2",), 150: ("n1",)}, api(99, 140)),
+    },
+    ("one owner",): {
+        "held-by-two": also_held(100, 101),
+        "overlap-in-a-move": history(("n1", -10, 100), ("n2", 99.9, LENGTH_S), troubles=(MOVE,)),
+    },
+    ("answered by owner",): {
+        "two-answer": answered(FAILED_OVER, (100, None), (115, "n2"), (150, "n1"), (151, "n2")),
+        "old-node-goes-on": answered(moved(MOVE), (102, "n2")),
+    },
+    ("clients served",): {
+        "outage-of-nothing": silent(100, 102),
+        "outage-of-the-api": silent(100, 102, api(90, 120)),
+        "outage-of-imds": silent(100, 102, on_node(schedule.IMDS, "n1", 90, 120, kind="hang")),
+        "outage-of-credentials": silent(100, 102, on_node(schedule.ROTATE, "n1", 99, 99)),
+        "outage-of-the-clock": silent(100, 102, SKEWED_N1),
+        "frozen-afterwards": silent(100, 102, freeze(104, 105.5)),
+        "n2-frozen": silent(100, 102, freeze(100, 101.5, "n2")),
+        "answers-long-after-its-start": answered(FAILED_OVER, (100, None), (136, "n2")),
+    },
+    ("failover explained",): {
+        "moved-by-a-short-freeze": moved(freeze(99, 100)),
+        "monitor-killed": moved(agent_killed(99, "monitor")),
+    },
+    ("failover explained", "clients served"): {
+        "too-slow": fell(153),
+        "hindered-too-slow": fell(205, api(90, 130)),
+        "api-back": fell(LENGTH_S - 1, api(90, 130)),
+        "only-the-dead-hindered": fell(190, api(90, 130, node="n1")),
+        "hindered-later": fell(190, api(182, 186)),
+        "moved-by-itself": moved(),
+        "moved-by-the-api": moved(api(90, 130)),
+        "moved-to-the-frozen": moved(freeze(90, 130, "n2")),
+        "the-other-on-standby": moved(replace(STANDBY, nodes=("n2",), target="n2")),
+    },
+    ("restart explained", "clients served"): {
+        "restarted": restarted(),
+        "by-the-api": restarted(api(90, 130)),
+        "by-another-monitor": restarted(replace(agent_killed(99, "monitor"), target="other")),
+    },
+    ("fenced first",): {
+        "never-fenced": without(verdicts=()),
+        "fenced-later": without(verdicts=(fenced(120),)),
+    },
+    ("fenced first", "fencing explained"): {
+        "the-other-fenced": without(verdicts=(fenced(112, "n2"),)),
+    },
+    ("fencing explained",): {
+        "fenced-twice": without(verdicts=(FENCED_N1, fenced(125))),
+        "both-fenced": without(troubles=(cut(100, 130),), verdicts=(FENCED_N1, fenced(113, "n2"))),
+        "fenced-for-a-short-freeze": fenced_in_vain(freeze(100, 101.5)),
+        "fenced-for-the-api": fenced_in_vain(api(90, 130)),
+    },
+    ("fencing explained", "failover explained", "clients served"): {
+        "fenced-by-itself": without(troubles=()),
+    },
+    ("fail-count explained",): {
+        "monitor-failed": failed("monitor_10000", 100),
+        "failed-by-api": failed("monitor_10000", 100, api(90, 130)),
+        "start-failed": failed("start_0", 103, MOVE, base=moved(MOVE)),
+        "failed-when-the-other-thawed": failed("monitor_10000", 100, freeze(90, 99, "n2")),
+    },
+    ("owner in AWS",): {
+        "led-elsewhere": shown({100: ("n2",), 125: ("n1",)}),
+        "astray-in-turns": shown({100: ("n1", "n2"), 112: ("n2",), 124: ("n1",)}),
+    },
+    ("recovered",): {"broken": replace(CALM, broken=(100.0,))},
+    ("all agree",): {
+        "not-running": changed(CALM, end=FinalOwners(None, (), (None,))),
+        "aws-disagrees": changed(CALM, end=FinalOwners("n1", ("n2",), ("n1",))),
+        "some-unanswered": changed(CALM, end=FinalOwners("n1", ("n1",), ("n1", None))),
+    },
+    ("nothing left",): {"something-left": replace(CALM, left=("a file",))},
+}
 
 
 @pytest.mark.parametrize(
     ("run", "invariants"),
     [
-        pytest.param(CALM, set(), id="calm"),
-        pytest.param(FAILED_OVER, set(), id="killed"),
-        # one owner
-        pytest.param(also_held(100, 101), {"one owner"}, id="held-by-two"),
-        pytest.param(
-            history(("n1", -10.0, 100.0), ("n2", 99.9, LENGTH_S), troubles=(MOVE,)),
-            {"one owner"},
-            id="overlap-in-a-move",
-        ),
-        pytest.param(moved(MOVE), set(), id="moved"),
-        # answered by owner
-        pytest.param(
-            answered(
-                AnswerPeriod(115, 150, "n2"),
-                AnswerPeriod(150, 151, "n1"),
-                AnswerPeriod(151, 300, "n2"),
-            ),
-            {"answered by owner"},
-            id="two-answer",
-        ),
-        pytest.param(
-            changed(
-                moved(MOVE), answers=(AnswerPeriod(0, 102, "n1"), AnswerPeriod(102, 300, "n2"))
-            ),
-            {"answered by owner"},
-            id="old-node-goes-on",
-        ),
-        pytest.param(
-            changed(
-                moved(MOVE), answers=(AnswerPeriod(0, 100.4, "n1"), AnswerPeriod(100.4, 300, "n2"))
-            ),
-            set(),
-            id="record-is-late",
-        ),
-        # clients served
-        pytest.param(silent(100, 102), {"clients served"}, id="outage-of-nothing"),
-        pytest.param(silent(100, 100.9), set(), id="blip"),
-        pytest.param(silent(100, 102, api(90, 120)), {"clients served"}, id="outage-of-the-api"),
-        pytest.param(
-            silent(100, 102, PlayedEvent(schedule.IMDS, "n1", ("n1",), {"kind": "hang"}, 90, 120)),
-            {"clients served"},
-            id="outage-of-imds",
-        ),
-        pytest.param(
-            silent(100, 102, PlayedEvent(schedule.ROTATE, "n1", ("n1",), {}, 99, 99)),
-            {"clients served"},
-            id="outage-of-credentials",
-        ),
-        pytest.param(
-            silent(
-                100, 102, PlayedEvent(schedule.CLOCK, "n1", ("n1",), {"seconds": 7200}, 99, 120)
-            ),
-            {"clients served"},
-            id="outage-of-the-clock",
-        ),
-        pytest.param(silent(100, 102, freeze(100, 101.5)), set(), id="frozen"),
-        pytest.param(
-            silent(100, 102, freeze(104, 105.5)), {"clients served"}, id="frozen-afterwards"
-        ),
-        pytest.param(
-            silent(100, 102, freeze(100, 101.5, "n2")), {"clients served"}, id="n2-frozen"
-        ),
-        pytest.param(fell(151), set(), id="slow-failover"),
-        pytest.param(fell(153), {"clients served", "failover explained"}, id="too-slow"),
-        pytest.param(fell(190, api(90, 130)), set(), id="hindered"),
-        pytest.param(
-            fell(205, api(90, 130)),
-            {"clients served", "failover explained"},
-            id="hindered-too-slow",
-        ),
-        pytest.param(
-            changed(
-                FAILED_OVER,
-                answers=(
-                    AnswerPeriod(0, 100, "n1"),
-                    AnswerPeriod(100, 134, None),
-                    AnswerPeriod(134, 300, "n2"),
-                ),
-            ),
-            set(),
-            id="answers-soon-after-its-start",
-        ),
-        pytest.param(
-            changed(
-                FAILED_OVER,
-                answers=(
-                    AnswerPeriod(0, 100, "n1"),
-                    AnswerPeriod(100, 136, None),
-                    AnswerPeriod(136, 300, "n2"),
-                ),
-            ),
-            {"clients served"},
-            id="answers-long-after-its-start",
-        ),
-        pytest.param(
-            fell(300 - 1, api(90, 130)), {"clients served", "failover explained"}, id="api-back"
-        ),
-        pytest.param(
-            fell(190, api(90, 130, node="n1")),
-            {"clients served", "failover explained"},
-            id="only-the-dead-hindered",
-        ),
-        pytest.param(
-            fell(190, api(182, 186)), {"clients served", "failover explained"}, id="hindered-later"
-        ),
-        # failover explained
-        pytest.param(moved(), {"failover explained", "clients served"}, id="moved-by-itself"),
-        pytest.param(
-            moved(api(90, 130)), {"failover explained", "clients served"}, id="moved-by-the-api"
-        ),
-        pytest.param(
-            moved(freeze(90, 130, "n2")),
-            {"failover explained", "clients served"},
-            id="moved-to-the-frozen",
-        ),
-        pytest.param(moved(freeze(99, 100)), {"failover explained"}, id="moved-by-a-short-freeze"),
-        pytest.param(moved(STANDBY), set(), id="standby"),
-        pytest.param(
-            moved(dataclasses.replace(STANDBY, nodes=("n2",), target="n2")),
-            {"failover explained", "clients served"},
-            id="the-other-on-standby",
-        ),
-        pytest.param(moved(agent_killed(99, "start")), set(), id="start-killed"),
-        pytest.param(
-            moved(agent_killed(99, "monitor")), {"failover explained"}, id="monitor-killed"
-        ),
-        pytest.param(
-            moved(agent_killed(99, "monitor"), api(95, 140)), set(), id="monitor-killed-no-api"
-        ),
-        # fenced first
-        pytest.param(without(verdicts=()), {"fenced first"}, id="never-fenced"),
-        pytest.param(
-            without(verdicts=(NodeEvent(120.0, "fenced", "n1"),)),
-            {"fenced first"},
-            id="fenced-later",
-        ),
-        pytest.param(
-            without(verdicts=(NodeEvent(112.0, "fenced", "n2"),)),
-            {"fenced first", "fencing explained"},
-            id="the-other-fenced",
-        ),
-        # restart explained
-        pytest.param(restarted(), {"restart explained", "clients served"}, id="restarted"),
-        pytest.param(
-            restarted(api(90, 130)), {"restart explained", "clients served"}, id="by-the-api"
-        ),
-        pytest.param(restarted(agent_killed(99, "monitor")), set(), id="by-a-killed-monitor"),
-        pytest.param(
-            restarted(dataclasses.replace(agent_killed(99, "monitor"), target="other")),
-            {"restart explained", "clients served"},
-            id="by-another-monitor",
-        ),
-        # fencing explained
-        pytest.param(
-            without(troubles=()),
-            {"fencing explained", "failover explained", "clients served"},
-            id="fenced-by-itself",
-        ),
-        pytest.param(
-            without(verdicts=(FENCED_N1, NodeEvent(125.0, "fenced", "n1"))),
-            {"fencing explained"},
-            id="fenced-twice",
-        ),
-        pytest.param(
-            without(
-                troubles=(cut(100, 130),), verdicts=(FENCED_N1, NodeEvent(113.0, "fenced", "n2"))
-            ),
-            {"fencing explained"},
-            id="both-fenced",
-        ),
-        pytest.param(without(troubles=(cut(100, 130),)), set(), id="cut-off"),
-        pytest.param(
-            _with_stops(
-                dataclasses.replace(
-                    CALM, troubles=(freeze(100, 101.5),), verdicts=(NodeEvent(103, "fenced", "n1"),)
-                )
-            ),
-            {"fencing explained"},
-            id="fenced-for-a-short-freeze",
-        ),
-        pytest.param(
-            _with_stops(
-                dataclasses.replace(
-                    CALM, troubles=(api(90, 130),), verdicts=(NodeEvent(103, "fenced", "n1"),)
-                )
-            ),
-            {"fencing explained"},
-            id="fenced-for-the-api",
-        ),
-        pytest.param(
-            without(troubles=(agent_killed(99, "stop"),)), set(), id="fenced-for-a-killed-stop"
-        ),
-        # fail-count explained
-        pytest.param(failed("monitor_10000", 100), {"fail-count explained"}, id="monitor-failed"),
-        pytest.param(
-            failed("monitor_10000", 100, api(90, 130)), {"fail-count explained"}, id="failed-by-api"
-        ),
-        pytest.param(
-            failed("monitor_10000", 100, agent_killed(99, "monitor")), set(), id="killed-and-failed"
-        ),
-        pytest.param(
-            failed("start_0", 103, MOVE, base=moved(MOVE)),
-            {"fail-count explained"},
-            id="start-failed",
-        ),
-        pytest.param(
-            failed("start_0", 103, MOVE, api(95, 110), base=moved(MOVE)), set(), id="start-hindered"
-        ),
-        pytest.param(failed("monitor_10000", 100, freeze(90, 99)), set(), id="failed-when-thawed"),
-        pytest.param(
-            failed("monitor_10000", 100, freeze(90, 99, "n2")),
-            {"fail-count explained"},
-            id="failed-when-the-other-thawed",
-        ),
-        # owner in AWS
-        pytest.param(
-            shown(AwsOwners(100, ("n2",)), AwsOwners(125, ("n1",))),
-            {"owner in AWS"},
-            id="led-elsewhere",
-        ),
-        pytest.param(
-            shown(AwsOwners(100, ("n2",)), AwsOwners(119, ("n1",))), set(), id="soon-put-right"
-        ),
-        pytest.param(
-            shown(AwsOwners(100, ("n1", "n2")), AwsOwners(112, ("n2",)), AwsOwners(124, ("n1",))),
-            {"owner in AWS"},
-            id="astray-in-turns",
-        ),
-        pytest.param(shown(AwsOwners(290, ())), set(), id="nowhere-for-a-moment"),
-        pytest.param(
-            shown(AwsOwners(100, ("n2",)), AwsOwners(150, ("n1",)), troubles=(api(99, 140),)),
-            set(),
-            id="could-not-be-put-right",
-        ),
-        # recovered
-        pytest.param(dataclasses.replace(CALM, broken=(100.0,)), {"recovered"}, id="broken"),
-        # all agree
-        pytest.param(
-            changed(CALM, end=FinalOwners(None, (), (None,))), {"all agree"}, id="not-running"
-        ),
-        pytest.param(
-            changed(CALM, end=FinalOwners("n1", ("n2",), ("n1",))),
-            {"all agree"},
-            id="aws-disagrees",
-        ),
-        pytest.param(
-            changed(CALM, end=FinalOwners("n1", ("n1",), ("n1", None))),
-            {"all agree"},
-            id="some-unanswered",
-        ),
-        # nothing left
-        pytest.param(
-            dataclasses.replace(CALM, left=("a file",)), {"nothing left"}, id="something-left"
-        ),
+        pytest.param(run, set(invariants), id=name)
+        for invariants, runs in HISTORIES.items()
+        for name, run in runs.items()
     ],
 )
 def test_each_history_violates_the_expected_rules(run: History, invariants: set[str]) -> None:
-    """Each history violates exactly the given rules."""
     assert broken(run) == invariants, judge.violations(run)
 
 
 def test_killed_stop_causes_fencing() -> None:
     """After a killed stop the node is fenced, and all its groups move."""
-    stop = dataclasses.replace(agent_killed(100, "stop"), target="other")
+    stop = replace(agent_killed(100, "stop"), target="other")
     assert broken(without(troubles=(stop,))) == set()
-    elsewhere = dataclasses.replace(stop, nodes=("n2",))
+    elsewhere = replace(stop, nodes=("n2",))
     assert {"fencing explained", "failover explained"} <= broken(without(troubles=(elsewhere,)))
-    start = dataclasses.replace(agent_killed(100, "start"), target="other")
+    start = replace(agent_killed(100, "start"), target="other")
     assert {"fencing explained", "failover explained"} <= broken(without(troubles=(start,)))
 
 
 def test_fencing_needs_a_stopped_instance() -> None:
     """Fencing succeeded without an answer of EC2, or with that of an earlier fencing."""
-    assert broken(dataclasses.replace(FAILED_OVER, stopped=())) == {"fenced when stopped"}
+    assert broken(replace(FAILED_OVER, stopped=())) == {"fenced when stopped"}
     earlier = (NodeEvent(50.0, "fenced", "n1"), FENCED_N1)
     before = (NodeEvent(49.0, "stopped", "n1"),)
-    run = dataclasses.replace(FAILED_OVER, verdicts=earlier, stopped=before)
+    run = replace(FAILED_OVER, verdicts=earlier, stopped=before)
     assert "fenced when stopped" in broken(run)
 
 
 def test_cut_of_four() -> None:
     """Of four nodes the one that is cut off is fenced, of two either of them."""
-    run = without(troubles=(dataclasses.replace(cut(100, 130), nodes=("n2",), target="n2"),))
+    run = without(troubles=(replace(cut(100, 130), nodes=("n2",), target="n2"),))
     assert broken(run) == set()
-    of_four = dataclasses.replace(run, nodes=("n1", "n2", "n3", "n4"))
+    of_four = replace(run, nodes=("n1", "n2", "n3", "n4"))
     assert broken(of_four) == {"fencing explained", "failover explained", "clients served"}
 
 
@@ -473,77 +317,60 @@ def test_failed_start_is_retried() -> None:
     """After failed starts the cluster retries when failure-timeout has passed."""
     failure = Failure(135.0, "start_0", VIP, "n2", "error")
     assert broken(fell(200)) == {"clients served", "failover explained"}
-    run = dataclasses.replace(fell(200), failures=(failure,))
+    run = replace(fell(200), failures=(failure,))
     assert broken(run) == {"fail-count explained"}
 
 
 def bound(event: PlayedEvent, *delaying_events: PlayedEvent, **more: Any) -> float:
-    """Return how long an event explains an outage, with additional events. The group may run on two
-    of three nodes.
-    """
+    """Return how long an event explains an outage of a group that may run on two of three nodes."""
     run = history(("n1", -10.0, LENGTH_S), troubles=(event, *delaying_events), **more)
-    run = dataclasses.replace(run, nodes=("n1", "n2", "n3"))
-    until = judge.deadline(run, event, "outage", LENGTH_S, run.groups[0])
-    return until - event.began
+    run = replace(run, nodes=tuple(REGIONS))
+    return judge.deadline(run, event, "outage", LENGTH_S, run.groups[0]) - event.began
 
 
-IMDS_N1, IMDS_N2, IMDS_N3 = (
-    on_node(schedule.IMDS, node, 90, 130, kind="refuse") for node in ("n1", "n2", "n3")
-)
+REGIONS = {"n1": "tokyo", "n2": "tokyo", "n3": "osaka"}
+IMDS_N1, IMDS_N2, IMDS_N3 = (on_node(schedule.IMDS, n, 90, 130, kind="refuse") for n in REGIONS)
 SKEWED_N2 = on_node(schedule.CLOCK, "n2", 90, 130, seconds=7200)
+TOKYO_API = PlayedEvent(schedule.REGION, "tokyo", (), {"api": True, "network": False}, 90, 130)
 OTHER_REGION = PlayedEvent(schedule.API, "ec2", (), {"kind": "refuse", "region": "osaka"}, 90, 130)
+# An event, and an outage of a service that its fencing or start does not need, or needs.
+UNRELATED = {
+    "service-that-nobody-asks": (KILL_N1, route53(90, 130)),
+    "on-the-lost-node": (KILL_N1, IMDS_N1),
+    "clock-of-one-that-may-fence": (KILL_N1, SKEWED_N2),
+    "credentials": (KILL_N1, on_node(schedule.ROTATE, "n2", 99, 99, expire_old=True)),
+    "long-over": (KILL_N1, on_node(schedule.IMDS, "n2", 20, 60, kind="hang")),
+    "too-late": (KILL_N1, api(165, 180)),
+    "move-and-another-service": (MOVE, route53(90, 130)),
+    "move-and-a-clock": (MOVE, SKEWED_N2),
+    "move-and-another-node": (MOVE, IMDS_N3),
+    "move-and-another-region": (MOVE, OTHER_REGION),
+}
+NEEDED = {
+    "api": (KILL_N1, api(90, 130)),
+    "api-of-the-survivor": (KILL_N1, api(90, 130, node="n2")),
+    "imds": (KILL_N1, IMDS_N2),
+    "imds-of-one-that-may-fence": (KILL_N1, IMDS_N3),
+    "dns": (KILL_N1, on_node(schedule.DNS, "n2", 90, 130, kind="hang")),
+    "cut-from-aws": (KILL_N1, on_node(schedule.CUT, "n2", 90, 130, aws=True)),
+    "region": (KILL_N1, TOKYO_API),
+    "fence-devices-of-another-region": (KILL_N1, OTHER_REGION),
+    "hangs-beyond-its-end": (KILL_N1, api(50, 95, kind="hang")),
+    "move-and-its-service": (MOVE, api(90, 130)),
+    "move-and-its-node": (MOVE, IMDS_N2),
+}
 
 
-@pytest.mark.parametrize(
-    ("event", "other"),
-    [
-        pytest.param(KILL_N1, route53(90, 130), id="service-that-nobody-asks"),
-        pytest.param(KILL_N1, IMDS_N1, id="on-the-lost-node"),
-        pytest.param(KILL_N1, SKEWED_N2, id="clock-of-one-that-may-fence"),
-        pytest.param(
-            KILL_N1, on_node(schedule.ROTATE, "n2", 99, 99, expire_old=True), id="credentials"
-        ),
-        pytest.param(KILL_N1, on_node(schedule.IMDS, "n2", 20, 60, kind="hang"), id="long-over"),
-        pytest.param(KILL_N1, api(165, 180), id="too-late"),
-        pytest.param(MOVE, route53(90, 130), id="move-and-another-service"),
-        pytest.param(MOVE, SKEWED_N2, id="move-and-a-clock"),
-        pytest.param(MOVE, IMDS_N3, id="move-and-another-node"),
-        pytest.param(MOVE, OTHER_REGION, id="move-and-another-region"),
-    ],
-)
-def test_unrelated_outage_does_not_extend_the_limit(event: PlayedEvent, other: PlayedEvent) -> None:
-    """Outages of services that neither fencing nor the start needs do not extend the limit."""
-    regions = {"n1": "tokyo", "n2": "tokyo", "n3": "osaka"}
-    assert bound(event, other, regions=regions) == bound(event, regions=regions)
+@pytest.mark.parametrize("case", UNRELATED)
+def test_unrelated_outage_does_not_extend_the_limit(case: str) -> None:
+    event, other = UNRELATED[case]
+    assert bound(event, other, regions=REGIONS) == bound(event, regions=REGIONS)
 
 
-@pytest.mark.parametrize(
-    ("event", "other"),
-    [
-        pytest.param(KILL_N1, api(90, 130), id="api"),
-        pytest.param(KILL_N1, api(90, 130, node="n2"), id="api-of-the-survivor"),
-        pytest.param(KILL_N1, IMDS_N2, id="imds"),
-        pytest.param(KILL_N1, IMDS_N3, id="imds-of-one-that-may-fence"),
-        pytest.param(KILL_N1, on_node(schedule.DNS, "n2", 90, 130, kind="hang"), id="dns"),
-        pytest.param(KILL_N1, on_node(schedule.CUT, "n2", 90, 130, aws=True), id="cut-from-aws"),
-        pytest.param(
-            KILL_N1,
-            PlayedEvent(schedule.REGION, "tokyo", (), {"api": True, "network": False}, 90, 130),
-            id="region",
-        ),
-        pytest.param(KILL_N1, OTHER_REGION, id="fence-devices-of-another-region"),
-        pytest.param(KILL_N1, api(50, 95, kind="hang"), id="hangs-beyond-its-end"),
-        pytest.param(MOVE, api(90, 130), id="move-and-its-service"),
-        pytest.param(MOVE, IMDS_N2, id="move-and-its-node"),
-    ],
-)
-def test_outage_of_a_needed_service_extends_the_limit(
-    event: PlayedEvent, other: PlayedEvent
-) -> None:
-    """Each of these events extends the limit, but not indefinitely."""
-    regions = {"n1": "tokyo", "n2": "tokyo", "n3": "osaka"}
-    longer = bound(event, other, regions=regions)
-    assert bound(event, regions=regions) < longer <= MAX_RECOVERY_S
+@pytest.mark.parametrize("case", NEEDED)
+def test_outage_of_a_needed_service_extends_the_limit(case: str) -> None:
+    event, other = NEEDED[case]
+    assert bound(event, regions=REGIONS) < bound(event, other, regions=REGIONS) <= MAX_RECOVERY_S
 
 
 def test_simultaneous_delays_count_once() -> None:
@@ -566,16 +393,12 @@ def test_outage_on_a_returned_node_extends_the_limit() -> None:
 
 
 def test_other_groups_of_a_lost_node_extend_the_limit() -> None:
-    """Pacemaker starts the groups of a lost node one after the other, but a moved group has no such
-    delay.
-    """
+    """Pacemaker starts a lost node's groups one after the other; a moved group does not wait."""
     run = history(("n1", -10.0, LENGTH_S), troubles=(KILL_N1, MOVE, route53(90, 130)))
     (group,) = run.groups
     held = dict.fromkeys(("mail", "route53-record"), group.holdings[VIP])
-    other = dataclasses.replace(
-        group, name="mail", resources=("mail", "route53-record"), holdings=held
-    )
-    both = dataclasses.replace(run, groups=(group, other))
+    other = replace(group, name="mail", resources=tuple(held), holdings=held)
+    both = replace(run, groups=(group, other))
     for event, longer in ((KILL_N1, True), (MOVE, False)):
         alone, together = (
             judge.deadline(each, event, "outage", LENGTH_S, group) for each in (run, both)
@@ -590,21 +413,17 @@ def test_one_event_moves_a_group_once() -> None:
     assert broken(twice) == {"failover explained"}
     (wrong,) = judge.violations(twice)
     assert "web moved from n2 to n1; move web (n1) already explains another one" in str(wrong)
-    back = dataclasses.replace(MOVE, nodes=("n2",), began=109.0)
+    back = replace(MOVE, nodes=("n2",), began=109.0)
     assert broken(history(*tenures, troubles=(MOVE, back))) == set()
-    assert broken(history(*tenures, troubles=(MOVE, agent_killed(104, "start", "n2")))) == set()
     killed = agent_killed(104, "start", "n2")
+    assert broken(history(*tenures, troubles=(MOVE, killed))) == set()
     failure = Failure(104.0, "start_0", VIP, "n2", "error")
-    moves = judge.failovers(
-        history(*tenures, troubles=(MOVE, killed), failures=(failure,), stops=True)
-    )
+    moves = judge.failovers(history(*tenures, troubles=(MOVE, killed), failures=(failure,)))
     assert [move.cause for move in moves] == [MOVE, killed]
 
 
 def test_failed_start_allows_another_move() -> None:
-    """After a delayed and failed start the next one is on another node, and the fail-count is
-    explained.
-    """
+    """After a delayed start has failed, the next one is on another node."""
     tenures = ("n1", -10.0, 100.0), ("n2", 103.0, 110.0), ("n1", 112.0, LENGTH_S)
     failure = Failure(109.0, "start_0", VIP, "n2", "error")
     run = history(*tenures, troubles=(MOVE, api(95, 108)), failures=(failure,))
@@ -628,17 +447,17 @@ def test_one_event_explains_a_failure_once() -> None:
     killed = agent_killed(99, "monitor")
     one = Failure(100.0, "monitor_10000", VIP, "n1", "error")
     other = Failure(101.0, "monitor_67000", VIP, "n1", "error")
-    run = dataclasses.replace(CALM, troubles=(killed,), failures=(one, other))
+    run = replace(CALM, troubles=(killed,), failures=(one, other))
     assert broken(run) == {"fail-count explained"}
-    frozen = dataclasses.replace(run, troubles=(freeze(90, 99),))
+    frozen = replace(run, troubles=(freeze(90, 99),))
     assert broken(frozen) == set()
-    again = dataclasses.replace(one, t=110.0)
-    assert broken(dataclasses.replace(frozen, failures=(one, again))) == {"fail-count explained"}
+    again = replace(one, t=110.0)
+    assert broken(replace(frozen, failures=(one, again))) == {"fail-count explained"}
 
 
 def test_each_event_explains_one_fencing() -> None:
     """Each of two events explains one fencing, even if the later one could explain both."""
-    kills = KILL_N1, dataclasses.replace(KILL_N1, began=102.0, ended=102.0)
+    kills = KILL_N1, replace(KILL_N1, began=102.0, ended=102.0)
     fencings = NodeEvent(112.0, "fenced", "n1"), NodeEvent(141.0, "fenced", "n1")
     assert broken(without(troubles=kills, verdicts=fencings)) == set()
     assert broken(without(troubles=kills[1:], verdicts=fencings)) == {"fencing explained"}
@@ -675,21 +494,21 @@ def test_longest_outages_are_printed(tmp_path: Path) -> None:
 
 def test_kill_events_without_effect_are_counted_separately(tmp_path: Path) -> None:
     """They are not counted as events, and are shown separately."""
-    missed = dataclasses.replace(agent_killed(99, "monitor"), nodes=())
-    run = dataclasses.replace(FAILED_OVER, missed=(missed,))
+    missed = replace(agent_killed(99, "monitor"), nodes=())
+    run = replace(FAILED_OVER, missed=(missed,))
     assert figures([run]) == "1 events, 1 failovers, 0 violations (1 more found no agent to kill)"
     assert figures([FAILED_OVER]) == "1 events, 1 failovers, 0 violations"
     report.write(tmp_path / "report.html", run)
     page = (tmp_path / "report.html").read_text()
     assert "Not counted, because there was no agent to kill: kill-agent elastic-ip" in page
     # An event that killed nothing explains nothing.
-    assert broken(dataclasses.replace(restarted(), missed=(missed,))) == broken(restarted())
+    assert broken(replace(restarted(), missed=(missed,))) == broken(restarted())
 
 
 def test_json(tmp_path: Path) -> None:
     """A saved and loaded history is unchanged."""
     file = tmp_path / "history.json"
-    missed = dataclasses.replace(agent_killed(99, "monitor"), nodes=())
-    run = dataclasses.replace(FAILED_OVER, missed=(missed,), regions={"n1": "tokyo"})
+    missed = replace(agent_killed(99, "monitor"), nodes=())
+    run = replace(FAILED_OVER, missed=(missed,), regions={"n1": "tokyo"})
     run.save(file)
     assert History.load(file) == run

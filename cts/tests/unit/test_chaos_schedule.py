@@ -1,7 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Schedules are reproducible, contain all kinds of events, and never exceed what a cluster can
-survive.
-"""
+"""Schedules are reproducible, have all kinds of events, and a cluster can survive them."""
 
 import itertools
 from collections.abc import Iterator
@@ -12,21 +10,19 @@ from chaos.schedule import AWS_SKEW_S, Event, Targets
 
 TOKYO, OSAKA = "ap-northeast-1", "ap-northeast-3"
 AGENTS = {"vip": "route-table-vip", "record": "route53-record", "probe": "nlb-health-probe"}
-TWO = Targets(
-    {"n1": TOKYO, "n2": TOKYO},
-    ("client",),
-    {"db": ("n1", "n2"), "web": ("n1", "n2")},
-    AGENTS,
-)
+TWO = Targets({"n1": TOKYO, "n2": TOKYO}, {"db": ("n1", "n2"), "web": ("n1", "n2")}, AGENTS)
 FOUR = Targets(
     {"n1": TOKYO, "n2": OSAKA, "n3": TOKYO, "n4": OSAKA},
-    ("tokyo", "osaka"),
     {"db": ("n1", "n3"), "far": ("n1", "n2", "n3", "n4"), "web": ("n2", "n4")},
     AGENTS,
 )
-TARGETS = [pytest.param(TWO, id="two"), pytest.param(FOUR, id="four")]
 SEEDS = range(40)
 MINUTES = 20
+
+
+@pytest.fixture(params=[TWO, FOUR], ids=["two", "four"])
+def targets(request: pytest.FixtureRequest) -> Targets:
+    return request.param
 
 
 def schedules(targets: Targets, minutes: float = MINUTES) -> Iterator[list[Event]]:
@@ -34,7 +30,6 @@ def schedules(targets: Targets, minutes: float = MINUTES) -> Iterator[list[Event
     return (schedule.make(seed, minutes, targets) for seed in SEEDS)
 
 
-@pytest.mark.parametrize("targets", TARGETS)
 def test_seed_reproduces_its_schedule(targets: Targets) -> None:
     """Each seed has its own schedule, and always the same."""
     printed = [schedule.text(events) for events in schedules(targets)]
@@ -42,11 +37,8 @@ def test_seed_reproduces_its_schedule(targets: Targets) -> None:
     assert len(set(printed)) == len(printed)
 
 
-@pytest.mark.parametrize("targets", TARGETS)
 def test_long_runs_have_everything(targets: Targets) -> None:
-    """Twenty minutes have at least forty events, and three such runs have all kinds that are
-    possible.
-    """
+    """Twenty minutes have at least forty events, and three such runs have all possible kinds."""
     wanted = set(schedule.KINDS)
     if len(targets.regions) == 1:
         wanted.remove(schedule.REGION)
@@ -59,7 +51,6 @@ def test_long_runs_have_everything(targets: Targets) -> None:
         assert sum(event.disruptive and event.kind in schedule.NODE_KINDS for event in events) >= 6
 
 
-@pytest.mark.parametrize("targets", TARGETS)
 @pytest.mark.parametrize("minutes", [3, 5, MINUTES])
 def test_no_events_at_the_end(targets: Targets, minutes: float) -> None:
     """A run has events from its start, even a short one, and none in its last seconds."""
@@ -70,7 +61,6 @@ def test_no_events_at_the_end(targets: Targets, minutes: float) -> None:
         assert max(event.ends for event in events) <= minutes * 60 - schedule.QUIET_S
 
 
-@pytest.mark.parametrize("targets", TARGETS)
 def test_one_node_event_at_a_time(targets: Targets) -> None:
     """Between two disruptive events the cluster has time to recover."""
     for events in schedules(targets):
@@ -81,7 +71,6 @@ def test_one_node_event_at_a_time(targets: Targets) -> None:
                 assert next_one.t >= one.t + 60
 
 
-@pytest.mark.parametrize("targets", TARGETS)
 def test_outages_of_the_api_have_pauses(targets: Targets) -> None:
     """Outages are short and have pauses, so that fencing succeeds before Pacemaker gives up."""
     for events in schedules(targets):
@@ -95,11 +84,8 @@ def test_outages_of_the_api_have_pauses(targets: Targets) -> None:
             assert next_one.t >= one.ends + 20
 
 
-@pytest.mark.parametrize("targets", TARGETS)
 def test_conflicting_events_do_not_overlap(targets: Targets) -> None:
-    """A node has one clock change and one outage of a kind at a time, and no start while calls are
-    denied.
-    """
+    """A node has one outage of a kind at a time, and no start while calls are denied."""
     for events in schedules(targets):
         outages = [event for event in events if event.kind in (schedule.IMDS, schedule.DNS)]
         clocks = [event for event in events if event.kind == schedule.CLOCK]
@@ -114,7 +100,6 @@ def test_conflicting_events_do_not_overlap(targets: Targets) -> None:
         assert all(event.disruptive for event in far_off)
 
 
-@pytest.mark.parametrize("targets", TARGETS)
 def test_targets_exist(targets: Targets) -> None:
     """Each event has an existing target."""
     nodes, groups = set(targets.nodes), set(targets.groups)
@@ -132,9 +117,7 @@ def test_targets_exist(targets: Targets) -> None:
 
 
 def test_agents_are_killed_at_all_stages() -> None:
-    """Some are killed before their first request, some during one, and some starts after a
-    write.
-    """
+    """Some are killed before their first request, some during one, some starts after a write."""
     after_ms = [
         event.params["after_ms"]
         for events in schedules(FOUR)
@@ -150,10 +133,10 @@ def test_agents_are_killed_at_all_stages() -> None:
 def test_a_group_needs_two_nodes() -> None:
     """Otherwise the loss of one node would end the service."""
     with pytest.raises(ValueError, match="group db needs at least two of the nodes"):
-        schedule.make(1, MINUTES, Targets(TWO.nodes, (), {"db": ("n1",)}, AGENTS))
+        schedule.make(1, MINUTES, Targets(TWO.nodes, {"db": ("n1",)}, AGENTS))
 
 
 def test_ambiguous_name_is_refused() -> None:
     """A target is either a node or a group."""
     with pytest.raises(ValueError, match="'n1' is the name of a group and of something else"):
-        schedule.make(1, MINUTES, Targets(TWO.nodes, (), {"n1": ("n1", "n2")}, AGENTS))
+        schedule.make(1, MINUTES, Targets(TWO.nodes, {"n1": ("n1", "n2")}, AGENTS))
