@@ -1,7 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Runs an agent on the nodes of a lab, in the way of Pacemaker's executor, and keeps the
-results.
-"""
+"""Runs an agent on the nodes of a lab as Pacemaker's executor does, and keeps the results."""
 
 import contextlib
 import os
@@ -141,9 +139,7 @@ class Outcome:
 
     @property
     def reason(self) -> str:
-        """The exit reason; asserts that there is exactly one, short enough for Pacemaker to
-        show.
-        """
+        """The exit reason; asserts that there is exactly one, and that Pacemaker can show it."""
         (reason,) = self.reasons
         assert len(reason.encode()) <= REASON_MAX, reason
         return reason
@@ -217,9 +213,7 @@ class Running:
         ]
 
     def takes(self, number: signal.Signals) -> bool:
-        """Return whether the agent has blocked a signal, which means that it handles the signal
-        itself.
-        """
+        """Return whether the agent has blocked a signal, in order to handle it itself."""
         pid = self.agent_pid()
         if pid is None:
             return False
@@ -263,9 +257,7 @@ class Running:
         return left
 
     def outcome(self) -> Outcome:
-        """Wait for the end. Asserts that it comes before the timeout and that no process is left
-        behind.
-        """
+        """Wait for the end; asserts that it comes before the timeout and leaves no process."""
         outcome = self.wait()
         assert not outcome.violations, f"{', '.join(outcome.violations)}: {outcome}"
         return outcome
@@ -315,7 +307,7 @@ class Runner:
         return self.end(self.begin(where, action, **more))
 
     def end(self, running: Running, *, check: bool = True) -> Outcome:
-        """Wait for the end of an action; with `judged` assert that it violated no rule."""
+        """Wait for the end of an action; with `check` assert that it violated no rule."""
         outcome = running.outcome() if check else running.wait()
         self._said += [outcome.stdout, outcome.stderr]
         return outcome
@@ -370,17 +362,13 @@ class Runner:
         return path.read_text() if path.exists() else ""
 
     def state_dir(self, where: str) -> Path:
-        """Return the directory of the agents' caches and markers on a node, as a path of this
-        host.
-        """
+        """Return the directory of the agents' state on a node, as a path of this host."""
         first = node.running(self.lab.files, where)
         assert first is not None, f"{where} is off"
         return PROC / str(first.pid) / "root" / RSCTMP.lstrip("/") / "ocf-aws"
 
     def empty_cache(self, where: str) -> None:
-        """Empty the caches of a node, except the markers of started resources, which are empty
-        files.
-        """
+        """Empty the caches of a node. The markers of started resources are empty, and stay."""
         self.learn_secrets(where)
         for entry in self.state_dir(where).glob("*"):
             if entry.is_file() and entry.stat().st_size > 0:
@@ -394,9 +382,7 @@ class Runner:
 
     @contextlib.contextmanager
     def state_mounted(self, where: str, options: str) -> Iterator[None]:
-        """Mount a file system with these options over the state directory of a node, for a with
-        statement.
-        """
+        """Mount a tmpfs with these options over a node's state directory, for a with statement."""
         self.lab.exec(where, "mkdir", "-p", RSCTMP)
         self.lab.exec(where, "mount", "-t", "tmpfs", "-o", options, "tmpfs", RSCTMP)
         try:

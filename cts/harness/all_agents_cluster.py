@@ -13,20 +13,13 @@ from collections.abc import Set as AbstractSet
 from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass
 from pathlib import Path
+from typing import Any
 
 from lab.handle import Lab
-from lab.topology import (
-    OWN_ADDRESSES,
-    PUBLIC_IP,
-    REGION,
-    SECONDARY,
-    VIP,
-    VIP6,
-    ZONE,
-)
+from lab.topology import OWN_ADDRESSES, PUBLIC_IP, REGION, SECONDARY, VIP, VIP6, ZONE
 
 from harness import owners, services
-from harness.agent_runner import BUILD
+from harness.clusters import logged_lab
 from harness.service_watch import Watch, WatchedGroup
 
 SCENARIO = "everything"
@@ -72,22 +65,12 @@ class AllAgentsCluster:
 
     @contextmanager
     def clients(self, directory: Path, timeout_s: float = TIMEOUT_S) -> Iterator[dict[str, Path]]:
-        """Run a client for each group for the duration of a with statement; yields their result
-        files.
-        """
+        """Run a client for each group, for a with statement; yields their result files."""
         records = {name: directory / f"{name}.jsonl" for name in self.groups}
         with ExitStack() as stack:
-            for name, record in records.items():
-                group = self.groups[name]
-                asked = self.lab.asking(
-                    group.url,
-                    record,
-                    where=group.client,
-                    resolve=group.resolve,
-                    interval_s=INTERVAL_S,
-                    timeout_s=timeout_s,
-                )
-                stack.enter_context(asked)
+            for name, group in self.groups.items():
+                client = group.client, group.resolve, INTERVAL_S, timeout_s
+                stack.enter_context(self.lab.asking(group.url, records[name], *client))
             yield records
 
     @contextmanager
@@ -247,24 +230,15 @@ def bring_up(
 
     Raises LabError if that fails. The lab's logs are kept in build/check/NAME.
     """
-    quorum_device = ARBITER if nodes > 2 else None
-    options = {
-        "nodes": nodes,
-        "scenario": SCENARIO,
-        "quorum_device": quorum_device,
-        "fence_agent": fence_agent,
-    }
+    options: dict[str, Any] = {"nodes": nodes, "agents": agents, "fence_agent": fence_agent}
+    options["quorum_device"] = ARBITER if nodes > 2 else None
     # With cross-zone load balancing any address of the balancer reaches the active node.
-    with Lab.running(name, agents=agents, clocks=True, cross_zone=True, **options) as lab:
-        try:
-            # The limits of outages are the same for all groups, so Route 53 is as fast as EC2.
-            lab.control.settings(insync_delay_s=0)
-            lab.exec("n1", "pcs", "cluster", "cib", _CIB)
-            retry = f"failure-timeout={FAILURE_TIMEOUT_S}s"
-            _pcs(lab, "resource", "defaults", "update", retry)
-            groups = {key: _create(lab, key, plan) for key, plan in _plans(lab).items()}
-            lab.exec("n1", "pcs", "cluster", "cib-push", _CIB)
-            lab.exec("n1", "crm_resource", "--wait", timeout_s=SETTLE_S)
-            yield AllAgentsCluster(lab, groups)
-        finally:
-            lab.collect(BUILD / "check" / name)
+    with logged_lab(name, scenario=SCENARIO, clocks=True, cross_zone=True, **options) as lab:
+        # The limits of outages are the same for all groups, so Route 53 is as fast as EC2.
+        lab.control.settings(insync_delay_s=0)
+        lab.exec("n1", "pcs", "cluster", "cib", _CIB)
+        _pcs(lab, "resource", "defaults", "update", f"failure-timeout={FAILURE_TIMEOUT_S}s")
+        groups = {key: _create(lab, key, plan) for key, plan in _plans(lab).items()}
+        lab.exec("n1", "pcs", "cluster", "cib-push", _CIB)
+        lab.exec("n1", "crm_resource", "--wait", timeout_s=SETTLE_S)
+        yield AllAgentsCluster(lab, groups)

@@ -57,9 +57,7 @@ class Ec2:
         return self.lab.state()["regions"][self.region]["route_tables"]
 
     def targets(self, destination: str = ROUTE) -> dict[str, str]:
-        """Return the target of the route in each route table that has it: {table's name:
-        target}.
-        """
+        """Return the target of the route by the name of each route table that has it."""
         return {
             table["name"]: route["target"]
             for table in self._tables()
@@ -85,10 +83,13 @@ class Ec2:
         verb = "Replace" if table in self.targets(destination) else "Create"
         self.change_route(verb, table, destination, eni)
 
+    def move_routes(self, to: str, destination: str = ROUTE) -> None:
+        """Lead the route to a machine in every table that has it."""
+        for table in self.targets(destination):
+            self.change_route("Replace", table, destination, self.eni(to))
+
     def addresses(self, where: str) -> dict[str, dict[str, Any]]:
-        """Return the addresses of a node: {address: the entry in the output of `ip`, with its
-        ifname}.
-        """
+        """Return the entries in the output of `ip` on a node by address, each with its ifname."""
         links = json.loads(self.lab.exec(where, "ip", "-j", "address").stdout)
         return {
             info["local"]: {**info, "ifname": link["ifname"]}

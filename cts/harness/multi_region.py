@@ -1,7 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Clusters over several regions, with the configurations of xml/scenarios and a client in each
-region.
-"""
+"""Clusters over several regions, configured from xml/scenarios, with a client in each region."""
 
 import itertools
 import xml.etree.ElementTree as ET
@@ -172,12 +170,8 @@ class AllClientsWatch(Watch):
 
     def started_in(self, region: str) -> list[str]:
         """Return the nodes of a region that have started the address since the test began."""
-        nodes = self.nodes_of(region)
-        return [
-            n
-            for action, what, n in self.operations
-            if (action, what) == ("start", ADDRESS) and n in nodes
-        ]
+        started = [node for *what, node in self.operations if what == ["start", ADDRESS]]
+        return [node for node in started if node in self.nodes_of(region)]
 
     def wait_active_in(self, region: str) -> str:
         """Wait until the cluster runs the service in a region; returns the node."""
@@ -200,30 +194,19 @@ class AllClientsWatch(Watch):
 
 
 @contextmanager
-def clients(
-    lab: Lab,
-    url: str,
-    directory: Path,
-    resolve: str | None = None,
-    timeout_s: float | None = None,
-) -> Iterator[dict[str, Path]]:
-    """Run clients in all regions for the duration of a with statement; yields their result
-    files.
-    """
+def clients(lab: Lab, url: str, directory: Path, **options: Any) -> Iterator[dict[str, Path]]:
+    """Run clients in all regions, with the options of Lab.asking(); yields their result files."""
     records = {client: directory / f"{client}.jsonl" for client in CLIENTS}
     with ExitStack() as stack:
         for client, record in records.items():
-            asked = lab.asking(url, record, where=client, resolve=resolve, timeout_s=timeout_s)
-            stack.enter_context(asked)
+            stack.enter_context(lab.asking(url, record, where=client, **options))
         yield records
 
 
 @contextmanager
-def asking(
-    lab: Lab, url: str, directory: Path, timeout_s: float | None = None
-) -> Iterator[AllClientsWatch]:
+def asking(lab: Lab, url: str, directory: Path, **options: Any) -> Iterator[AllClientsWatch]:
     """Run clients in all regions during a test, which begins when the service is stable."""
-    with clients(lab, url, directory, timeout_s=timeout_s) as records:
+    with clients(lab, url, directory, **options) as records:
         watch = AllClientsWatch(lab, records)
         watch.begin()
         yield watch
@@ -274,9 +257,7 @@ def wait_fencing_pending(lab: Lab, nodes: list[str]) -> None:
 
 
 def confirm_region_lost(watch: AllClientsWatch, region: str) -> None:
-    """Wait until a lost region has stopped the service and the cluster is stable, then confirm the
-    loss.
-    """
+    """Confirm the loss of a region, once it has stopped the service and the cluster is stable."""
     lost = watch.nodes_of(region)
     survivors = [name for name in watch.lab.topology.nodes if name not in lost]
     watch.wait_stopped(watch.answered_by[0])
@@ -286,8 +267,6 @@ def confirm_region_lost(watch: AllClientsWatch, region: str) -> None:
 
 
 def confirm_lost(lab: Lab, where: str, nodes: list[str]) -> None:
-    """Confirm to the cluster, on one of its nodes, that other nodes are off, as an operator
-    does.
-    """
+    """Confirm on one node of the cluster that other nodes are off, as an operator does."""
     for name in nodes:
         lab.exec(where, "pcs", "stonith", "confirm", name, "--force")

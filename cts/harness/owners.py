@@ -23,9 +23,7 @@ def of_routes(lab: Lab, ip: str) -> set[str]:
 
 
 def of_all_route_tables(lab: Lab, *destinations: str) -> set[str | None]:
-    """Return the owners by the route tables of all VPCs and transit gateways; None for one that
-    leads to no node.
-    """
+    """Return the owners by the tables of all VPCs and transit gateways; None stands for no node."""
     found = (lab.reaches(destination).values() for destination in destinations)
     return {way.node for ways in found for tables in ways for way in tables.values()}
 

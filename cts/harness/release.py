@@ -30,9 +30,7 @@ def make(tree: Path, *arguments: str) -> None:
 
 
 def build(commit: str = FIRST) -> Path:
-    """Build a release from its commit, once, and return its tree, whose directory build has the
-    agents.
-    """
+    """Build a release from its commit, once. Returns its tree; the agents are in build/ there."""
     tree = REPOSITORY / "build" / f"released-{commit[:8]}"
     done = tree / "done"
     if done.exists():

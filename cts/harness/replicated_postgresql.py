@@ -21,6 +21,7 @@ from lab.state import CLEAN_ENV, LabError, until
 from lab.topology import VIP
 
 from harness import multi_region
+from harness.clusters import logged_lab
 from harness.multi_region import SCENARIOS
 
 SCENARIO = "postgresql"
@@ -62,11 +63,9 @@ class Result:
 
 
 @contextlib.contextmanager
-def three_nodes(name: str, **options: Any) -> Iterator[Lab]:
-    """Run a lab with a node in each of three zones for the duration of a with statement. The options
-    are those of Lab.up().
-    """
-    with Lab.running(name, scenario="three-zones", nodes=3, **options) as lab:
+def three_zones(name: str, nodes: int = 3, **options: Any) -> Iterator[Lab]:
+    """Run a lab with each node in another zone, and with the options of logged_lab()."""
+    with logged_lab(name, scenario="three-zones", nodes=nodes, **options) as lab:
         # The first CIB of the lab has an older schema than that of a new cluster.
         lab.exec("n1", "pcs", "cluster", "cib-upgrade")
         yield lab

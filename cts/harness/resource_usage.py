@@ -50,9 +50,7 @@ def build(target: Path) -> Path:
 
 
 def with_resource_usage(source: Path, target: Path) -> Path:
-    """Copy the agents, so that a build cannot change them meanwhile, and add the measuring
-    program.
-    """
+    """Copy the agents, so that a build cannot change them, and add the measuring program."""
     shutil.copytree(source, target)
     build(target / Path(MEASURING_PROGRAM).name)
     return target

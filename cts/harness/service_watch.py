@@ -93,14 +93,8 @@ class Watch:
     def record_outage(self, agent: str, what: str, **more: Any) -> None:
         """Record the client's longest outage."""
         missed = [outage.seconds for outage in self.outages]
-        entry = {
-            "agent": agent,
-            "what": what,
-            "outage_s": max(missed, default=0.0),
-            "lost": len(self.lost),
-            "requests": len(self.requests),
-            **more,
-        }
+        entry = {"agent": agent, "what": what, "outage_s": max(missed, default=0.0)}
+        entry |= {"lost": len(self.lost), "requests": len(self.requests), **more}
         rounded = {k: round(v, 2) if isinstance(v, float) else v for k, v in entry.items()}
         OUTAGES.parent.mkdir(parents=True, exist_ok=True)
         with open(OUTAGES, "a") as file:
@@ -127,12 +121,8 @@ class Watch:
     def wait_online(self) -> None:
         """Wait until all nodes of the cluster are online."""
         everyone = set(self.lab.topology.cluster(self.cluster))
-        until(
-            lambda: self.lab.online(self.cluster) == everyone,
-            SETTLE_S,
-            "all nodes to be online",
-            0.2,
-        )
+        what = "all nodes to be online"
+        until(lambda: self.lab.online(self.cluster) == everyone, SETTLE_S, what, 0.2)
 
     def fail_count(self, resource: str) -> int:
         """Return the number of failures of a resource on all nodes."""
@@ -164,12 +154,13 @@ class Watch:
         ]
 
     @property
+    def changes(self) -> list[dict[str, Any]]:
+        """The changes of AWS's state since the test began."""
+        events = [event for event in self.lab.files.events() if event["kind"] == "aws"]
+        return [change for each in events if each["t"] >= self.began for change in each["changes"]]
+
+    @property
     def fenced(self) -> list[str]:
         """The nodes for which AWS has received a StopInstances request since the test began."""
-        return [
-            change["node"]
-            for event in self.lab.files.events()
-            if event["kind"] == "aws" and event["t"] >= self.began
-            for change in event["changes"]
-            if change["what"] == "instance" and change["new"] == "stopping"
-        ]
+        instances = [change for change in self.changes if change["what"] == "instance"]
+        return [change["node"] for change in instances if change["new"] == "stopping"]

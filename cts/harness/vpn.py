@@ -63,9 +63,7 @@ def peer_of(lab: Lab, gateway: Member) -> Member:
 
 
 def configure(lab: Lab) -> None:
-    """Configure strongSwan on all gateways, and start it. The name of each connection is that of
-    the other city.
-    """
+    """Configure and start strongSwan on all gateways. A connection is named after the far city."""
     for region in VPN_SITES:
         for gateway in gateways(lab, region):
             far = other(region)

@@ -8,16 +8,14 @@ from pathlib import Path
 from lab.handle import SERVICE_PORT, Lab
 from lab.topology import VIP
 
-from harness import services
+from harness import owners, services
 from harness.service_watch import Watch, WatchedGroup
 
 GROUP, ADDRESS, PROGRAM = "web", "vip", "service"
 URL = f"http://{VIP}:{SERVICE_PORT}/"
 ROUTE = f"{VIP}/32"
 MONITOR_S = 5
-WATCHED = WatchedGroup(
-    GROUP, [ADDRESS, PROGRAM], PROGRAM, lambda lab: set(lab.route_owners(ROUTE).values())
-)
+WATCHED = WatchedGroup(GROUP, [ADDRESS, PROGRAM], PROGRAM, lambda lab: owners.of_routes(lab, VIP))
 
 
 def create(lab: Lab) -> None:

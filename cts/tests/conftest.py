@@ -11,6 +11,7 @@ from pathlib import Path
 
 import pytest
 from harness.agent_runner import BUILD
+from harness.clusters import logged_lab
 from harness.lab_names import lab_name, remove_left
 from harness.resource_usage import with_resource_usage
 from lab.handle import Lab
@@ -44,9 +45,8 @@ def agents(tmp_path_factory: pytest.TempPathFactory) -> Path:
 @pytest.fixture(scope="session")
 def lab(agents: Path) -> Iterator[Lab]:
     """Two nodes and a client in each private subnet, with an address or record for every agent."""
-    with Lab.running(LAB_NAME, scenario="complete", agents=agents) as running:
+    with logged_lab(LAB_NAME, scenario="complete", agents=agents) as running:
         yield running
-        running.collect(BUILD / "check" / LAB_NAME)
 
 
 @pytest.fixture(scope="module")

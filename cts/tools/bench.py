@@ -41,10 +41,6 @@ FENCE, FENCE_AWS = "fence_ec2_instance status", "fence_aws status"
 RUNS_MAIN = "__libc_start"
 
 
-class BenchError(Exception):
-    """A measurement failed; the text gives the reason."""
-
-
 @dataclass(frozen=True)
 class Cost:
     """The cost of one run of a program."""
@@ -63,20 +59,12 @@ def libraries() -> list[str]:
     return subprocess.run(argv, capture_output=True, text=True, check=True).stdout.split()
 
 
-def in_node(lab: Lab, *argv: str) -> subprocess.CompletedProcess:
-    """Run a command on the node. Raises BenchError with the command's own message."""
-    try:
-        return lab.exec(NODE, *argv)
-    except LabError as error:
-        raise BenchError(str(error)) from error
-
-
 def measure(lab: Lab, measuring: Path, name: str, runs: int, argv: Sequence[str]) -> Cost:
     """Run a program several times; each run must succeed."""
-    in_node(lab, *argv)
+    lab.exec(NODE, *argv)
     lab.clear_requests()
     # The output of the program comes before the line with the figures.
-    said = [in_node(lab, str(measuring), "/dev/stdout", *argv).stdout for _ in range(runs)]
+    said = [lab.exec(NODE, str(measuring), "/dev/stdout", *argv).stdout for _ in range(runs)]
     asked = Counter(
         "imds" if entry["service"] == "imds" else "aws"
         for entry in lab.requests()
@@ -84,7 +72,7 @@ def measure(lab: Lab, measuring: Path, name: str, runs: int, argv: Sequence[str]
     )
     figures = [resource_usage.read(text.splitlines()[-1])[0] for text in said]
     if any(run.code != 0 for run in figures):
-        raise BenchError(f"{name}: exit codes {sorted({run.code for run in figures})}")
+        raise LabError(f"{name}: exit codes {sorted({run.code for run in figures})}")
     return Cost(
         name=name,
         runs=runs,
@@ -147,8 +135,8 @@ def profile(lab: Lab, argv: Sequence[str]) -> Profile:
     """Profile one run on the node with Valgrind."""
     options = ["--tool=callgrind", f"--callgrind-out-file={CALLGRIND_OUT}", "--quiet"]
     position = next(i for i, word in enumerate(argv) if word.startswith("/"))
-    in_node(lab, *argv[:position], "valgrind", *options, *argv[position:])
-    found = in_node(lab, "cat", CALLGRIND_OUT).stdout
+    lab.exec(NODE, *argv[:position], "valgrind", *options, *argv[position:])
+    found = lab.exec(NODE, "cat", CALLGRIND_OUT).stdout
     return read_callgrind(found, Path(argv[position]).name)
 
 
@@ -184,7 +172,7 @@ def bench(lab: Lab, runs: int) -> dict:
     )
     started = Runner(lab, AGENT, ip=VIP).start(NODE)
     if started.code != 0:
-        raise BenchError(f"start ended with {started.code}: {started.stderr.strip()}")
+        raise LabError(f"start ended with {started.code}: {started.stderr.strip()}")
     variables = ocf_environment(AGENT, "monitor", interval_ms=10000, ip=VIP)
     as_executor = ["env", *(f"{name}={value}" for name, value in variables.items())]
     agent = f"{INSTALLED}/{AGENT}"
@@ -235,7 +223,7 @@ def main() -> int:
         with Lab.running(arguments.lab, with_cluster=False, agents=AGENTS) as lab:
             lab.control.settings(quotas=False)
             document = bench(lab, arguments.runs)
-    except (LabError, BenchError, resource_usage.CompileError) as error:
+    except (LabError, resource_usage.CompileError) as error:
         print(f"bench: {error}", file=sys.stderr)
         return 1
     (OUTPUT / "bench.json").write_text(json.dumps(document, indent=2) + "\n")

@@ -8,9 +8,8 @@ import os
 import re
 import subprocess
 import sys
-from collections import defaultdict
+from collections import Counter, defaultdict
 from concurrent.futures import ThreadPoolExecutor
-from dataclasses import dataclass
 from pathlib import Path
 from xml.etree import ElementTree
 
@@ -27,19 +26,8 @@ UNIT_TEST_TIMEOUT_S = 300
 _FAILED = re.compile(r"^\[  (?:FAILED|ERROR)  ?\] ([A-Za-z]\w*)$", re.MULTILINE)
 
 
-@dataclass
-class Count:
-    """Numbers of tests by result."""
-
-    passed: int = 0
-    failed: int = 0
-    skipped: int = 0
-
-    def add(self, other: "Count") -> None:
-        """Add the counts of another run."""
-        self.passed += other.passed
-        self.failed += other.failed
-        self.skipped += other.skipped
+# Numbers of tests that have "passed", "failed" or were "skipped".
+Count = Counter[str]
 
 
 def run_unit(program: Path, wrapper: list[str]) -> tuple[Count, str]:
@@ -65,20 +53,18 @@ def run_unit(program: Path, wrapper: list[str]) -> tuple[Count, str]:
         failed=len(set(_FAILED.findall(done.stdout))),
         skipped=len(re.findall(r"^\[  SKIPPED \] [A-Za-z]\w*$", done.stdout, re.MULTILINE)),
     )
-    crashed = done.returncode != 0 and count.failed == 0
-    silent = count.passed + count.failed + count.skipped == 0
+    crashed = done.returncode != 0 and count["failed"] == 0
+    silent = count.total() == 0
     if crashed or silent:
-        count.failed += 1
-    report = f"{program.name}: {count.passed} passed, {count.failed} failed"
+        count["failed"] += 1
+    report = f"{program.name}: {count['passed']} passed, {count['failed']} failed"
     if done.returncode != 0 or silent:
         report = f"--- {program.name}, exit code {done.returncode}\n{done.stdout}\n{report}"
     return count, report
 
 
 def longest_first(files: list[Path], seconds: dict[str, float]) -> list[Path]:
-    """Sort files by duration, the longest first; files without a measurement come before all
-    others.
-    """
+    """Sort files by duration, the longest first, after those without a measurement."""
     return sorted(files, key=lambda file: -seconds.get(str(file.relative_to(TESTS)), math.inf))
 
 
@@ -116,29 +102,24 @@ def run_pytest(
         bad = int(suite.get("failures", 0)) + int(suite.get("errors", 0))
         skipped = int(suite.get("skipped", 0))
         ran = int(suite.get("tests", 0))
-        count.add(Count(passed=ran - bad - skipped, failed=bad, skipped=skipped))
-    if done.returncode != 0 and count.failed == 0:
-        count.failed = 1
+        count.update(Count(passed=ran - bad - skipped, failed=bad, skipped=skipped))
+    if done.returncode != 0 and count["failed"] == 0:
+        count["failed"] = 1
     return count
 
 
 def main() -> int:
     """Run the tests that the command line selects."""
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--report", type=Path, required=True, help="JUnit file of pytest")
-    parser.add_argument(
-        "--wrapper", default="", help="run unit tests under this command, such as valgrind"
-    )
-    parser.add_argument("--only-unit", action="store_true", help="do not run pytest")
-    parser.add_argument("--mark", default="", help="select tests by marker, like pytest -m")
-    parser.add_argument(
-        "--only", default="", help="files, folders or tests for pytest; all if none"
-    )
-    parser.add_argument("--pytest", default="", help="further arguments for pytest")
-    parser.add_argument(
-        "--remember", action="store_true", help=f"store the duration of each file in {SECONDS.name}"
-    )
-    parser.add_argument("tests", nargs="*", type=Path, help="unit test programs")
+    add = parser.add_argument
+    add("--report", type=Path, required=True, help="JUnit file of pytest")
+    add("--wrapper", default="", help="run unit tests under this command, such as valgrind")
+    add("--only-unit", action="store_true", help="do not run pytest")
+    add("--mark", default="", help="select tests by marker, like pytest -m")
+    add("--only", default="", help="files, folders or tests for pytest; all if none")
+    add("--pytest", default="", help="further arguments for pytest")
+    add("--remember", action="store_true", help=f"store the files' durations in {SECONDS.name}")
+    add("tests", nargs="*", type=Path, help="unit test programs")
     arguments = parser.parse_args()
 
     total = Count()
@@ -149,14 +130,14 @@ def main() -> int:
             arguments.report.parent.mkdir(parents=True, exist_ok=True)
             only, more = arguments.only.split(), arguments.pytest.split()
             mark, remember = arguments.mark, arguments.remember
-            total.add(run_pytest(arguments.report, mark, only, more, remember))
+            total.update(run_pytest(arguments.report, mark, only, more, remember))
         for count, report in unit_tests:
-            total.add(count)
+            total.update(count)
             print(report)
-    if total.skipped:
-        print(f"{total.skipped} skipped: the reasons are above")
-    print(f"{total.passed} passed, {total.failed} failed")
-    return 1 if total.failed or not total.passed else 0
+    if total["skipped"]:
+        print(f"{total['skipped']} skipped: the reasons are above")
+    print(f"{total['passed']} passed, {total['failed']} failed")
+    return 1 if total["failed"] or not total["passed"] else 0
 
 
 if __name__ == "__main__":

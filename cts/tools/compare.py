@@ -21,6 +21,7 @@ from dataclasses import asdict
 from pathlib import Path
 
 from harness.agent_runner import AGENTS, BUILD
+from harness.progress import logs_kept_on_error, say
 from harness.service_watch import Watch
 from lab.handle import Lab
 from lab.state import LabError, clean_up_on_sigterm
@@ -37,10 +38,6 @@ OUTAGE_S = 120
 # The cluster tries a node again this long after a failed start.
 FAILURE_TIMEOUT_S = 60
 RECOVERY_S = 4 * FAILURE_TIMEOUT_S
-
-
-def _log(text: str) -> None:
-    print(f"{time.strftime('%H:%M:%S')}  {text}", file=sys.stderr, flush=True)
 
 
 @contextmanager
@@ -72,7 +69,7 @@ def _result(name: str, watch: Watch, event: Event) -> Result:
         stops=stops.count(watch.group.program),
         fenced=watch.fenced,
     )
-    _log(f"{name}, {event}: {result.unanswered_s} s without an answer")
+    say(f"{name}, {event}: {result.unanswered_s} s without an answer", sys.stderr)
     return result
 
 
@@ -137,12 +134,8 @@ def main() -> int:
     pairs = [by_name[name] for name in arguments.agent]
     # aws-vpc-move-ip cannot switch the source/destination check off itself.
     options = {"scenario": SCENARIO, "agents": AGENTS, "source_dest_check": False}
-    with Lab.running(arguments.lab, **options) as lab:
-        try:
-            results = measure(lab, pairs, arguments.runs, arguments.outages)
-        except BaseException:
-            lab.collect(OUTPUT / "failed")
-            raise
+    with Lab.running(arguments.lab, **options) as lab, logs_kept_on_error(lab, OUTPUT):
+        results = measure(lab, pairs, arguments.runs, arguments.outages)
     names = [(pair.theirs.name, pair.ours.name) for pair in pairs]
     document = [asdict(result) for result in results]
     (OUTPUT / "comparison.json").write_text(json.dumps(document, indent=1) + "\n")

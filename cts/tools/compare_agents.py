@@ -11,7 +11,7 @@ from dataclasses import dataclass
 
 from harness import owners, services
 from harness.aws_daemon import allow
-from harness.ec2 import ROLE
+from harness.ec2 import ROLE, Ec2
 from harness.service_watch import WatchedGroup
 from lab.handle import Lab
 from lab.topology import OWN_ADDRESSES, PUBLIC_IP, REGION, SECONDARY, ZONE
@@ -56,11 +56,8 @@ class Pair:
 
 
 def _aws_vpc_move_ip(lab: Lab) -> dict[str, list[str]]:
-    tables = [
-        table["id"]
-        for table in lab.state()["regions"][REGION]["route_tables"]
-        if any(route["destination"] == f"{VIP}/32" for route in table["routes"])
-    ]
+    cloud = Ec2(lab)
+    tables = map(cloud.table, cloud.targets(f"{VIP}/32"))
     options = [f"ip={VIP}", f"routing_table={','.join(tables)}", "interface=eth0"]
     return {"vpc-ip": ["ocf:heartbeat:aws-vpc-move-ip", *options]}
 

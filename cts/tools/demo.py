@@ -14,6 +14,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from harness import services
+from harness.progress import logs_kept_on_error, say
 from lab import client, history, timeline
 from lab.aws.client import ControlError
 from lab.client import Request
@@ -67,11 +68,6 @@ class Step:
             f"{self.outage_s:.2f} s without an answer, "
             f"{len(self.lost)} of {len(self.requests)} requests lost"
         )
-
-
-def say(text: str) -> None:
-    """Print a step with the time of day."""
-    print(f"{time.strftime('%H:%M:%S')}  {text}", flush=True)
 
 
 def pcs(lab: Lab, *arguments: str) -> None:
@@ -173,16 +169,9 @@ def panel(lab: Lab, step: Step, requests: list[Request]) -> Panel:
     ]
     moments = [moment for moment in _moments(lab, step) if began <= moment.t <= ended]
     shown = [request for request in requests if began <= request.t <= ended]
-    return Panel(
-        title=f"{step.title}: {step.victim} to {step.new_node}",
-        subtitle=f"The client: {step.summary}",
-        zero=step.began,
-        began=began,
-        ended=ended,
-        lanes=lanes,
-        requests=shown,
-        moments=moments,
-    )
+    title = f"{step.title}: {step.victim} to {step.new_node}"
+    subtitle = f"The client: {step.summary}"
+    return Panel(title, subtitle, step.began, began, ended, lanes, shown, moments)
 
 
 def _route_bars(
@@ -232,11 +221,7 @@ def _moments(lab: Lab, step: Step) -> list[Moment]:
         moments.append(Moment(step.lost[0].t, "first request lost"))
     verdicts = {"lost": "{} is lost for the cluster", "fenced": "{} is fenced"}
     moments += [Moment(v.t, verdicts[v.what].format(v.node)) for v in history.verdicts(lab)]
-    events = {
-        "kill": "{} loses its power",
-        "power": "AWS has switched {} off",
-        "boot": "{} boots",
-    }
+    events = {"kill": "{} loses its power", "power": "AWS has switched {} off", "boot": "{} boots"}
     moments += [
         Moment(event["t"], events[event["kind"]].format(event["node"]))
         for event in lab.files.events()
@@ -302,14 +287,10 @@ def main() -> int:
     record = arguments.output / "client.jsonl"
     try:
         say("starting a lab with two nodes and a client")
-        with Lab.running(arguments.lab, agents=arguments.agents, progress=say) as lab:
-            try:
-                steps = run(lab, arguments.agent, record)
-                write_report(arguments.output, lab, steps, record)
-            except BaseException:
-                lab.collect(arguments.output / "failed")
-                say(f"the logs of the lab are kept in {arguments.output / 'failed'}")
-                raise
+        running = Lab.running(arguments.lab, agents=arguments.agents, progress=say)
+        with running as lab, logs_kept_on_error(lab, arguments.output):
+            steps = run(lab, arguments.agent, record)
+            write_report(arguments.output, lab, steps, record)
         say("the lab was removed")
     except (LabError, ControlError) as error:
         say(f"FAILED: {error}")

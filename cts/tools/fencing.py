@@ -15,15 +15,15 @@ import json
 import statistics
 import sys
 import tempfile
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import AbstractContextManager, contextmanager
 from dataclasses import asdict, dataclass
 from pathlib import Path
 from typing import Any
 
 from harness import multi_region, services, web_group
 from harness.agent_runner import AGENTS, BUILD
+from harness.progress import say
 from harness.service_watch import SETTLE_S, Watch
 from lab import history
 from lab.cluster import FENCE_AGENTS
@@ -66,10 +66,6 @@ class Split:
     margin_s: float | None
 
 
-def _log(text: str) -> None:
-    print(text, file=sys.stderr, flush=True)
-
-
 # --- outages -----------------------------------------------------------------------------------
 
 
@@ -86,7 +82,7 @@ def measure_outages(agent: str, runs: int) -> list[Outage]:
             record = Path(directory) / f"{stopping_s}-{run}.jsonl"
             with web_group.watching(lab, record) as watch:
                 found.append(_kill_active(lab, watch, agent, stopping_s))
-            _log(f"{agent}: {found[-1]}")
+            say(f"{agent}: {found[-1]}", sys.stderr)
     return found
 
 
@@ -123,36 +119,21 @@ def _delay_s(lab: Lab, victim: str, lost: float) -> float:
 # --- splits ------------------------------------------------------------------------------------
 
 
-@contextmanager
-def two_nodes(name: str) -> Iterator[Lab]:
-    """A cluster of two nodes in one region, as the lab configures it."""
-    with Lab.running(name, agents=AGENTS) as lab:
-        yield lab
-
-
-@contextmanager
-def two_regions(name: str) -> Iterator[Lab]:
-    """A cluster of two nodes in two regions, with the ready configuration."""
-    with Lab.running(name, scenario="regions", nodes=2, agents=AGENTS) as lab:
-        services.nginx(lab)
-        multi_region.load(lab, "two-regions")
-        yield lab
-
-
-SCENARIOS: dict[str, Callable[[str], AbstractContextManager[Lab]]] = {
-    "two nodes": two_nodes,
-    "two regions": two_regions,
-}
+# The lab's scenario for each kind of cluster. That of two regions gets the ready configuration.
+SCENARIOS = {"two nodes": "textbook", "two regions": "regions"}
 
 
 def measure_splits(scenario: str, lab_name: str, times: int) -> list[Split]:
     """Cut the network between the nodes `times` times."""
     found = []
-    with SCENARIOS[scenario](lab_name) as lab:
+    with Lab.running(lab_name, scenario=SCENARIOS[scenario], agents=AGENTS) as lab:
+        if scenario == "two regions":
+            services.nginx(lab)
+            multi_region.load(lab, "two-regions")
         lab.exec("n1", "pcs", "resource", "create", "slow", *SLOW_STOP, "clone", "--wait=60")
         for _ in range(times):
             found.append(_split(lab, scenario))
-            _log(f"{scenario}: {found[-1]}")
+            say(f"{scenario}: {found[-1]}", sys.stderr)
     return found
 
 
@@ -179,11 +160,7 @@ def _is_whole(lab: Lab) -> bool:
 
 
 def _stops(lab: Lab) -> list[dict[str, Any]]:
-    return [
-        request
-        for request in lab.requests()
-        if request["action"] == "StopInstances" and request["status"] == 200
-    ]
+    return [e for e in lab.requests() if e["action"] == "StopInstances" and e["status"] == 200]
 
 
 def _fenced(lab: Lab) -> list[str]:
@@ -207,11 +184,8 @@ def _margin_s(lab: Lab) -> float | None:
 def _outage_table(outages: list[Outage]) -> Iterator[str]:
     yield "| `stopping` for | agent | outages | fencing delay | without detection, delay and stop |"
     yield "|---|---|---|---|---|"
-    for (stopping_s, agent), group in itertools.groupby(
-        sorted(outages, key=lambda item: (item.stopping_s, item.agent)),
-        key=lambda item: (item.stopping_s, item.agent),
-    ):
-        runs = list(group)
+    for stopping_s, agent in sorted({(item.stopping_s, item.agent) for item in outages}):
+        runs = [item for item in outages if (item.stopping_s, item.agent) == (stopping_s, agent)]
         times = ", ".join(f"{run.outage_s:.1f}" for run in runs)
         delays = ", ".join(f"{run.delay_s:.1f}" for run in runs)
         rest = ", ".join(f"{run.rest_s:.1f}" for run in runs)

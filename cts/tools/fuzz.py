@@ -50,12 +50,7 @@ class Outcome:
     per_second: int
     finding: Path | None
     output: str
-    code: int
-
-    @property
-    def is_finding(self) -> bool:
-        """Whether the target ended with an error."""
-        return self.code != 0
+    is_finding: bool  # the target ended with an error
 
 
 def targets() -> list[str]:
@@ -107,7 +102,7 @@ def run(programs: Path, target: str, directories: list[Path], *limits: str) -> O
         per_second=int(stats.get("average_exec_per_sec", 0)),
         finding=new[0] if new else None,
         output=done.stdout,
-        code=done.returncode,
+        is_finding=done.returncode != 0,
     )
 
 

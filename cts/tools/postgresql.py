@@ -16,11 +16,10 @@ from dataclasses import asdict
 
 from harness import replicated_postgresql
 from harness.agent_runner import AGENTS, BUILD
+from harness.progress import logs_kept_on_error, say
 from harness.replicated_postgresql import FAULTS, Result
 from lab.aws.client import ControlError
 from lab.state import LabError, clean_up_on_sigterm
-
-from tools.demo import say
 
 OUTPUT = BUILD / "postgresql"
 DEMO = "active node killed"
@@ -29,19 +28,15 @@ DEMO = "active node killed"
 def run(name: str, faults: list[str], results: list[Result]) -> None:
     """Apply the faults one after the other, and append what the client saw."""
     say("starting a lab with three nodes, one in each zone")
-    with replicated_postgresql.three_nodes(name, agents=AGENTS, progress=say) as lab:
-        try:
-            say("creating the databases with xml/scenarios/postgresql-node.sh")
-            replicated_postgresql.prepare(lab)
-            say("loading the configuration xml/scenarios/postgresql.xml")
-            replicated_postgresql.load(lab)
-            with replicated_postgresql.writing(lab, OUTPUT / "client.jsonl", say) as writer:
-                for fault in faults:
-                    results.append(writer.observe(fault))
-        except BaseException:
-            lab.collect(OUTPUT / "failed")
-            say(f"the logs of the lab are kept in {OUTPUT / 'failed'}")
-            raise
+    running = replicated_postgresql.three_zones(name, agents=AGENTS, progress=say)
+    with running as lab, logs_kept_on_error(lab, OUTPUT):
+        say("creating the databases with xml/scenarios/postgresql-node.sh")
+        replicated_postgresql.prepare(lab)
+        say("loading the configuration xml/scenarios/postgresql.xml")
+        replicated_postgresql.load(lab)
+        with replicated_postgresql.writing(lab, OUTPUT / "client.jsonl", say) as writer:
+            for fault in faults:
+                results.append(writer.observe(fault))
 
 
 def table(results: list[Result]) -> Iterator[str]:

@@ -15,23 +15,11 @@ from pathlib import Path
 from lab.handle import Lab
 from lab.state import LabError, until
 
-from harness.executor import (
-    FORCE_CHECK,
-    FORCE_START,
-    FORCE_STOP,
-    META_DATA,
-    MONITOR,
-    MONITOR_DEPTH,
-    MONITOR_STOPPED,
-    PROBE,
-    RECORDINGS,
-    VALIDATE,
-    VALIDATE_OPTIONS,
-)
+from harness import executor
 from harness.lab_names import lab_name
 
 NODE = "n1"
-AGENTS = RECORDINGS / "agents"
+AGENTS = executor.RECORDINGS / "agents"
 AGENT = "environment"
 RECORDS = "/tmp/executor-environments"
 SHOWN_IN_ROOT = ("/proc", "/sys", "/dev", "/run", "/etc/corosync", "/etc/hosts")
@@ -43,11 +31,11 @@ PARAMETER = re.compile(r"OCF_RESKEY_(?!CRM_meta_|crm_feature_set$)")
 # crm_resource's names for an agent that it runs without a resource.
 WITHOUT_RESOURCE = ("test", AGENT)
 BY_CRM_RESOURCE = {
-    "monitor": FORCE_CHECK,
-    "start": FORCE_START,
-    "stop": FORCE_STOP,
-    "validate-all": VALIDATE,
-    "meta-data": META_DATA,
+    "monitor": executor.FORCE_CHECK,
+    "start": executor.FORCE_START,
+    "stop": executor.FORCE_STOP,
+    "validate-all": executor.VALIDATE,
+    "meta-data": executor.META_DATA,
 }
 PRIMITIVE = """
 <primitive id="{name}" class="ocf" provider="aws" type="environment">
@@ -73,15 +61,15 @@ def operation(action: str, variables: dict[str, str]) -> str:
     """Return the operation for which an agent was started; see the constants of the package."""
     if variables.get("PCMK_service") == "crm_resource":
         if action == "validate-all" and "OCF_RESKEY_CRM_meta_id" not in variables:
-            return VALIDATE_OPTIONS
+            return executor.VALIDATE_OPTIONS
         return BY_CRM_RESOURCE[action]
     if action != "monitor":
         return action
     if "OCF_CHECK_LEVEL" in variables:
-        return MONITOR_DEPTH
+        return executor.MONITOR_DEPTH
     if "OCF_RESKEY_CRM_meta_role" in variables:
-        return MONITOR_STOPPED
-    return MONITOR if "OCF_RESKEY_CRM_meta_interval" in variables else PROBE
+        return executor.MONITOR_STOPPED
+    return executor.MONITOR if "OCF_RESKEY_CRM_meta_interval" in variables else executor.PROBE
 
 
 class Recorder:
@@ -147,7 +135,7 @@ class Recorder:
         """
         by_hand = ["crm_resource", "--resource", name]
         self.run("cibadmin", "--create", "--scope", "resources", "--xml-text", resource)
-        self._await(name, PROBE, "start", MONITOR, MONITOR_DEPTH)
+        self._await(name, executor.PROBE, "start", executor.MONITOR, executor.MONITOR_DEPTH)
         self.run(*by_hand, "--set-parameter", "fake", "--parameter-value", "b")
         self._await(name, "reload-agent")
         self.run(*by_hand, "--force-check")
@@ -155,13 +143,13 @@ class Recorder:
         stop = ["--meta", "--set-parameter", "target-role", "--parameter-value", "Stopped"]
         self.run("crm_resource", "--resource", top, *stop)
         # Pacemaker runs no monitor of role Stopped in an anonymous clone.
-        self._await(name, "stop", *([MONITOR_STOPPED] if name == top else []))
+        self._await(name, "stop", *([executor.MONITOR_STOPPED] if name == top else []))
         self.run(*by_hand, "--force-start")
         self.run(*by_hand, "--force-stop")
         agent = ["--class", "ocf", "--provider", "aws", "--agent", AGENT]
         self.run("crm_resource", "--validate", *agent, "--option", "fake=a")
         self.run("crm_resource", "--show-metadata", f"ocf:aws:{AGENT}")
-        self._await(name, *BY_CRM_RESOURCE.values(), VALIDATE_OPTIONS)
+        self._await(name, *BY_CRM_RESOURCE.values(), executor.VALIDATE_OPTIONS)
         return self.environments(name)
 
 
@@ -176,7 +164,7 @@ def main() -> None:
             "primitive": recorder.record("vip", "vip", PRIMITIVE.format(name="vip")),
             "clone": recorder.record("cloned", "cloned-clone", cloned),
         }
-        file = RECORDINGS / f"{recorder.version()}.json"
+        file = executor.RECORDINGS / f"{recorder.version()}.json"
     file.write_text(json.dumps(recording, indent=1, sort_keys=True) + "\n")
     print(f"recorded: {file}")
 

@@ -58,10 +58,8 @@ def watches(cluster: AllAgentsCluster, tmp_path: Path) -> Iterator[dict[str, Wat
 def _attributes(cluster: AllAgentsCluster) -> dict[str, str]:
     """Return the transient attributes of the nodes, which include failures."""
     nodes = ET.fromstring(cluster.lab.exec("n1", "cibadmin", "--query", "--scope", "status").stdout)
-    return {
-        attribute.get("name"): attribute.get("value")
-        for attribute in nodes.iterfind(".//transient_attributes//nvpair")
-    }
+    pairs = nodes.iterfind(".//transient_attributes//nvpair")
+    return {pair.get("name"): pair.get("value") for pair in pairs}
 
 
 def _failed(cluster: AllAgentsCluster, attributes: dict[str, str]) -> set[str]:
@@ -105,12 +103,8 @@ def _asking(cluster: AllAgentsCluster, seconds: float) -> set[str]:
 
 def _degraded(cluster: AllAgentsCluster) -> dict[str, str]:
     """Return the agents whose monitor reports an unknown state, with the reasons."""
-    failures = cluster.lab.cluster().findall("./failures/failure")
-    return {
-        failure.get("op_key").partition("_monitor_")[0]: failure.get("exitreason")
-        for failure in failures
-        if failure.get("exitcode") == str(DEGRADED)
-    }
+    found = cluster.lab.cluster().findall(f"./failures/failure[@exitcode='{DEGRADED}']")
+    return {each.get("op_key").partition("_monitor_")[0]: each.get("exitreason") for each in found}
 
 
 class _Refused:

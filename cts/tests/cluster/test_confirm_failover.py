@@ -14,8 +14,8 @@ from dataclasses import dataclass
 from pathlib import Path
 
 import pytest
-from harness import multi_region, ready_configurations, services
-from harness.agent_runner import BUILD
+from harness import multi_region, ready_configurations
+from harness.clusters import started_on
 from harness.lab_names import lab_name
 from harness.multi_region import ADDRESS, SCENARIOS, STALE_S, URL, AllClientsWatch
 from harness.service_watch import SETTLE_S
@@ -27,6 +27,7 @@ from lab.topology import OSAKA, OWN_ADDRESSES, REGION
 pytestmark = pytest.mark.long
 
 LAB_NAME = lab_name("geo_booth")
+LAB_OPTIONS = {"scenario": "regions-two-clusters", "nodes": 4}
 SCENARIO = "confirm-failover"
 TICKET = "web"
 ARBITER = "arbiter"
@@ -67,8 +68,8 @@ def granted(lab: Lab, cluster: str) -> bool:
 
 def leader(lab: Lab, cluster: str) -> str | None:
     """Return the site with the ticket, according to booth in one of the regions."""
-    running = lab.cluster(cluster).find(".//resource[@id='booth-site'][@role='Started']/node")
-    said = booth(lab, "list", where=running.get("name")) if running is not None else ""
+    site = started_on(lab, "booth-site", cluster)
+    said = booth(lab, "list", where=site) if site else ""
     found = re.search(rf"ticket: {TICKET}, leader: (\S+?),? ", said)
     return found and found[1]
 
@@ -86,8 +87,16 @@ def planned_for_tomorrow(lab: Lab, node: str) -> str:
 # --- the clusters --------------------------------------------------------------------------------
 
 
-def configure_booth(lab: Lab) -> None:
-    """Write the ready configuration and a common key to all machines that run booth."""
+def meaning(configuration: str) -> list[str]:
+    """Return the lines of a booth.conf in a normalized form."""
+    lines = [line.split("#")[0].replace('"', "").strip() for line in configuration.splitlines()]
+    return sorted(filter(None, lines))
+
+
+@pytest.fixture(scope="module")
+def lab(unconfigured: Lab) -> Lab:
+    """Two unconfigured clusters. All machines that run booth have its configuration and key."""
+    lab = unconfigured
     lab.exec(ARBITER, "booth-keygen", str(KEY))
     key = lab.files.node(ARBITER) / "etc-booth" / KEY.name
     for name in (ARBITER, *lab.topology.nodes):
@@ -97,24 +106,7 @@ def configure_booth(lab: Lab) -> None:
             shutil.copy(key, directory)
         shutil.chown(directory / KEY.name, "hacluster", "haclient")
     lab.exec(ARBITER, str(SYSTEMCTL), "start", "booth@booth")
-
-
-def meaning(configuration: str) -> list[str]:
-    """Return the lines of a booth.conf in a normalized form."""
-    lines = [line.split("#")[0].replace('"', "").strip() for line in configuration.splitlines()]
-    return sorted(filter(None, lines))
-
-
-@pytest.fixture(scope="module")
-def lab(agents: Path) -> Iterator[Lab]:
-    """Two clusters with everything that their configurations refer to, but not configured yet."""
-    with Lab.running(LAB_NAME, scenario="regions-two-clusters", nodes=4, agents=agents) as lab:
-        try:
-            services.nginx(lab)
-            configure_booth(lab)
-            yield lab
-        finally:
-            lab.collect(BUILD / "check" / LAB_NAME)
+    return lab
 
 
 @pytest.fixture(scope="module")
@@ -200,9 +192,7 @@ def test_validation_finds_nothing(loaded: Lab, cluster: str) -> None:
 
 
 def test_planned_move(regions: Regions) -> None:
-    """The ticket is revoked in one region and granted to the other, and the service moves with
-    it.
-    """
+    """The ticket is revoked in one region and granted to the other, and the service follows."""
     first = regions.tokyo.active
     revoke(regions.lab, "tokyo")
     assert regions.tokyo.active is None

@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 from harness import owners, pcsd
-from harness.agent_runner import BUILD
+from harness.clusters import logged_lab, started_on
 from harness.ec2 import ROLE, Ec2
 from harness.lab_names import lab_name
 from harness.manual import commands, instance, prepare_services, run
@@ -38,19 +38,14 @@ def machines(agents: Path) -> Iterator[Lab]:
     """Three machines that run no cluster, with the policies that the pages name."""
     scenario = SCENARIOS["three-zones"](3)
     scenario["clusters"] = {CLUSTER: ["n1", "n2"], "spare": [SPARE]}
-    with Lab.running(LAB_NAME, scenario=scenario, agents=agents) as lab:
-        try:
-            for name in lab.topology.nodes:
-                lab.stop_cluster(name)
-            policies = [
-                json.loads((REPOSITORY / "xml" / "iam" / f"{agent}.json").read_text())
-                for agent in ("fence_ec2_instance", "route-table-vip")
-            ]
-            lab.control.set_policy(ROLE, policies)
-            pcsd.start(lab, *lab.topology.nodes)
-            yield lab
-        finally:
-            lab.collect(BUILD / "check" / LAB_NAME)
+    with logged_lab(LAB_NAME, scenario=scenario, agents=agents) as lab:
+        for name in lab.topology.nodes:
+            lab.stop_cluster(name)
+        names = ("fence_ec2_instance", "route-table-vip")
+        files = [REPOSITORY / "xml" / "iam" / f"{agent}.json" for agent in names]
+        lab.control.set_policy(ROLE, [json.loads(file.read_text()) for file in files])
+        pcsd.start(lab, *lab.topology.nodes)
+        yield lab
 
 
 @pytest.fixture(scope="module")
@@ -211,8 +206,7 @@ def test_gateway_for_networks(watch: Watch) -> None:
         cloud.change_route("Create", table, network, cloud.eni("n1"))
 
     def place() -> str | None:
-        node = lab.cluster(CLUSTER).find(".//resource[@id='gateway'][@role='Started']/node")
-        name = None if node is None else node.get("name")
+        name = started_on(lab, "gateway", CLUSTER)
         return name if cloud.owners(network) == {name} else None
 
     run(lab, "n1", create)
@@ -225,9 +219,7 @@ def test_gateway_for_networks(watch: Watch) -> None:
 
 
 def test_instance_health(watch: Watch) -> None:
-    """The service leaves a node that AWS will stop, unless the standby has no permission. That is shown
-    as on the page.
-    """
+    """The service leaves a node that AWS will stop, unless the standby has no permission."""
     lab = watch.lab
     create, create_by_crm = commands("docs/agents/instance-health.md", "Example")
     (stays,) = commands("docs/agents/instance-health.md", "Announced events")

@@ -11,9 +11,10 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from harness import owners, services, vpn
-from harness.agent_runner import BUILD, Runner
+from harness import clusters, owners, services, vpn
+from harness.agent_runner import Runner
 from harness.aws_daemon import allow
+from harness.clusters import BY_ELASTIC_IP, BY_NAME, BY_ROUTE, BY_SECONDARY_IP, Access
 from harness.ec2 import ROLE, ROUTE, Ec2
 from harness.lab_names import lab_name
 from harness.manual import commands, instance, prepare_services, run
@@ -23,7 +24,7 @@ from harness.transit_gateways import OSAKA, REGIONS, SINGAPORE, TOKYO, Transit
 from lab.client import read
 from lab.handle import SYSTEMCTL, Lab
 from lab.state import until
-from lab.topology import PUBLIC_IP, REGION, SCENARIOS, SECONDARY, VIP
+from lab.topology import REGION, SCENARIOS, VIP
 
 pytestmark = [pytest.mark.long, pytest.mark.manual]
 
@@ -33,14 +34,11 @@ TUNNEL_S = 180
 
 
 @contextlib.contextmanager
-def cluster(agents: Path, scenario: str, nodes: int = 2) -> Iterator[Lab]:
+def cluster(agents: Path, scenario: str) -> Iterator[Lab]:
     """Two nodes with the services that the examples use: PostgreSQL and nginx."""
-    with Lab.running(LAB_NAME, scenario=scenario, nodes=nodes, agents=agents) as lab:
-        try:
-            prepare_services(lab)
-            yield lab
-        finally:
-            lab.collect(BUILD / "check" / f"{LAB_NAME}-{scenario}")
+    with clusters.logged_lab(LAB_NAME, scenario, scenario=scenario, agents=agents) as lab:
+        prepare_services(lab)
+        yield lab
 
 
 def check_clients_follow(watch: Watch) -> None:
@@ -64,55 +62,31 @@ class Example:
 
     page: str
     section: str
-    scenario: str
-    group: WatchedGroup
-    url: str
-    client: str = "client"
-    resolve: str | None = None
+    access: Access
+    resources: list[str]
+    group: str = "db"
+    program: str = "postgres"
+    url: str = "postgresql://{}/"
 
 
+_SITE = {"group": "site", "program": "web", "url": f"http://{{}}:{services.WEB_PORT}/"}
 EXAMPLES = [
-    Example(
-        "docs/agents/elastic-ip.md",
-        "Example",
-        "public",
-        WatchedGroup("site", ["eip", "web"], "web", owners.of_elastic_ip),
-        f"http://{PUBLIC_IP}:{services.WEB_PORT}/",
-        client="outside",
-    ),
-    Example(
-        "docs/agents/secondary-ip.md",
-        "Example",
-        "one-subnet",
-        WatchedGroup("db", ["address", "postgres"], "postgres", owners.of_secondary),
-        f"postgresql://{SECONDARY}/",
-    ),
-    Example(
-        "docs/agents/route53-record.md",
-        "Example",
-        "dns",
-        WatchedGroup("db", ["postgres", "record"], "postgres", owners.of_record),
-        f"postgresql://{owners.RECORD.rstrip('.')}/",
-        resolve="A",
-    ),
-    Example(
-        "docs/cluster.md",
-        "crmsh",
-        "textbook",
-        WatchedGroup("db", ["vip", "postgres"], "postgres", lambda lab: owners.of_routes(lab, VIP)),
-        f"postgresql://{VIP}/",
-    ),
+    Example("docs/agents/elastic-ip.md", "Example", BY_ELASTIC_IP, ["eip", "web"], **_SITE),
+    Example("docs/agents/secondary-ip.md", "Example", BY_SECONDARY_IP, ["address", "postgres"]),
+    Example("docs/agents/route53-record.md", "Example", BY_NAME, ["postgres", "record"]),
+    Example("docs/cluster.md", "crmsh", BY_ROUTE, ["vip", "postgres"]),
 ]
 
 
 @pytest.mark.parametrize("example", EXAMPLES, ids=lambda example: Path(example.page).stem)
 def test_clients_follow_the_service(agents: Path, tmp_path: Path, example: Example) -> None:
     (create,) = commands(example.page, example.section)
-    record = tmp_path / "client.jsonl"
-    with cluster(agents, example.scenario) as lab:
+    record, access = tmp_path / "client.jsonl", example.access
+    group = WatchedGroup(example.group, example.resources, example.program, access.owners)
+    with cluster(agents, access.scenario) as lab:
         run(lab, "n1", create)
-        with lab.asking(example.url, record, where=example.client, resolve=example.resolve):
-            check_clients_follow(Watch(lab, example.group, record))
+        with lab.asking(example.url.format(access.host), record, access.client, access.resolve):
+            check_clients_follow(Watch(lab, group, record))
 
 
 # --- several regions -------------------------------------------------------------------------------
@@ -129,11 +103,8 @@ def test_address_in_several_regions(agents: Path, tmp_path: Path) -> None:
     record = tmp_path / "client.jsonl"
     with cluster(agents, "regions") as lab:
         cloud = Transit(lab)
-        in_vpc, in_gateway, far = (
-            f"{TOKYO}/main/private-a",
-            f"{TOKYO}/hub/peers",
-            f"{SINGAPORE}/main/private-a",
-        )
+        in_vpc, in_gateway = f"{TOKYO}/main/private-a", f"{TOKYO}/hub/peers"
+        far = f"{SINGAPORE}/main/private-a"
         attachment, gateway = cloud.targets()[in_gateway], cloud.targets()[far]
         for table in (in_vpc, in_gateway, far):
             cloud.set_target(table, None)
@@ -183,8 +154,7 @@ def test_routes_follow_the_working_tunnel(agents: Path, example: tuple[str, str]
         network = vpn.networks(OSAKA)[0]
 
         def router() -> str | None:
-            running = lab.cluster("tokyo").find(".//resource[@id='routes'][@role='Started']/node")
-            name = None if running is None else running.get("name")
+            name = clusters.started_on(lab, "routes", "tokyo")
             return name if set(lab.route_owners(network).values()) == {name} else None
 
         def tunnels() -> list[str | None]:
@@ -206,9 +176,7 @@ def test_fence_aws(agents: Path) -> None:
         lab.exec("n1", "pcs", "stonith", "delete", "fence-n1")
         run(lab, "n1", create, instance(lab, "n1"))
         lab.exec("n2", "pcs", "stonith", "fence", "n1")
-        assert (
-            "reboot of n1 successful" in lab.exec("n2", "stonith_admin", "--history", "n1").stdout
-        )
+        assert "reboot of n1 successful" in lab.exec("n2", "stonith_admin", "-H", "n1").stdout
         until(lambda: lab.online() == {"n1", "n2"}, SETTLE_S, "n1 to come back")
 
 
@@ -270,10 +238,7 @@ def test_load_balancer_follows_a_service_on_one_node(balanced: Lab, tmp_path: Pa
 def test_planned_move_of_a_service_on_all_nodes(balanced: Lab, tmp_path: Path) -> None:
     """No request is lost."""
     (create,) = commands("docs/agents/nlb-health-probe.md", "A service on all nodes")
-    keep = {"Key": "target_health_state.unhealthy.connection_termination.enabled", "Value": "false"}
-    for group in _call(balanced, "DescribeTargetGroups")["TargetGroups"]:
-        arn = group["TargetGroupArn"]
-        _call(balanced, "ModifyTargetGroupAttributes", TargetGroupArn=arn, Attributes=[keep])
+    clusters.keep_connections(balanced, *balanced.control.topology()["target_groups"])
     run(balanced, "n1", create)
 
     def wait_healthy(*nodes: str) -> None:
@@ -287,13 +252,10 @@ def test_planned_move_of_a_service_on_all_nodes(balanced: Lab, tmp_path: Path) -
     record = tmp_path / "client.jsonl"
     url = f"http://{balanced.topology.balancers['nlb'].dns_name}/"
     with balanced.asking(url, record, resolve="A", timeout_s=PATIENT_S):
-        until(lambda: {"n1", "n2"} <= _answered_by(record), SETTLE_S, "both nodes to answer")
+        both = {"n1", "n2"}
+        until(lambda: both <= {each.who for each in read(record)}, SETTLE_S, "both nodes to answer")
         balanced.exec("n1", "pcs", "node", "standby", "n1", "--wait")
         wait_healthy("n2")
         balanced.exec("n1", "pcs", "node", "unstandby", "n1")
         wait_healthy("n1", "n2")
     assert [request for request in read(record) if not request.ok] == []
-
-
-def _answered_by(record: Path) -> set[str | None]:
-    return {request.who for request in read(record)}

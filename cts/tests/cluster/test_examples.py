@@ -14,15 +14,15 @@ from typing import Any
 
 import pytest
 from harness import multi_region, owners, ready_configurations
-from harness.agent_runner import BUILD
+from harness.ec2 import Ec2
 from harness.lab_names import lab_name
 from harness.multi_region import ADDRESS, SCENARIOS, SCRIPT_S
 from harness.pages import blocks
-from harness.replicated_postgresql import three_nodes
+from harness.replicated_postgresql import three_zones
 from lab import history
 from lab.handle import Lab
 from lab.state import REPOSITORY, LabError, until
-from lab.topology import REGION, VIP
+from lab.topology import VIP
 
 pytestmark = [pytest.mark.long, pytest.mark.manual]
 
@@ -199,9 +199,7 @@ class Cluster:
         return f"{self.example.promotable}-clone"
 
     def _promoted(self) -> str | None:
-        """Return the node that runs everything if no other one is promoted, and the other node is a
-        standby.
-        """
+        """Return the only promoted node, if it runs everything and the other is a standby."""
         try:
             status = self.lab.cluster()
         except LabError:  # the DC is lost, and another one is being elected
@@ -249,9 +247,7 @@ class Cluster:
         return found
 
     def assert_taken_over(self, active: str, began: float) -> None:
-        """Check that a node was promoted before the followers started in their order, and that no
-        action has failed.
-        """
+        """Check that a node was promoted, its followers started in order, and no action failed."""
         self.wait_settled(active)
         order = self.times("promote", (self.example.promotable,), active, began)
         order += self.times("start", self.example.followers, active, began)
@@ -264,14 +260,9 @@ def cluster(request: pytest.FixtureRequest, agents: Path) -> Iterator[Cluster]:
     """A cluster that runs the example."""
     example = request.param
     name = f"{LAB_NAME}_{example.name.replace('-', '_')}"
-    with Lab.running(name, scenario="three-zones", nodes=2, agents=agents) as lab:
-        try:
-            # The first CIB of the lab has an older schema than that of a new cluster.
-            lab.exec("n1", "pcs", "cluster", "cib-upgrade")
-            install(lab, example.agents)
-            yield Cluster(lab, example, load_with_pcs(lab, example))
-        finally:
-            lab.collect(BUILD / "check" / name)
+    with three_zones(name, nodes=2, agents=agents) as lab:
+        install(lab, example.agents)
+        yield Cluster(lab, example, load_with_pcs(lab, example))
 
 
 def run_from_manual(lab: Lab, example: Example, word: str) -> None:
@@ -347,11 +338,9 @@ def test_address_for_reading(cluster: Cluster) -> None:
     lab = cluster.lab
     active = cluster.wait_settled()
     standby = cluster.standby(active)
-    for table in lab.state()["regions"][REGION]["route_tables"]:
-        if any(route["destination"] == f"{VIP}/32" for route in table["routes"]):
-            eni = lab.topology.nodes[active].enis[0].id
-            route = {"DestinationCidrBlock": f"{READ}/32", "NetworkInterfaceId": eni}
-            lab.control.aws(REGION, "ec2", "CreateRoute", RouteTableId=table["id"], **route)
+    cloud = Ec2(lab)
+    for table in cloud.targets():
+        cloud.change_route("Create", table, f"{READ}/32", cloud.eni(active))
 
     def wait_leads_to(node: str) -> None:
         until(lambda: owners.of_routes(lab, READ) == {node}, SETTLE_S, f"{READ} to lead to {node}")
@@ -374,5 +363,5 @@ def test_crm_makes_the_same_configuration(cluster: Cluster) -> None:
 
 def test_postgresql_for_crm(agents: Path) -> None:
     """The file for crm makes the ready configuration."""
-    with three_nodes(f"{LAB_NAME}_postgresql", agents=agents) as lab:
+    with three_zones(f"{LAB_NAME}_postgresql", agents=agents) as lab:
         assert load_for_crm(lab, "postgresql") == multi_region.of_file("postgresql")

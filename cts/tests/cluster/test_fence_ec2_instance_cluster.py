@@ -6,6 +6,7 @@ from functools import partial
 from pathlib import Path
 
 import pytest
+from harness.clusters import started_on
 from harness.ec2 import Ec2
 from harness.lab_names import lab_name
 from harness.service_watch import ADVICE_S, SETTLE_S
@@ -42,14 +43,8 @@ def _stable(nodes: Lab) -> Iterator[None]:
     nodes.repair()
 
 
-def place_of(lab: Lab, resource: str) -> str | None:
-    """Return the node on which a resource is started."""
-    node = lab.cluster().find(f".//resource[@id='{resource}'][@role='Started']/node")
-    return None if node is None else node.attrib["name"]
-
-
 def is_on(lab: Lab, node: str) -> bool:
-    return place_of(lab, "vip") == node and set(lab.route_owners(f"{VIP}/32").values()) == {node}
+    return started_on(lab, "vip") == node and set(lab.route_owners(f"{VIP}/32").values()) == {node}
 
 
 def crm_mon(lab: Lab, node: str) -> str:
@@ -61,7 +56,7 @@ def other(lab: Lab, node: str) -> str:
 
 
 def test_killed_node_is_fenced(nodes: Lab) -> None:
-    victim = place_of(nodes, "vip")
+    victim = started_on(nodes, "vip")
     nodes.kill(victim)
     until(partial(is_on, nodes, other(nodes, victim)), SETTLE_S, "the address to move")
     history = nodes.exec(other(nodes, victim), "stonith_admin", "--history", victim).stdout
@@ -76,7 +71,7 @@ def validate(lab: Lab, node: str) -> str:
 
 def test_swapped_map_is_reported_and_does_no_harm(nodes: Lab) -> None:
     """Without a look at the truth, the node that should fence would stop itself."""
-    victim = place_of(nodes, "vip")
+    victim = started_on(nodes, "vip")
     heir = other(nodes, victim)
     ids = {name: nodes.topology.member(name).instance for name in (victim, heir)}
     swapped = f"pcmk_host_map={victim}:{ids[heir]};{heir}:{ids[victim]}"
@@ -90,7 +85,7 @@ def test_swapped_map_is_reported_and_does_no_harm(nodes: Lab) -> None:
 
 
 def test_instance_that_ec2_does_not_stop_is_shown_beforehand(nodes: Lab) -> None:
-    active = place_of(nodes, "vip")
+    active = started_on(nodes, "vip")
     heir = other(nodes, active)
     nodes.control.make_instance(active, "protected")
     assert f"{active} cannot be fenced, its instance has stop protection" in validate(nodes, heir)
@@ -102,7 +97,7 @@ def test_instance_that_ec2_does_not_stop_is_shown_beforehand(nodes: Lab) -> None
 
 def test_node_that_does_not_start_is_shown_until_it_is_back(nodes: Lab) -> None:
     """EC2 accepts the start, and cannot use the key of the disks."""
-    victim = place_of(nodes, "vip")
+    victim = started_on(nodes, "vip")
     heir = other(nodes, victim)
     nodes.control.settings(start_fails="Client.InternalError")
     nodes.kill(victim)
@@ -116,7 +111,7 @@ def test_node_that_does_not_start_is_shown_until_it_is_back(nodes: Lab) -> None:
 
 @pytest.mark.long
 def test_reboot_by_an_operator(nodes: Lab) -> None:
-    victim = place_of(nodes, "vip")
+    victim = started_on(nodes, "vip")
     nodes.exec(other(nodes, victim), "stonith_admin", "--reboot", victim)
     until(partial(is_on, nodes, other(nodes, victim)), SETTLE_S, "the address to move")
 
@@ -124,7 +119,7 @@ def test_reboot_by_an_operator(nodes: Lab) -> None:
 @pytest.mark.long
 def test_operator_confirms_that_a_node_is_down(nodes: Lab) -> None:
     """EC2 never reports the instance as stopped."""
-    victim = place_of(nodes, "vip")
+    victim = started_on(nodes, "vip")
     heir = other(nodes, victim)
     nodes.control.settings(stopping_without_os_s=None)
     nodes.kill(victim)
@@ -140,7 +135,7 @@ def test_operator_confirms_that_a_node_is_down(nodes: Lab) -> None:
 def test_node_that_is_being_stopped_fences_nobody(nodes: Lab) -> None:
     """Two nodes have lost each other, and EC2 is already stopping this one."""
     nodes.exec("n1", "pcs", "resource", "create", "slow", *SLOW_STOP, "--wait")
-    loser = place_of(nodes, "slow")
+    loser = started_on(nodes, "slow")
     peer = other(nodes, loser)
     ids = {name: nodes.topology.member(name).instance for name in (loser, peer)}
     cloud = Ec2(nodes)

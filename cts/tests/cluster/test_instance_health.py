@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 from harness import web_group
-from harness.agent_runner import BUILD
+from harness.clusters import logged_lab
 from harness.lab_names import lab_name
 from harness.ocf import DEGRADED
 from harness.service_watch import PATIENT_S, SETTLE_S, Watch
@@ -24,19 +24,16 @@ READY_S = 12  # the interval of the monitor that checks whether a node could tak
 @pytest.fixture(scope="module")
 def lab(agents: Path) -> Iterator[Lab]:
     """Two nodes with a service, as docs/agents/instance-health.md configures them."""
-    with Lab.running(LAB_NAME, agents=agents) as lab:
-        try:
-            web_group.create(lab)
-            lab.exec("n1", "pcs", "property", "set", "node-health-strategy=migrate-on-red")
-            monitors = f"op monitor interval={MONITOR_S}s timeout=30s"
-            monitors += f" monitor interval={READY_S}s timeout=60s OCF_CHECK_LEVEL=10"
-            create = f"pcs resource create health ocf:aws:{AGENT} {monitors}"
-            lab.exec("n1", *create.split(), "clone")
-            meta = "pcs resource meta health-clone allow-unhealthy-nodes=true --wait=60"
-            lab.exec("n1", *meta.split())
-            yield lab
-        finally:
-            lab.collect(BUILD / "check" / LAB_NAME)
+    with logged_lab(LAB_NAME, agents=agents) as lab:
+        web_group.create(lab)
+        lab.exec("n1", "pcs", "property", "set", "node-health-strategy=migrate-on-red")
+        monitors = f"op monitor interval={MONITOR_S}s timeout=30s"
+        monitors += f" monitor interval={READY_S}s timeout=60s OCF_CHECK_LEVEL=10"
+        create = f"pcs resource create health ocf:aws:{AGENT} {monitors}"
+        lab.exec("n1", *create.split(), "clone")
+        meta = "pcs resource meta health-clone allow-unhealthy-nodes=true --wait=60"
+        lab.exec("n1", *meta.split())
+        yield lab
 
 
 @pytest.fixture
@@ -144,10 +141,8 @@ def test_silent_metadata_changes_nothing(patient_watch: Watch, kind: str) -> Non
     lab.fault("imds", kind)
 
     def reported() -> bool:
-        failures = lab.cluster().findall("./failures/failure")
-        return {
-            failure.get("node") for failure in failures if failure.get("exitcode") == str(DEGRADED)
-        } == set(lab.topology.nodes)
+        failures = lab.cluster().findall(f"./failures/failure[@exitcode='{DEGRADED}']")
+        return {failure.get("node") for failure in failures} == set(lab.topology.nodes)
 
     until(reported, SETTLE_S, "the monitors to report it")
     assert healthy(lab) == set(lab.topology.nodes)

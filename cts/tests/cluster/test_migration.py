@@ -10,19 +10,18 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
-from typing import Any
 
 import pytest
 from harness import owners, services
-from harness.agent_runner import BUILD
-from harness.ec2 import ROLE, ROUTE
+from harness.aws_daemon import allow
+from harness.clusters import BY_ELASTIC_IP, BY_NAME, BY_ROUTE, BY_SECONDARY_IP, Access, logged_lab
+from harness.ec2 import ROLE, Ec2
 from harness.lab_names import lab_name
-from harness.owners import RECORD
 from harness.pages import blocks, section
 from harness.service_watch import PATIENT_S, SETTLE_S, Watch, WatchedGroup
 from lab.handle import Lab
 from lab.state import REPOSITORY, until
-from lab.topology import PUBLIC_IP, REGION, SECONDARY, VIP
+from lab.topology import REGION, SECONDARY
 
 pytestmark = [pytest.mark.long, pytest.mark.manual]
 
@@ -37,10 +36,7 @@ STEP_S = 240
 # The profile that the ClusterLabs agents use; aws-vpc-route53 needs this output.
 AWS_CONFIG = f"[default]\nregion = {REGION}\noutput = text\n"
 # awseip associates the address with an instance; the policy of elastic-ip allows interfaces only.
-AWSEIP_POLICY = {
-    "Version": "2012-10-17",
-    "Statement": [{"Effect": "Allow", "Action": "ec2:AssociateAddress", "Resource": "*"}],
-}
+AWSEIP_POLICY = allow("ec2:AssociateAddress")
 PLAN = "Transition Summary:\n"
 
 
@@ -52,13 +48,8 @@ class Migration:
     """A ClusterLabs agent in a typical configuration, and the agent that replaces it."""
 
     old: str
-    new: str
-    scenario: str
-    host: str
-    owners: Callable[[Lab], set[str]]
+    access: Access  # through the new agent
     nodes: int = 2
-    client: str = "client"
-    resolve: str | None = None
     # The address that the operating system configures on all nodes.
     configured: str | None = None
     # Whether an IPaddr2 resource configures the address, as in Red Hat's guide.
@@ -71,46 +62,11 @@ class Migration:
 
 
 MIGRATIONS = [
-    Migration(
-        old="aws-vpc-move-ip",
-        new="route-table-vip",
-        scenario="textbook",
-        host=VIP,
-        owners=lambda lab: owners.of_routes(lab, VIP),
-        nodes=3,
-    ),
-    Migration(
-        old="awsvip",
-        new="secondary-ip",
-        scenario="one-subnet",
-        host=SECONDARY,
-        owners=owners.of_secondary,
-        configured=f"{SECONDARY}/24",
-    ),
-    Migration(
-        old="awsvip",
-        new="secondary-ip",
-        scenario="one-subnet",
-        host=SECONDARY,
-        owners=owners.of_secondary,
-        with_ipaddr2=True,
-    ),
-    Migration(
-        old="awseip",
-        new="elastic-ip",
-        scenario="public",
-        host=PUBLIC_IP,
-        owners=owners.of_elastic_ip,
-        client="outside",
-    ),
-    Migration(
-        old="aws-vpc-route53",
-        new="route53-record",
-        scenario="dns",
-        host=RECORD.rstrip("."),
-        owners=owners.of_record,
-        resolve="A",
-    ),
+    Migration("aws-vpc-move-ip", BY_ROUTE, nodes=3),
+    Migration("awsvip", BY_SECONDARY_IP, configured=f"{SECONDARY}/24"),
+    Migration("awsvip", BY_SECONDARY_IP, with_ipaddr2=True),
+    Migration("awseip", BY_ELASTIC_IP),
+    Migration("aws-vpc-route53", BY_NAME),
 ]
 
 
@@ -119,15 +75,9 @@ MIGRATIONS = [
 
 def commands(lab: Lab, title: str) -> list[str]:
     """Return the blocks of commands in a section of the page, with the ids of the lab."""
-    state = lab.state()
-    region = state["regions"][REGION]
-    tables = [
-        table["id"]
-        for table in region["route_tables"]
-        if any(route["destination"] == ROUTE for route in table["routes"])
-    ]
-    ids = {"rtb-...,rtb-...": ",".join(tables)}
-    if region["addresses"]:
+    state, cloud = lab.state(), Ec2(lab)
+    ids = {"rtb-...,rtb-...": ",".join(map(cloud.table, cloud.targets()))}
+    if state["regions"][REGION]["addresses"]:
         ids["eipalloc-..."] = owners.elastic_ip(lab)["id"]
     if state["zones"]:
         ids["Z..."] = owners.private_zone(lab)["id"]
@@ -139,7 +89,7 @@ def commands(lab: Lab, title: str) -> list[str]:
 
 def resources(lab: Lab, migration: Migration) -> list[str]:
     """Return the commands that create the resource with the new agent, and with the old one."""
-    found = commands(lab, f"{migration.old} and {migration.new}")
+    found = commands(lab, f"{migration.old} and {migration.access.agent}")
     if migration.with_ipaddr2:
         found = [block.replace(f"before {PROGRAM}", f"before {IPADDR2}") for block in found]
     return found
@@ -203,7 +153,7 @@ def create(lab: Lab, migration: Migration) -> WatchedGroup:
     _new, old = resources(lab, migration)
     run(lab, "n1", old)
     lab.exec("n1", "pcs", "constraint", "location", ADDRESS, "prefers", "n1=1")
-    return WatchedGroup(GROUP, [ADDRESS, IPADDR2, PROGRAM], PROGRAM, migration.owners)
+    return WatchedGroup(GROUP, [ADDRESS, IPADDR2, PROGRAM], PROGRAM, migration.access.owners)
 
 
 def configure_address(lab: Lab, migration: Migration) -> None:
@@ -220,34 +170,19 @@ def migration(request: pytest.FixtureRequest) -> Migration:
 @pytest.fixture
 def watch(agents: Path, migration: Migration, tmp_path: Path) -> Iterator[Watch]:
     """A service behind the old agent, and a client that sends requests all the time."""
-    scenario, nodes = migration.scenario, migration.nodes
+    access, record = migration.access, tmp_path / "client.jsonl"
+    options = {"scenario": access.scenario, "nodes": migration.nodes, "agents": agents}
     # The old agents need the source/destination check off.
-    options = {"agents": agents, "source_dest_check": False}
-    with Lab.running(LAB_NAME, scenario=scenario, nodes=nodes, **options) as lab:
-        try:
-            watched = create(lab, migration)
-            url = f"http://{migration.host}:{services.WEB_PORT}/"
-            record = tmp_path / "client.jsonl"
-            client = {"where": migration.client, "resolve": migration.resolve}
-            with lab.asking(url, record, timeout_s=PATIENT_S, **client):
-                yield Watch(lab, watched, record)
-        finally:
-            lab.collect(BUILD / "check" / f"{LAB_NAME}-{migration.replaced}")
+    with logged_lab(LAB_NAME, migration.replaced, source_dest_check=False, **options) as lab:
+        watched = create(lab, migration)
+        url = f"http://{access.host}:{services.WEB_PORT}/"
+        with lab.asking(url, record, access.client, access.resolve, timeout_s=PATIENT_S):
+            yield Watch(lab, watched, record)
 
 
 def constraints(lab: Lab) -> str:
     """Return the constraints of the cluster."""
     return lab.exec("n1", "cibadmin", "--query", "--scope", "constraints").stdout
-
-
-def changes_at_aws(watch: Watch) -> list[dict[str, Any]]:
-    """Return the changes of AWS's state since the test began."""
-    return [
-        change
-        for event in watch.lab.files.events()
-        if event["kind"] == "aws" and event["t"] >= watch.began
-        for change in event["changes"]
-    ]
 
 
 def replace(watch: Watch, what: str, by: Callable[[str], None]) -> None:
@@ -263,7 +198,7 @@ def replace(watch: Watch, what: str, by: Callable[[str], None]) -> None:
     assert watch.lost == []
     assert watch.answered_by == [active]
     assert watch.operations == []
-    assert changes_at_aws(watch) == []
+    assert watch.changes == []
     assert watch.fail_count(ADDRESS) == 0
     assert constraints(watch.lab) == before
 
@@ -300,7 +235,7 @@ def test_there_and_back(migration: Migration, watch: Watch) -> None:
     """The new agent takes over without an outage and fails over; then the old one comes back."""
     lab = watch.lab
     new, old = resources(lab, migration)
-    names = migration.replaced, migration.new
+    names = migration.replaced, migration.access.agent
     replace(watch, " to ".join(names), lambda node: with_pcs(lab, node, new))
     fail_over(watch)
     configure_address(lab, migration)
@@ -311,5 +246,6 @@ def test_there_and_back(migration: Migration, watch: Watch) -> None:
 @pytest.mark.parametrize("migration", MIGRATIONS[:1], ids=[MIGRATIONS[0].replaced])
 def test_with_crmsh(migration: Migration, watch: Watch) -> None:
     """The page shows the commands for aws-vpc-move-ip."""
-    replace(watch, f"{migration.old} to {migration.new} with crmsh", partial(with_crmsh, watch.lab))
+    what = f"{migration.old} to {migration.access.agent} with crmsh"
+    replace(watch, what, partial(with_crmsh, watch.lab))
     move(watch)

@@ -11,13 +11,15 @@ from pathlib import Path
 
 import pytest
 from harness import web_group
+from harness.clusters import on_standby
+from harness.ec2 import Ec2
 from harness.service_watch import PATIENT_S, SETTLE_S, Watch
-from harness.web_group import ADDRESS, GROUP, ROUTE, URL
+from harness.web_group import ADDRESS, GROUP, URL
 from lab import cluster
 from lab.client import read
 from lab.handle import Lab
 from lab.state import until
-from lab.topology import REGION, VIP
+from lab.topology import VIP
 
 
 @pytest.fixture(scope="module")
@@ -54,24 +56,12 @@ def _remove_address(lab: Lab, node: str) -> None:
 
 
 def _steal_routes(lab: Lab, node: str) -> None:
-    thief = next(member for name, member in lab.topology.nodes.items() if name != node)
-    for table in lab.state()["regions"][REGION]["route_tables"]:
-        if any(route["destination"] == ROUTE for route in table["routes"]):
-            lab.control.aws(
-                REGION,
-                "ec2",
-                "ReplaceRoute",
-                RouteTableId=table["id"],
-                DestinationCidrBlock=ROUTE,
-                NetworkInterfaceId=thief.enis[0].id,
-            )
+    Ec2(lab).move_routes(next(name for name in lab.topology.nodes if name != node))
 
 
 @contextlib.contextmanager
 def _preferred(lab: Lab, node: str) -> Iterator[None]:
-    """Prefer a node for the group, for a with statement: after a complete stop Pacemaker may choose
-    another.
-    """
+    """Prefer a node for the group, because Pacemaker may choose another after a complete stop."""
     lab.exec(node, "pcs", "constraint", "location", "add", "here", GROUP, node, "10")
     yield
     lab.exec(node, "pcs", "constraint", "location", "remove", "here")
@@ -97,7 +87,7 @@ def test_standby_loop(lab: Lab, watch: Watch) -> None:
     for _ in lab.topology.nodes:
         leaving = expected[-1]
         heir = watch.other(leaving)
-        with _standby(lab, leaving):
+        with on_standby(lab, leaving):
             watch.wait_served_by(heir)
         expected.append(heir)
     assert watch.answered_by == expected
@@ -106,44 +96,13 @@ def test_standby_loop(lab: Lab, watch: Watch) -> None:
 
 
 @contextlib.contextmanager
-def _standby(lab: Lab, node: str) -> Iterator[None]:
-    lab.exec(node, "pcs", "node", "standby", node)
-    try:
-        yield
-    finally:
-        lab.exec(node, "pcs", "node", "unstandby", node)
-
-
-def test_maintenance_mode(lab: Lab, watch: Watch, tmp_path: Path) -> None:
-    """Corosync and Pacemaker restart on every node, and the client loses no request."""
-    node, record = watch.active, tmp_path / "patient.jsonl"
+def _unnoticed_maintenance(watch: Watch, record: Path) -> Iterator[None]:
+    """Run a with statement in maintenance mode, and check that the client loses no request."""
+    lab, node = watch.lab, watch.active
     with lab.asking(URL, record, timeout_s=PATIENT_S):
         lab.exec("n1", "pcs", "property", "set", "maintenance-mode=true")
         try:
-            for name in lab.topology.nodes:
-                lab.stop_cluster(name)
-                lab.start_cluster(name)
-                watch.wait_online()
-        finally:
-            lab.exec("n1", "pcs", "property", "set", "maintenance-mode=false")
-        watch.wait_served_by(node)
-    assert {(request.ok, request.who) for request in read(record)} == {(True, node)}
-    assert watch.answered_by == [node]
-    assert watch.operations == []
-    assert watch.fenced == []
-
-
-def test_reattach(lab: Lab, watch: Watch, tmp_path: Path) -> None:
-    """The whole cluster is stopped and started in maintenance mode, as for an upgrade."""
-    node, record = watch.active, tmp_path / "patient.jsonl"
-    with lab.asking(URL, record, timeout_s=PATIENT_S):
-        lab.exec("n1", "pcs", "property", "set", "maintenance-mode=true")
-        try:
-            for name in lab.topology.nodes:
-                lab.stop_cluster(name)
-            for name in lab.topology.nodes:
-                lab.start_cluster(name)
-            cluster.wait_formed(lab.files, lab.topology)
+            yield
         finally:
             lab.exec("n1", "pcs", "property", "set", "maintenance-mode=false")
         lab.exec("n1", "crm_resource", "--wait")
@@ -152,6 +111,25 @@ def test_reattach(lab: Lab, watch: Watch, tmp_path: Path) -> None:
     assert watch.answered_by == [node]
     assert watch.operations == []
     assert watch.fenced == []
+
+
+def test_maintenance_mode(lab: Lab, watch: Watch, tmp_path: Path) -> None:
+    """Corosync and Pacemaker restart on one node after the other."""
+    with _unnoticed_maintenance(watch, tmp_path / "patient.jsonl"):
+        for name in lab.topology.nodes:
+            lab.stop_cluster(name)
+            lab.start_cluster(name)
+            watch.wait_online()
+
+
+def test_reattach(lab: Lab, watch: Watch, tmp_path: Path) -> None:
+    """The whole cluster is stopped and started, as for an upgrade."""
+    with _unnoticed_maintenance(watch, tmp_path / "patient.jsonl"):
+        for name in lab.topology.nodes:
+            lab.stop_cluster(name)
+        for name in lab.topology.nodes:
+            lab.start_cluster(name)
+        cluster.wait_formed(lab.files, lab.topology)
 
 
 def test_node_killed(lab: Lab, watch: Watch) -> None:

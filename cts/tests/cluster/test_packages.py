@@ -65,11 +65,8 @@ def files(directory: Path) -> set[str]:
     """Return the files of a package but those that the formats keep elsewhere."""
     found = (path for path in directory.rglob("*") if not path.is_dir())
     names = {str(path.relative_to(directory)).removesuffix(".gz") for path in found}
-    return {
-        name
-        for name in names
-        if not re.search(r"changelog|copyright|\.build-id|/licenses/|var/lib", name)
-    }
+    elsewhere = r"changelog|copyright|\.build-id|/licenses/|var/lib"
+    return {name for name in names if not re.search(elsewhere, name)}
 
 
 @pytest.fixture(scope="module")

@@ -10,9 +10,8 @@ from pathlib import Path
 
 import pytest
 from harness import multi_region, ready_configurations, replicated_postgresql
-from harness.agent_runner import BUILD
 from harness.lab_names import lab_name
-from harness.replicated_postgresql import FAULTS, SCENARIO, Writer, three_nodes
+from harness.replicated_postgresql import FAULTS, SCENARIO, Writer, three_zones
 from lab.handle import Lab
 
 pytestmark = pytest.mark.long
@@ -23,13 +22,10 @@ LAB_NAME = lab_name("postgresql")
 @pytest.fixture(scope="module")
 def cluster(agents: Path) -> Iterator[Lab]:
     """Three nodes with the ready configuration and replicating databases."""
-    with three_nodes(LAB_NAME, agents=agents) as lab:
-        try:
-            replicated_postgresql.prepare(lab)
-            replicated_postgresql.load(lab)
-            yield lab
-        finally:
-            lab.collect(BUILD / "check" / LAB_NAME)
+    with three_zones(LAB_NAME, agents=agents) as lab:
+        replicated_postgresql.prepare(lab)
+        replicated_postgresql.load(lab)
+        yield lab
 
 
 @pytest.fixture(scope="module")
@@ -49,7 +45,7 @@ def test_pcs_commands_create_the_ready_configuration(agents: Path) -> None:
     """The script and the file have the same result. This needs a lab of its own: a database that runs
     must not lose its configuration.
     """
-    with three_nodes(lab_name("pgscript"), agents=agents) as lab:
+    with three_zones(lab_name("pgscript"), agents=agents) as lab:
         multi_region.make_by_pcs(lab, SCENARIO)
         assert multi_region.of_cluster(lab) == multi_region.of_file(SCENARIO)
 

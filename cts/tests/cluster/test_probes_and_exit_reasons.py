@@ -9,13 +9,14 @@ from xml.etree import ElementTree
 import pytest
 from harness.agent_metadata import CONFIGURATION, REQUIRED, TEN_SCRIPTS, parameters, run
 from harness.agent_runner import agents
+from harness.ec2 import Ec2
+from harness.ocf import DEGRADED, NOT_RUNNING, OK
 from lab.aws.cloud import is_read
 from lab.handle import Lab
 from lab.state import until
-from lab.topology import REGION, VIP
+from lab.topology import VIP
 
 AGENT = "route-table-vip"
-OK, NOT_RUNNING, DEGRADED = 0, 7, 190
 IDLE_S = 240
 PENDING = "-1"
 REQUESTED = re.compile(r"Requesting local execution of (\S+) operation for (\S+) on ")
@@ -94,18 +95,8 @@ def test_probe_writes_nothing(lab: Lab, vip: str) -> None:
     # Otherwise the cluster would repair it, and monitor it on both nodes.
     lab.exec("n1", "pcs", "resource", "meta", vip, "maintenance=true")
     lab.exec("n2", "ip", "address", "add", f"{VIP}/32", "dev", "eth0")
-    tables = {
-        table["name"]: table["id"] for table in lab.state()["regions"][REGION]["route_tables"]
-    }
-    drifted = min(owners)
-    lab.control.aws(
-        REGION,
-        "ec2",
-        "ReplaceRoute",
-        RouteTableId=tables[drifted],
-        DestinationCidrBlock=f"{VIP}/32",
-        NetworkInterfaceId=lab.topology.nodes["n2"].enis[0].id,
-    )
+    drifted, cloud = min(owners), Ec2(lab)
+    cloud.set_route(drifted, cloud.eni("n2"))
     lab.clear_requests()
     lab.exec("n1", "crm_resource", "--refresh", "-r", vip, "-N", "n2")
     until(lambda: "n2" in results(lab, vip, "monitor_0"), IDLE_S, "the probe of n2")

@@ -3,10 +3,9 @@
 
 from collections.abc import Iterator
 from pathlib import Path
-from typing import Any
 
 import pytest
-from harness.agent_runner import BUILD
+from harness.clusters import logged_lab
 from harness.ec2 import Ec2
 from harness.lab_names import lab_name
 from harness.manual import commands, run
@@ -22,9 +21,8 @@ TRY_AGAIN_S = 20
 @pytest.fixture(scope="module")
 def pair(agents: Path) -> Iterator[Lab]:
     """Two nodes in one subnet."""
-    with Lab.running(LAB_NAME, scenario="one-subnet", agents=agents) as lab:
+    with logged_lab(LAB_NAME, scenario="one-subnet", agents=agents) as lab:
         yield lab
-        lab.collect(BUILD / "check" / LAB_NAME)
 
 
 @pytest.fixture
@@ -40,14 +38,10 @@ def address(pair: Lab) -> Iterator[str]:
 def _stranger(cloud: Ec2, addresses: list[str], ipv6: list[str]) -> str:
     """Create an interface that belongs to no node, as for a load balancer or a pod."""
     nodes = cloud.call("DescribeNetworkInterfaces", NetworkInterfaceIds=[cloud.eni("n1")])
-    options: dict[str, Any] = {
-        "SubnetId": nodes["NetworkInterfaces"][0]["SubnetId"],
-        "PrivateIpAddresses": [
-            {"PrivateIpAddress": each, "Primary": each == addresses[0]} for each in addresses
-        ],
-    }
-    created = cloud.call("CreateNetworkInterface", **options)["NetworkInterface"]
-    eni: str = created["NetworkInterfaceId"]
+    subnet = nodes["NetworkInterfaces"][0]["SubnetId"]
+    listed = [{"PrivateIpAddress": each, "Primary": each == addresses[0]} for each in addresses]
+    created = cloud.call("CreateNetworkInterface", SubnetId=subnet, PrivateIpAddresses=listed)
+    eni = created["NetworkInterface"]["NetworkInterfaceId"]
     if ipv6:
         cloud.assign(eni, *ipv6)
     return eni
@@ -100,6 +94,5 @@ def test_address_is_taken_from_a_node_without_power(pair: Lab, address: str) -> 
 def test_reservation_of_the_manual(pair: Lab) -> None:
     """The simulated EC2 has no reservations, so the AWS CLI only checks the command."""
     (reserve,) = commands("docs/agents/secondary-ip.md", "Reserve the address")
-    assert "SubnetCidrReservation" in run(
-        pair, "n1", f"{reserve.rstrip()} --generate-cli-skeleton output"
-    )
+    shown = run(pair, "n1", f"{reserve.rstrip()} --generate-cli-skeleton output")
+    assert "SubnetCidrReservation" in shown

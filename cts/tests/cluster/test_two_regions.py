@@ -10,8 +10,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from harness import multi_region, ready_configurations, services
-from harness.agent_runner import BUILD
+from harness import multi_region, ready_configurations
 from harness.lab_names import lab_name
 from harness.multi_region import ADDRESS, GROUP, MONITOR_S, STALE_S, URL, AllClientsWatch
 from harness.service_watch import PATIENT_S, SETTLE_S
@@ -21,25 +20,8 @@ from lab.state import until
 pytestmark = pytest.mark.long
 
 LAB_NAME = lab_name("geo_two")
+LAB_OPTIONS = {"scenario": "regions", "nodes": 2}
 SCENARIO = "two-regions"
-
-
-@pytest.fixture(scope="module")
-def cluster(agents: Path) -> Iterator[Lab]:
-    """Two nodes with everything that the configuration refers to, but not configured yet."""
-    with Lab.running(LAB_NAME, scenario="regions", nodes=2, agents=agents) as lab:
-        try:
-            services.nginx(lab)
-            yield lab
-        finally:
-            lab.collect(BUILD / "check" / LAB_NAME)
-
-
-@pytest.fixture(scope="module")
-def loaded(cluster: Lab) -> Lab:
-    """The cluster with the ready configuration."""
-    multi_region.load(cluster, SCENARIO)
-    return cluster
 
 
 @pytest.fixture
@@ -50,10 +32,10 @@ def watch(loaded: Lab, tmp_path: Path) -> Iterator[AllClientsWatch]:
         yield watch
 
 
-def test_pcs_commands_create_the_ready_configuration(cluster: Lab) -> None:
+def test_pcs_commands_create_the_ready_configuration(unconfigured: Lab) -> None:
     """The script and the file have the same result."""
-    multi_region.make_by_pcs(cluster, SCENARIO)
-    assert multi_region.of_cluster(cluster) == multi_region.of_file(SCENARIO)
+    multi_region.make_by_pcs(unconfigured, SCENARIO)
+    assert multi_region.of_cluster(unconfigured) == multi_region.of_file(SCENARIO)
 
 
 def test_validation_finds_nothing(loaded: Lab) -> None:

@@ -10,7 +10,6 @@ from pathlib import Path
 
 import pytest
 from harness import multi_region, ready_configurations, services
-from harness.agent_runner import BUILD
 from harness.lab_names import lab_name
 from harness.multi_region import ADDRESS, GROUP, PROGRAM, AllClientsWatch
 from harness.service_watch import WatchedGroup
@@ -20,9 +19,9 @@ from lab.topology import OSAKA, OWN_ADDRESSES, REGION, ZONE
 pytestmark = pytest.mark.long
 
 LAB_NAME = lab_name("geo_dns")
+LAB_OPTIONS = {"scenario": "regions-dns", "nodes": 4, "quorum_device": "arbiter"}
 SCENARIO = "two-regions-dns"
 AGENT = "route53-record"
-ARBITER = "arbiter"
 NAME = f"db.{ZONE}".rstrip(".")
 RECORD = "name"  # the resource
 URL = f"http://{NAME}:{services.WEB_PORT}/"
@@ -47,25 +46,6 @@ def by_name(region: str) -> WatchedGroup:
     return WatchedGroup(GROUP, [ADDRESS, PROGRAM, RECORD], PROGRAM, owners)
 
 
-@pytest.fixture(scope="module")
-def cluster(agents: Path) -> Iterator[Lab]:
-    """Four nodes with everything that the configuration refers to, but not configured yet."""
-    options = {"scenario": "regions-dns", "nodes": 4, "quorum_device": ARBITER, "agents": agents}
-    with Lab.running(LAB_NAME, **options) as lab:
-        try:
-            services.nginx(lab)
-            yield lab
-        finally:
-            lab.collect(BUILD / "check" / LAB_NAME)
-
-
-@pytest.fixture(scope="module")
-def loaded(cluster: Lab) -> Lab:
-    """The cluster with the ready configuration."""
-    multi_region.load(cluster, SCENARIO)
-    return cluster
-
-
 @pytest.fixture
 def watch(loaded: Lab, tmp_path: Path) -> Iterator[AllClientsWatch]:
     """Clients during the test, which begins when the service is stable."""
@@ -76,15 +56,10 @@ def watch(loaded: Lab, tmp_path: Path) -> Iterator[AllClientsWatch]:
         yield watch
 
 
-def change_requests(lab: Lab) -> list[dict]:
-    """Return the calls that change records."""
-    return [entry for entry in lab.requests() if entry["action"] == "ChangeResourceRecordSets"]
-
-
-def test_pcs_commands_create_the_ready_configuration(cluster: Lab) -> None:
+def test_pcs_commands_create_the_ready_configuration(unconfigured: Lab) -> None:
     """The script and the file have the same result."""
-    multi_region.make_by_pcs(cluster, SCENARIO)
-    assert multi_region.of_cluster(cluster) == multi_region.of_file(SCENARIO)
+    multi_region.make_by_pcs(unconfigured, SCENARIO)
+    assert multi_region.of_cluster(unconfigured) == multi_region.of_file(SCENARIO)
 
 
 def test_validation_finds_nothing(loaded: Lab) -> None:
@@ -117,16 +92,14 @@ def test_node_killed_is_replaced_in_its_region(watch: AllClientsWatch) -> None:
     watch.wait_everywhere(heir)
     watch.record_outages(SCENARIO, "node killed", AGENT)
     assert record_values(watch.lab) == [OWN_ADDRESSES[REGION]]
-    assert change_requests(watch.lab) == []
+    assert "ChangeResourceRecordSets" not in [entry["action"] for entry in watch.lab.requests()]
     assert watch.answered_by == [victim, heir]
     assert watch.fenced == [victim]
     watch.wait_online()
 
 
 def test_last_node_of_a_region_killed_is_replaced_in_the_other(watch: AllClientsWatch) -> None:
-    """No node is left in the region: clients reach the other region when their cached answer
-    expires.
-    """
+    """Clients reach the other region when their cached answer expires."""
     first = watch.active
     home = watch.region(first)
     (neighbour,) = set(watch.nodes_of(home)) - {first}

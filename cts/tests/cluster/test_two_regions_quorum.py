@@ -12,7 +12,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from harness import multi_region, ready_configurations, region_loss_chart, services
+from harness import multi_region, ready_configurations, region_loss_chart
 from harness.agent_runner import BUILD
 from harness.lab_names import lab_name
 from harness.multi_region import ADDRESS, GROUP, MONITOR_S, STALE_S, URL, AllClientsWatch
@@ -26,28 +26,9 @@ from lab.topology import OSAKA, REGION
 pytestmark = pytest.mark.long
 
 LAB_NAME = lab_name("geo_quorum")
+LAB_OPTIONS = {"scenario": "regions", "nodes": 4, "quorum_device": "arbiter"}
 SCENARIO = "two-regions-quorum"
 PICTURE = BUILD / "check" / "region-lost.svg"
-ARBITER = "arbiter"
-
-
-@pytest.fixture(scope="module")
-def cluster(agents: Path) -> Iterator[Lab]:
-    """Four nodes with everything that the configuration refers to, but not configured yet."""
-    options = {"scenario": "regions", "nodes": 4, "quorum_device": ARBITER, "agents": agents}
-    with Lab.running(LAB_NAME, **options) as lab:
-        try:
-            services.nginx(lab)
-            yield lab
-        finally:
-            lab.collect(BUILD / "check" / LAB_NAME)
-
-
-@pytest.fixture(scope="module")
-def loaded(cluster: Lab) -> Lab:
-    """The cluster with the ready configuration."""
-    multi_region.load(cluster, SCENARIO)
-    return cluster
 
 
 @pytest.fixture
@@ -61,10 +42,10 @@ def watch(loaded: Lab, tmp_path: Path) -> Iterator[AllClientsWatch]:
         yield watch
 
 
-def test_pcs_commands_create_the_ready_configuration(cluster: Lab) -> None:
+def test_pcs_commands_create_the_ready_configuration(unconfigured: Lab) -> None:
     """The script and the file have the same result."""
-    multi_region.make_by_pcs(cluster, SCENARIO)
-    assert multi_region.of_cluster(cluster) == multi_region.of_file(SCENARIO)
+    multi_region.make_by_pcs(unconfigured, SCENARIO)
+    assert multi_region.of_cluster(unconfigured) == multi_region.of_file(SCENARIO)
 
 
 def test_validation_finds_nothing(loaded: Lab) -> None:
@@ -103,9 +84,7 @@ def test_node_killed_is_replaced_in_its_region(watch: AllClientsWatch) -> None:
 
 
 def test_region_without_network_is_fenced_and_replaced(watch: AllClientsWatch) -> None:
-    """Only the API of the home region is reachable: its nodes are fenced, and the other region
-    takes over.
-    """
+    """Only the home region's API is reachable: its nodes are fenced, and the other takes over."""
     first = watch.active
     watch.lab.cut_region(REGION, api=False)
     heir = watch.wait_active_in(OSAKA)

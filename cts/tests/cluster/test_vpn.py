@@ -4,14 +4,16 @@
 The tunnels carry real packets. A client in Osaka sends requests to the service in Tokyo.
 """
 
+import functools
 import re
 import signal
 from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from harness import multi_region, ocf_tester, ready_configurations, services, vpn
-from harness.agent_runner import BUILD, Runner
+from harness import multi_region, ocf_tester, owners, ready_configurations, vpn
+from harness.agent_runner import Runner
+from harness.clusters import started_on
 from harness.lab_names import lab_name
 from harness.multi_region import SCENARIOS
 from harness.ocf import DEGRADED, FAILED, OK, WRONG_HERE
@@ -25,6 +27,7 @@ from lab.topology import CITIES, OSAKA, OWN_ADDRESSES, REGION, ZONE
 pytestmark = pytest.mark.long
 
 LAB_NAME = lab_name("vpn")
+LAB_OPTIONS = {"scenario": "vpn", "nodes": 4}
 AGENT = "ipsec-tunnel"
 TICKET = "web"
 NODES = {"tokyo": "n1", "osaka": "n2"}  # a node of each cluster
@@ -60,8 +63,7 @@ def tunnels(lab: Lab, city: str) -> dict[str, str]:
 
 def router(lab: Lab, city: str) -> str | None:
     """Return the gateway that the routes of a region lead to."""
-    running = lab.cluster(city).find(".//resource[@id='routes'][@role='Started']/node")
-    name = None if running is None else running.get("name")
+    name = started_on(lab, "routes", city)
     region = next(region for region, known in CITIES.items() if known == city)
     destination = vpn.networks(vpn.other(region))[0]
     return name if set(lab.route_owners(destination, region).values()) == {name} else None
@@ -94,15 +96,10 @@ def ticket(lab: Lab, city: str, change: str) -> None:
 
 
 @pytest.fixture(scope="module")
-def lab(agents: Path) -> Iterator[Lab]:
+def lab(unconfigured: Lab) -> Lab:
     """Both clusters with gateways whose IPsec daemon runs, but not configured yet."""
-    with Lab.running(LAB_NAME, scenario="vpn", nodes=4, agents=agents) as lab:
-        try:
-            services.nginx(lab)
-            vpn.configure(lab)
-            yield lab
-        finally:
-            lab.collect(BUILD / "check" / LAB_NAME)
+    vpn.configure(unconfigured)
+    return unconfigured
 
 
 @pytest.fixture(scope="module")
@@ -122,13 +119,8 @@ def watch(loaded: Lab, tmp_path: Path) -> Iterator[Watch]:
     ticket(loaded, "osaka", "revoke")
     ticket(loaded, "tokyo", "grant")
     until(lambda: all_up(loaded), MOVE_S, "all tunnels to be up", 0.5)
-    address = f"{OWN_ADDRESSES[REGION]}/32"
-    group = WatchedGroup(
-        "web",
-        ["name", "vip", "service"],
-        "service",
-        lambda lab: set(lab.route_owners(address).values()),
-    )
+    of_address = functools.partial(owners.of_routes, ip=OWN_ADDRESSES[REGION])
+    group = WatchedGroup("web", ["name", "vip", "service"], "service", of_address)
     record = tmp_path / "client.jsonl"
     with loaded.asking(URL, record, where=CLIENT):
         watch = Watch(loaded, group, record, "tokyo")
@@ -137,9 +129,7 @@ def watch(loaded: Lab, tmp_path: Path) -> Iterator[Watch]:
 
 
 def check_routes_move(watch: Watch, first: dict[str, str], what: str) -> None:
-    """Check that the routes of both regions leave the gateways without a tunnel, and that the client
-    is served again.
-    """
+    """Check that the routes leave the gateways without a tunnel, and that the client is served."""
     others = {city: next(g for g in tunnels(watch.lab, city) if g != first[city]) for city in first}
     until(
         lambda: {city: router(watch.lab, city) for city in first} == others,
@@ -194,10 +184,8 @@ def test_ocf_tester_reports_no_error(lab: Lab) -> None:
 def test_connection_that_the_daemon_does_not_know(lab: Lab) -> None:
     refused = Runner(lab, AGENT, connection="nowhere").start("tokyo-gw1")
     assert refused.code == WRONG_HERE
-    assert (
-        'connection="nowhere": strongSwan does not know it; run swanctl --load-all'
-        in refused.reason
-    )
+    reason = 'connection="nowhere": strongSwan does not know it; run swanctl --load-all'
+    assert reason in refused.reason
 
 
 def test_monitor_that_is_ended_does_not_report_the_tunnel_as_down(lab: Lab) -> None:

@@ -38,9 +38,7 @@ def _right_again(steps: Lab) -> Iterator[None]:
 
 
 def errors(lab: Lab, node: str) -> list[float]:
-    """Return the difference of a node's clocks to the host's: time of day, monotonic, since
-    boot.
-    """
+    """Return how far a node's clocks are from the host's: time of day, monotonic, since boot."""
     said = lab.exec(node, "python3", "-c", CLOCKS).stdout.split()
     here = (time.time(), time.monotonic(), time.clock_gettime(time.CLOCK_BOOTTIME))
     return [float(theirs) - ours for theirs, ours in zip(said, here, strict=True)]

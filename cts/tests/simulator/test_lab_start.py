@@ -77,9 +77,7 @@ def test_up_over_the_remains_of_a_dead_lab_removes_them() -> None:
 
 
 def test_up_that_fails_leaves_nothing(tmp_path: Path) -> None:
-    """If a namespace with the same name exists, `up` reports it and removes everything it has
-    built.
-    """
+    """If a namespace with the same name exists, `up` reports it and removes what it has built."""
     netns.ip_batch(None, [f"netns add {OTHER}-n2"])
     done = aws_lab("--lab", OTHER, "up", "--no-cluster")
     assert done.returncode == 1

@@ -9,12 +9,13 @@ from pathlib import Path
 
 import pytest
 from harness import pcs
+from harness.ec2 import Ec2
 from harness.lab_cli import aws_lab, whoami
 from harness.lab_names import lab_name
 from lab import client, cluster, netns
 from lab.handle import SERVICE_PORT, Lab
 from lab.state import LabError, State, until
-from lab.topology import REGION, VIP, VIP6, Member
+from lab.topology import REGION, VIP, VIP6
 
 NAME = lab_name("net")
 OTHER = lab_name("other")
@@ -42,15 +43,6 @@ def _repaired(request: pytest.FixtureRequest) -> Iterator[None]:
         aws_lab("--lab", OTHER, "down")
 
 
-def replace_routes(lab: Lab, destination: str, to: Member) -> None:
-    """Set the target of a destination to a node in every table that has it."""
-    key = "DestinationIpv6CidrBlock" if ":" in destination else "DestinationCidrBlock"
-    for table in lab.state()["regions"][REGION]["route_tables"]:
-        if any(route["destination"] == destination for route in table["routes"]):
-            target = {key: destination, "NetworkInterfaceId": to.enis[0].id}
-            lab.control.aws(REGION, "ec2", "ReplaceRoute", RouteTableId=table["id"], **target)
-
-
 @pytest.fixture
 def served(machines: Lab) -> Iterator[Lab]:
     """Both nodes have the addresses and answer, which no cluster would allow."""
@@ -68,7 +60,7 @@ def test_packets_route_replaced_reach_its_target(served: Lab, address: str, wher
     """The client's packets follow the route table of its own subnet immediately."""
     bits = 128 if ":" in address else 32
     for name in ("n2", "n1", "n2"):
-        replace_routes(served, f"{address}/{bits}", served.topology.member(name))
+        Ec2(served).move_routes(name, f"{address}/{bits}")
         # A machine that has the address itself answers its own requests.
         assert served.ask(address, where) == ("n1" if where == "n1" else name)
 
@@ -79,7 +71,7 @@ def test_packets_route_replaced_loses_at_most_one_request(served: Lab, tmp_path:
     changes = ("n2", "n1") * 5
     with served.asking(f"http://{VIP}:{SERVICE_PORT}/", record):
         for name in changes:
-            replace_routes(served, f"{VIP}/32", served.topology.member(name))
+            Ec2(served).move_routes(name)
             until(
                 lambda name=name: [r.who for r in client.read(record)][-1:] == [name],
                 FOLLOW_S,
@@ -90,14 +82,12 @@ def test_packets_route_replaced_loses_at_most_one_request(served: Lab, tmp_path:
 
 def test_packets_source_dest_check_on_dropped(served: Lab) -> None:
     """An interface with the check on receives no packets for foreign addresses."""
-    eni = served.topology.member("n2").enis[0]
-    replace_routes(served, f"{VIP}/32", served.topology.member("n2"))
-    modify = {"NetworkInterfaceId": eni.id}
-    change = "ModifyNetworkInterfaceAttribute"
-    served.control.aws(REGION, "ec2", change, **modify, SourceDestCheck={"Value": True})
+    cloud, eni = Ec2(served), served.topology.member("n2").enis[0]
+    cloud.move_routes("n2")
+    cloud.set_check(eni.id, on=True)
     assert served.ask(VIP) is None
     assert served.ask(eni.ip) == "n2"
-    served.control.aws(REGION, "ec2", change, **modify, SourceDestCheck={"Value": False})
+    cloud.set_check(eni.id, on=False)
     assert served.ask(VIP) == "n2"
 
 
@@ -109,11 +99,9 @@ def test_packets_without_a_route_are_dropped(served: Lab) -> None:
 
 
 def test_instance_stopped_route_is_blackhole(served: Lab) -> None:
-    """StopInstances, called by a node, switches the other one off, and its routes become
-    blackholes.
-    """
+    """StopInstances, called by a node, switches the other one off."""
     victim = served.topology.member("n2")
-    replace_routes(served, f"{VIP}/32", victim)
+    Ec2(served).move_routes("n2")
     ec2 = ["aws", "ec2", "--region", REGION]
     served.exec("n1", *ec2, "stop-instances", "--instance-ids", victim.instance)
     until(lambda: served.instance_state("n2") == "stopped", SWITCH_S, "n2 to be stopped")
@@ -252,9 +240,7 @@ def test_refused_connections_are_counted(machines: Lab, service: str, url: str, 
 
 
 def test_node_own_directories_and_environment(machines: Lab, monkeypatch) -> None:
-    """A node sees neither the host's files, nor the caller's environment, nor another node's
-    files.
-    """
+    """A node sees neither the files of the host or of another node, nor the caller's variables."""
     monkeypatch.setenv("AWS_CA_BUNDLE", "/nowhere")
     assert "AWS_CA_BUNDLE" not in machines.exec("n1", "env").stdout
     for directory in ("/run", "/tmp", "/dev/shm", "/var/log", "/root"):
@@ -269,15 +255,14 @@ def test_node_own_directories_and_environment(machines: Lab, monkeypatch) -> Non
 def test_drop_in_file_runs_commands_before_a_unit(machines: Lab) -> None:
     """As with systemd, the unit does not start if one of them fails."""
     commands = "".join(
-        f"ExecStartPre={command}\n"
-        for command in ("touch /srv/first", "false", "touch /srv/second")
+        f"ExecStartPre={each}\n" for each in ("touch /srv/a", "false", "touch /srv/b")
     )
     directory = "/etc/systemd/system/corosync.service.d"
     write = 'mkdir "$1" && printf "[Service]\n%s" "$2" >"$1/test.conf"'
     machines.exec("n1", "sh", "-c", write, "sh", directory, commands)
     assert machines.exec("n1", "systemctl", "start", "corosync", check=False).returncode != 0
-    assert machines.exec("n1", "ls", "/srv").stdout.split() == ["first"]
-    machines.exec("n1", "rm", "-r", directory, "/srv/first")
+    assert machines.exec("n1", "ls", "/srv").stdout.split() == ["a"]
+    machines.exec("n1", "rm", "-r", directory, "/srv/a")
 
 
 def test_exec_caller_gone_command_ends(machines: Lab) -> None:

@@ -1,7 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""The lab's regions: packets over transit gateways, the loss of regions, and a cluster over two of
-them.
-"""
+"""The lab's regions: packets over transit gateways, lost regions, and a cluster over two."""
 
 import subprocess
 from collections.abc import Iterator
@@ -132,12 +130,9 @@ def test_packets_association_decides_the_table(aws: Transit) -> None:
 
 
 def associate(aws: Transit, attachment: str, table: str) -> None:
-    """Associate an attachment in Tokyo with another table of the gateway; None disassociates it."""
-    (row,) = (
-        item
-        for item in aws.lab.state()["regions"][REGION]["tgw_attachments"]
-        if item["id"] == attachment
-    )
+    """Associate an attachment in Tokyo with another table of the gateway."""
+    attachments = aws.lab.state()["regions"][REGION]["tgw_attachments"]
+    (row,) = (item for item in attachments if item["id"] == attachment)
     old = {"TransitGatewayAttachmentId": attachment, "TransitGatewayRouteTableId": row["table"]}
     aws.call("DisassociateTransitGatewayRouteTable", **old)
     new = {**old, "TransitGatewayRouteTableId": aws.id(f"{REGION}/hub/{table}")}
@@ -167,9 +162,7 @@ def test_packets_pass_the_region_in_between() -> None:
 
 
 def test_cut_region_network_only_its_own_clients_are_served(aws: Transit) -> None:
-    """No packet passes the region's gateway. Traffic inside its VPC, and between other regions,
-    continues.
-    """
+    """No packet passes the region's gateway; those in its VPC and between other regions do."""
     lab = aws.lab
     lab.cut_region(REGION, api=False)
     assert who(lab) == {"tokyo": "n1", "osaka": None, "singapore": None}
@@ -196,13 +189,8 @@ def test_cut_region_api_affects_open_connections(aws: Transit) -> None:
     """Requests on existing connections get no answer either."""
     lab = aws.lab
     host = f"ec2.{REGION}.amazonaws.com"
-    connection = subprocess.Popen(
-        lab.command("n2", "python3", "-c", _ASK_LATER, host),
-        stdin=subprocess.PIPE,
-        stdout=subprocess.PIPE,
-        text=True,
-    )
-    with connection:
+    command, pipe = lab.command("n2", "python3", "-c", _ASK_LATER, host), subprocess.PIPE
+    with subprocess.Popen(command, stdin=pipe, stdout=pipe, text=True) as connection:
         assert connection.stdout.readline() == "connected\n"
         lab.cut_region(REGION, network=False)
         lab.clear_requests()
@@ -261,9 +249,7 @@ def test_arbiter_has_directories_of_its_own(aws: Transit) -> None:
 
 
 def test_state_shown_with_gateways_and_the_node_they_reach(aws: Transit) -> None:
-    """Each route of the address, in a VPC or a gateway, is shown with the node it finally
-    reaches.
-    """
+    """Each route of the address, in a VPC or a gateway, is shown with the node it reaches."""
     aws.set_target(f"{SINGAPORE}/hub/vpcs", BLACKHOLE)
     shown = aws_lab("--lab", NAME, "state").stdout
     lines = [line for line in shown.splitlines() if f" {ROUTE} " in line]
@@ -285,9 +271,7 @@ def test_region_unknown_or_without_gateway_refused(aws: Transit) -> None:
 
 
 def test_cluster_over_regions_forms_and_fences() -> None:
-    """Corosync runs over the gateways, and a node fences its peer through the other region's
-    API.
-    """
+    """Corosync runs over the gateways, and a node fences its peer by the other region's API."""
     with Lab.running(FAR, scenario="regions") as lab:
         assert lab.online() == {"n1", "n2"}
         lab.clear_requests()

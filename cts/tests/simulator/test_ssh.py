@@ -87,9 +87,7 @@ def test_iptables_drops_what_a_host_sends(nodes: Lab) -> None:
 
 
 def test_disabled_cluster_does_not_start_at_boot(nodes: Lab) -> None:
-    """The command wait-for-boot returns after the boot, including the start of an enabled
-    cluster.
-    """
+    """wait-for-boot returns after the boot, including the start of an enabled cluster."""
     assert ssh(nodes, "n2", "systemctl disable pacemaker").returncode == 0
     reboot(nodes, "n2")
     assert ssh(nodes, "n2", "systemctl is-active pacemaker").stdout == "inactive\n"
