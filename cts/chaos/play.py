@@ -186,7 +186,6 @@ class Player:
         return nodes[0].get("name") if nodes else None
 
     def _node(self, target: str) -> str:
-        """Return the node that a target stands for."""
         group = self._cluster.groups.get(target)
         return target if group is None else self._active(target) or group.nodes[0]
 

@@ -163,16 +163,19 @@ def _colours(history: History) -> dict[str, str]:
 
 def _picture(history: History) -> str:
     """Return fixed labels and, beside them, bars that scroll."""
-    rows = list(_rows(history))
     labels, bars, y = [], [], float(TOP)
-    for row in rows:
+    for row in _rows(history):
         if row.first:
             y += GAP
         labels.append(timeline.caption(LABELS - 8, y + THIN - 1, row.label, anchor="end", size=12))
         bars += [_bar(bar, y) for bar in row.bars]
         y += THIN + 3
     width = history.ended * PER_SECOND + 20
-    ticks = list(_ticks(history.ended, y))
+    ticks = []
+    for t in range(0, int(history.ended) + 1, TICK_S):
+        x = t * PER_SECOND
+        ticks.append(timeline.stroke(x, TOP - 6, x, y, GRID))
+        ticks.append(timeline.caption(x + 3, TOP - 8, f"{t} s", colour=FAINT, size=11))
     return (
         "<div class=picture>"
         f"<div><svg width='{LABELS}' height='{y + 10:.0f}' {FONT} fill='{INK}'>"
@@ -180,13 +183,6 @@ def _picture(history: History) -> str:
         f"<div><svg width='{width:.0f}' height='{y + 10:.0f}' {FONT} fill='{INK}'>"
         f"{''.join([*ticks, *bars])}</svg></div></div>"
     )
-
-
-def _ticks(ended: float, bottom: float) -> Iterator[str]:
-    for t in range(0, int(ended) + 1, TICK_S):
-        x = t * PER_SECOND
-        yield timeline.stroke(x, TOP - 6, x, bottom, GRID)
-        yield timeline.caption(x + 3, TOP - 8, f"{t} s", colour=FAINT, size=11)
 
 
 def _bar(bar: Bar, y: float) -> str:

@@ -80,12 +80,10 @@ class Parameter:
 
 
 def metadata(agent: str) -> ElementTree.Element:
-    """Return the agent's metadata."""
     return ElementTree.fromstring(run(agent, "meta-data").stdout)
 
 
 def parameters(agent: str) -> list[Parameter]:
-    """Return all parameters of the agent."""
     return [
         Parameter(entry.attrib["name"], content.attrib["type"], content.get("default"))
         for entry in metadata(agent).iterfind("parameters/parameter")

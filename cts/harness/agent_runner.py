@@ -162,7 +162,6 @@ class Outcome:
 
 
 def processes_of(lab: Lab, where: str) -> list[Process]:
-    """Return all processes of a node."""
     return in_namespace("net", {netns.path(lab.files.netns(where)).stat().st_ino})
 
 

@@ -142,7 +142,6 @@ class Ec2:
         self.call("AssociateAddress", AllocationId=allocation, NetworkInterfaceId=eni, **more)
 
     def disassociate(self, public_ip: str) -> None:
-        """Disassociate an Elastic IP."""
         if self.elastic_ip_target(public_ip):
             self.call("DisassociateAddress", PublicIp=public_ip)
 

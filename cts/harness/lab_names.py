@@ -12,7 +12,6 @@ PREFIX = os.environ.get("AWS_LAB") or f"cts{sha256(bytes(REPOSITORY)).hexdigest(
 
 
 def lab_name(purpose: str) -> str:
-    """Return the name of a lab for a purpose."""
     return f"{PREFIX}_{purpose}"
 
 

@@ -151,11 +151,9 @@ class AllClientsWatch(Watch):
         return self.lab.topology.member(machine).region
 
     def nodes_of(self, region: str) -> list[str]:
-        """Return the nodes in a region."""
         return [name for name, node in self.lab.topology.nodes.items() if node.region == region]
 
     def record_outages(self, scenario: str, what: str, agent: str = AGENT, **more: Any) -> None:
-        """Record the outages of each client."""
         for client, watch in self.of.items():
             watch.record_outage(agent, what, scenario=scenario, client=client, **more)
 

@@ -62,7 +62,6 @@ class Transit(Ec2):
     # --- route tables ---
 
     def tables(self) -> dict[str, Table]:
-        """Return all route tables."""
         found = {}
         for region, content in self.lab.state()["regions"].items():
             vpcs = {vpc["id"]: vpc["name"] for vpc in content["vpcs"]}
@@ -82,7 +81,6 @@ class Transit(Ec2):
         return found
 
     def id(self, table: str) -> str:
-        """Return the id of a route table."""
         return self.tables()[table].id
 
     def targets(self, destination: str = ROUTE) -> dict[str, str]:
@@ -164,14 +162,12 @@ class Transit(Ec2):
             if table.of_gateway and table.region == home:
                 found[name] = self.attachment(home, "vpc")
             elif table.of_gateway:
-                found[name] = self._peering(table.region, home, via or {})
+                next_hop = (via or {}).get(table.region, home)
+                found[name] = self.attachment(table.region, "peering", next_hop)
             else:
                 own = table.region == home
                 found[name] = self.eni(active) if own else self.gateway(table.region)
         return found
-
-    def _peering(self, region: str, home: str, via: dict[str, str]) -> str:
-        return self.attachment(region, "peering", via.get(region, home))
 
     def create_unattached_eni(self, region: str) -> str:
         """Create an ENI that is not attached; a route to it is a blackhole."""

@@ -157,7 +157,6 @@ def run(lab: Lab, agent: str, record: Path) -> list[Step]:
 
 
 def panel(lab: Lab, step: Step, requests: list[Request]) -> Panel:
-    """Return the picture of one step."""
     began, ended = step.began - BEFORE_S, step.served_again + AFTER_S
     changes = history.route_changes(lab, ROUTE)
     tables = sorted({change.table for change in changes})

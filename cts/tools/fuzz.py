@@ -54,7 +54,6 @@ class Outcome:
 
 
 def targets() -> list[str]:
-    """Return the names of all targets."""
     return sorted(source.stem.removeprefix("fuzz_") for source in _beside_modules("fuzz_*.c"))
 
 
@@ -112,7 +111,6 @@ def replay(target: str, programs: Path = PROGRAMS) -> Outcome:
 
 
 def fuzz(target: str, seconds: int, programs: Path = PROGRAMS) -> Outcome:
-    """Fuzz a target for a number of seconds."""
     learned = LEARNED / target
     learned.mkdir(parents=True, exist_ok=True)
     return run(programs, target, [learned, corpora()[target]], f"-max_total_time={seconds}")

@@ -41,7 +41,6 @@ LINK_LOCAL_PACKETS, PACKETS_OF_REQUEST = 1024, 6
 
 @pytest.fixture(scope="module")
 def cluster(agents: Path) -> Iterator[AllAgentsCluster]:
-    """The cluster with all agents."""
     with all_agents_cluster.bring_up(LAB_NAME, NODES, agents) as cluster:
         FIGURES.unlink(missing_ok=True)
         yield cluster

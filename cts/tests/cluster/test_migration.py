@@ -181,7 +181,6 @@ def watch(agents: Path, migration: Migration, tmp_path: Path) -> Iterator[Watch]
 
 
 def constraints(lab: Lab) -> str:
-    """Return the constraints of the cluster."""
     return lab.exec("n1", "cibadmin", "--query", "--scope", "constraints").stdout
 
 

@@ -89,6 +89,5 @@ def test_clock_without_the_option_nothing_is_preloaded(lab: Lab) -> None:
 
 
 def test_client_has_no_settable_clock(steps: Lab) -> None:
-    """Clients have no settable clock."""
     with pytest.raises(LabError, match="no node 'client'; nodes with a clock: n1, n2"):
         steps.clock("client", 1)

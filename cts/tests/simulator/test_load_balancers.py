@@ -219,7 +219,6 @@ def test_api_numbers_of_a_health_check(daemon: Aws, name: str, value: str) -> No
 
 
 def test_api_error_document(daemon: Aws) -> None:
-    """Errors are returned as the service's ErrorResponse document."""
     answer = daemon.post("DescribeTargetHealth", {"TargetGroupArn": "none"}, service=ELB)
     assert refusal(answer) == (400, "TargetGroupNotFound")
     assert b"<ErrorResponse" in answer[2]

@@ -192,7 +192,6 @@ def test_aws_real_names_and_trust(machines: Lab) -> None:
 
 
 def test_cut_from_aws(machines: Lab) -> None:
-    """A node can be cut from AWS only."""
     machines.cut("n1", "aws")
     assert whoami(machines, "n1").returncode != 0
     assert whoami(machines, "n2").returncode == 0
@@ -266,7 +265,6 @@ def test_drop_in_file_runs_commands_before_a_unit(machines: Lab) -> None:
 
 
 def test_exec_caller_gone_command_ends(machines: Lab) -> None:
-    """A command on a node ends with its caller."""
     running = subprocess.Popen(machines.command("n1", "sleep", "1000"))
     until(lambda: "sleep" in machines.exec("n1", "ps", "axo", "comm").stdout, 5, "sleep to run")
     running.kill()
@@ -305,7 +303,6 @@ def test_wrong_command_names_the_allowed_values(
 
 
 def test_command_exec_passes_code_and_streams(machines: Lab) -> None:
-    """`exec` returns the command's exit code and output."""
     done = aws_lab("--lab", NAME, "exec", "n1", "--", "sh", "-c", "hostname; echo oops >&2; exit 7")
     assert (done.returncode, done.stdout, done.stderr) == (7, "n1\n", "oops\n")
 

@@ -166,7 +166,6 @@ def _ids(items: list[dict[str, Any]], key: str = "TransitGatewayAttachmentId") -
 
 
 def _leads(route: dict[str, Any]) -> str:
-    """Return the attachment that a route leads to."""
     (attachment,) = route["TransitGatewayAttachments"]
     return attachment["TransitGatewayAttachmentId"]
 

@@ -23,7 +23,6 @@ OFF_N1 = Power(100.0, "n1", "off")
 
 
 def api(began: float, ended: float, kind: str = "refuse", node: str | None = None) -> PlayedEvent:
-    """Return an outage of the API."""
     nodes = (node,) if node else ()
     return PlayedEvent(schedule.API, "ec2", nodes, {"kind": kind, "node": node}, began, ended)
 
@@ -464,7 +463,6 @@ def test_each_event_explains_one_fencing() -> None:
 
 
 def test_failovers() -> None:
-    """Failovers are returned with their causes."""
     (failover,) = judge.failovers(FAILED_OVER)
     assert (failover.group, failover.left, failover.to) == ("web", "n1", "n2")
     assert failover.cause == KILL_N1
@@ -472,7 +470,6 @@ def test_failovers() -> None:
 
 
 def test_violation_names_time_and_nearby_events() -> None:
-    """A violation has time, description and the events around it."""
     (first, _second) = judge.violations(moved(api(90, 130)))
     assert "web for 3.0 s, until +103.0 s; no event explains it" in str(first)
     text = str(judge.violations(fell(190))[0])
@@ -493,7 +490,6 @@ def test_longest_outages_are_printed(tmp_path: Path) -> None:
 
 
 def test_kill_events_without_effect_are_counted_separately(tmp_path: Path) -> None:
-    """They are not counted as events, and are shown separately."""
     missed = replace(agent_killed(99, "monitor"), nodes=())
     run = replace(FAILED_OVER, missed=(missed,))
     assert figures([run]) == "1 events, 1 failovers, 0 violations (1 more found no agent to kill)"

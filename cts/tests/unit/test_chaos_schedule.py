@@ -31,7 +31,6 @@ def schedules(targets: Targets, minutes: float = MINUTES) -> Iterator[list[Event
 
 
 def test_seed_reproduces_its_schedule(targets: Targets) -> None:
-    """Each seed has its own schedule, and always the same."""
     printed = [schedule.text(events) for events in schedules(targets)]
     assert printed == [schedule.text(events) for events in schedules(targets)]
     assert len(set(printed)) == len(printed)
@@ -101,7 +100,6 @@ def test_conflicting_events_do_not_overlap(targets: Targets) -> None:
 
 
 def test_targets_exist(targets: Targets) -> None:
-    """Each event has an existing target."""
     nodes, groups = set(targets.nodes), set(targets.groups)
     allowed = {
         schedule.REGION: set(targets.regions),

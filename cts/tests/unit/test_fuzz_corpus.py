@@ -13,7 +13,6 @@ from tools import fuzz
 @pytest.mark.long
 @pytest.mark.parametrize("target", fuzz.targets())
 def test_corpus_has_no_finding(target: str) -> None:
-    """No input makes its target fail."""
     program = fuzz.PROGRAMS / f"fuzz_{target}"
     assert program.exists(), f"{program} is not there; run: make fuzz-build"
     outcome = fuzz.replay(target)
@@ -21,7 +20,6 @@ def test_corpus_has_no_finding(target: str) -> None:
 
 
 def test_every_corpus_has_a_target() -> None:
-    """Every directory of inputs has a target, and every target has one."""
     assert sorted(fuzz.corpora()) == fuzz.targets()
 
 

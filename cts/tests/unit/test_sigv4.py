@@ -58,7 +58,6 @@ class Request:
 
     @property
     def url(self) -> str:
-        """The complete URL."""
         port = "" if self.port is None else f":{self.port}"
         query = f"?{self.query}" if self.query else ""
         return f"{self.scheme}://{self.host}{port}{self.path}{query}"
