@@ -258,6 +258,8 @@ def active_periods(history: History, group: Group) -> Iterator[ActivePeriod]:
         ready = [
             t for t, node in started if node == holding.node and holding.began <= t <= holding.ended
         ]
+        if holding.ended <= holding.began:
+            continue
         ended = min(
             held.ended
             for found in group.holdings.values()

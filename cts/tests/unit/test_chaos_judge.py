@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from chaos import judge, report, schedule
+from chaos import causes, judge, report, schedule
 from chaos.__main__ import figures
 from chaos.causes import MAX_RECOVERY_S, MOVE_S, RETRY_PAUSE_S
 from chaos.history import AnswerPeriod, AwsOwners, FinalOwners, Group, History, PlayedEvent, Power
@@ -508,3 +508,8 @@ def test_json(tmp_path: Path) -> None:
     run = replace(FAILED_OVER, missed=(missed,), regions={"n1": "tokyo"})
     run.save(file)
     assert History.load(file) == run
+
+
+def test_holding_without_a_duration_is_no_active_period() -> None:
+    run = history(("n1", -10.0, LENGTH_S), ("n2", LENGTH_S, LENGTH_S))
+    assert [period.node for period in causes.active_periods(run, run.groups[0])] == ["n1"]
