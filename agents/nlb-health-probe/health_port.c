@@ -340,7 +340,7 @@ health_port_preflight(struct ocf_ctx *ctx, const struct health_port_params *p)
         OCF_CLOSE int fd = -1;
 
         if (tcp_port_listen(&port, &fd, &e) < 0) {
-            ocf_finding(ctx, e.code, "%s%s%s", e.text, e.advice[0] == '\0' ? "" : "; ", e.advice);
+            ocf_finding_error(ctx, &e);
         } else {
             ocf_finding(ctx, 0, "%s is free", TCP_PORT_TEXT(&port));
         }

@@ -191,17 +191,22 @@ has_control_socket(int dir_fd)
 static int
 open_if_listener(int proc_fd, const char *name, const char *instance, struct listener_process *ret)
 {
-    OCF_CLOSE int dir_fd = openat(proc_fd, name, O_PATH | O_CLOEXEC);
+    OCF_CLOSE int dir_fd = -1;
     OCF_CLOSE int fd = -1;
     char arguments[1024] = "";
     uint64_t pid = 0;
     struct stat own_net;
     struct stat st;
 
+    /* Other entries must not make a stop fail. In a container, they may be broken FUSE mounts. */
+    if (!parse_number(name, &pid)) {
+        return 0;
+    }
+    dir_fd = openat(proc_fd, name, O_PATH | O_CLOEXEC);
     if (dir_fd < 0 || fstat(dir_fd, &st) < 0) {
         return -1;
     }
-    if (st.st_uid != listener_user() || !parse_number(name, &pid)) {
+    if (st.st_uid != listener_user()) {
         return 0;
     }
     fd = openat(dir_fd, "cmdline", O_RDONLY | O_CLOEXEC);

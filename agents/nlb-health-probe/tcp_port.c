@@ -42,8 +42,7 @@ tcp_port_text(const struct tcp_port *t, char out[TCP_PORT_TEXT_MAX])
 
 /* --- listen ----------------------------------------------------------------------------------- */
 
-/* Say that a port is in use, and by which process. ss prints it as users:(("nginx",pid=12,fd=3)).
- */
+/* Say which process uses a port. ss prints it as users:(("nginx",pid=12,fd=3)). */
 static int
 report_in_use(const struct tcp_port *t, struct err *e)
 {

@@ -155,6 +155,20 @@ listener_end_of_one_that_ignores_sigterm_or_has_ended(void **state)
     assert_int_equal(listener_end(&found, in(WAIT_MS), NULL), 0);
 }
 
+static void
+health_port_preflight_keeps_the_advice_in_a_long_reason(void **state)
+{
+    struct health_port_params p = {.port = 54321, .bind.n = 1};
+    struct ocf_ctx ctx = context(*state);
+
+    assert_true(addr_parse("2001:db8:1111:2222:3333:4444:5555:6666", &p.bind.items[0]));
+    health_port_preflight(&ctx, &p);
+    if (strstr(ctx.worst.text, "cannot listen") == NULL) {
+        skip(); /* this host has no IPv6, or allows foreign addresses */
+    }
+    assert_non_null(strstr(ctx.worst.text, "; a virtual IP must start before this resource"));
+}
+
 /* Any user can fill the queue of the control socket. */
 static void
 health_port_with_a_full_queue_is_active_and_stops(void **state)
@@ -315,6 +329,7 @@ main(int argc, char **argv)
         FAKE_TEST(listener_spawn_beside_another_is_refused),
         FAKE_TEST(health_port_start_of_one_that_ends_at_once_says_how),
         FAKE_TEST(listener_end_of_one_that_ignores_sigterm_or_has_ended),
+        FAKE_TEST(health_port_preflight_keeps_the_advice_in_a_long_reason),
         FAKE_TEST(health_port_with_a_full_queue_is_active_and_stops),
         FAKE_TEST(health_port_of_a_later_version_goes_by_its_port_and_drains),
         FAKE_TEST(health_port_finds_and_ends_released_listeners_without_their_files),
