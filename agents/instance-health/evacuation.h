@@ -24,8 +24,8 @@
 /*!
  * \brief Ask Pacemaker's scheduler whether all services run without this node
  *
- * \param[in]  announced     the value that ANNOUNCED_ATTRIBUTE was set to; waits until the cluster
- * has it \param[out] ret_has_left  whether HEALTH_ATTRIBUTE of this node has this value already
+ * \param[in]  announced     the value of ANNOUNCED_ATTRIBUTE; waits until the cluster has it
+ * \param[out] ret_has_left  whether HEALTH_ATTRIBUTE of this node has this value already
  * \param[out] ret_name      a resource that no other node could run
  *
  * \return 1: all services run; 0: \p ret_name would not run; -ERR_x: not known

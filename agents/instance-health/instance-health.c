@@ -202,7 +202,7 @@ acquire(struct ocf_ctx *ctx, bool rewrite, struct err *e)
 
     (void)rewrite;
     if (rc == 0 && update_health(ctx, &ignored) < 0) {
-        log_warning("start: announced events are unknown: %s", ignored.text);
+        log_warning("start: announced events are unknown: %s", RESULT_TEXT(&ignored));
     }
     return ocf_write_result(rc);
 }

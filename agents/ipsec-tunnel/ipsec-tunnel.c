@@ -228,7 +228,7 @@ supervise(const struct ocf_ctx *ctx, uint64_t repair_time_ms, struct err *why)
         return OCF_UNKNOWN;
     }
     if (rc < 0) {
-        log_warning("%s; initiating the connection again", why->text);
+        log_warning("%s; initiating the connection again", RESULT_TEXT(why));
         if (!ocf_time_since(ctx, DOWN_SINCE, &down_ms)) {
             ocf_time_note(ctx, DOWN_SINCE);
         }
@@ -278,7 +278,7 @@ acquire(struct ocf_ctx *ctx, bool rewrite, struct err *e)
     }
     *e = (struct err){0};
     if (supervise(ctx, 0, &why) != OCF_ACTIVE) {
-        log_warning("start: the tunnel is down: %s", why.text);
+        log_warning("start: the tunnel is down: %s", RESULT_TEXT(&why));
     }
     return OCF_ACQUIRE_ACCEPTED;
 }

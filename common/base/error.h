@@ -128,6 +128,7 @@ int err_of(struct err *e, int code);
  * \brief Say what the user can do about the error in \p e. Returns e->code
  *
  * An exit reason that is too long loses the end of the error's text, but not this advice.
+ * Unlike in err_set(), \p e must not be NULL.
  */
 int err_advise(struct err *e, const char *format, ...) OCF_PRINTF(2, 3);
 
