@@ -179,24 +179,21 @@ read_cib(const char *announced, struct deadline d, struct buf *ret, struct node_
 static void
 list_running(const struct xml_node *parent, struct buf *ret)
 {
-    for (const struct xml_node *n = xml_first(parent); n != NULL; n = xml_next(n)) {
-        const char *id = cib_attribute(n, "id");
+    OCF_FREE const struct xml_node **running = xml_select_all(
+        parent, ".//resource[@active='true' and not(starts-with(@resource_agent, 'stonith:'))]");
+
+    for (const struct xml_node **n = running; *n != NULL; n++) {
+        const char *id = cib_attribute(*n, "id");
         int len = (int)strcspn(id, ":");
 
-        if (strcmp(xml_name(n), "resource") != 0) {
-            list_running(n, ret);
-        } else if (strcmp(cib_attribute(n, "active"), "true") == 0 &&
-                   strncmp(cib_attribute(n, "resource_agent"), "stonith:", 8) != 0) {
-            buf_addf(ret, "<%.*s>", len, id);
-            if (strcmp(cib_attribute(n, "role"), "Promoted") == 0) {
-                buf_addf(ret, "<%.*s promoted>", len, id);
-            }
+        buf_addf(ret, "<%.*s>", len, id);
+        if (cib_is(*n, "role", "Promoted")) {
+            buf_addf(ret, "<%.*s promoted>", len, id);
         }
     }
 }
 
-/* Let the scheduler simulate a recovery of the cluster, and list the resources that run after it.
- */
+/* Let the scheduler simulate a recovery of the cluster, and list the resources that run then. */
 static int
 simulate(const char *cib, const struct buf *bans, struct deadline d, struct buf *ret, struct err *e)
 {
@@ -237,8 +234,7 @@ evacuation_simulate(const char *announced, struct deadline d, bool *ret_has_left
     struct node_text own = {0};
 
     TRY(read_cib(announced, d, &cib, &own, e));
-    /* An unmanaged resource stays where it is, but must not have to stop when it is managed again.
-     */
+    /* An unmanaged resource stays where it is, but must not have to stop once it is managed. */
     overwrite(cib.data, cib.data + cib.len, " name=\"is-managed\"", " name=\"is-ignored\"");
     *ret_has_left = has_value(&own, HEALTH, announced);
     for (struct node_text n = next_node(cib.data); n.begin != NULL; n = next_node(n.end)) {

@@ -137,12 +137,50 @@ nothing_is_decided_before_the_cluster_knows_the_event(void **state)
     assert_string_equal(e.text, "cibadmin returned 102");
 }
 
+#define RUNS(id, more) "<resource id='" id "' active='true' " more "/>"
+
+/* This test replaces the scheduler, so it runs last. */
+static void
+clones_count_by_role_and_fence_devices_do_not_count(void **state)
+{
+    static const struct {
+        const char *without;
+        const char *with;
+        const char *lost;
+    } cases[] = {
+        {RUNS("db:1", ""), "<clone>" RUNS("db:0", "") RUNS("db:1", "") "</clone>", ""},
+        {RUNS("db", ""), "<clone>" RUNS("db", "role='Promoted'") "</clone>", "db"},
+        {"<resource id='a' active='false'/>", "<group>" RUNS("a", "") "</group>", "a"},
+        {"", RUNS("fence", "resource_agent='stonith:fence_aws'"), ""},
+    };
+
+    (void)state;
+    fake_program("crm_node", "echo n1");
+    fake_program("cibadmin", "echo '<constraints/><node_state uname=\"n1\">" RED "</node_state>'");
+    for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+        char name[EVACUATION_NAME_MAX] = "";
+        char script[1024];
+
+        (void)snprintf(script, sizeof(script),
+                       "grep -q health-aws \"${1#*=}\" && r=\"%s\" || r=\"%s\"\n"
+                       "echo \"<pacemaker-result><revised_cluster_status><resources>$r"
+                       "</resources></revised_cluster_status></pacemaker-result>\"",
+                       cases[i].without, cases[i].with);
+        fake_program("crm_simulate", script);
+        assert_int_equal(evacuation_simulate("red", deadline_in(&clock_system, NULL, 20000, -1),
+                                             &(bool){false}, name, &(struct err){0}),
+                         cases[i].lost[0] == '\0');
+        assert_string_equal(name, cases[i].lost);
+    }
+}
+
 int
 main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_service_leaves_only_for_a_node_that_can_run_it),
         cmocka_unit_test(nothing_is_decided_before_the_cluster_knows_the_event),
+        cmocka_unit_test(clones_count_by_role_and_fence_devices_do_not_count),
     };
 
     return cmocka_run_group_tests(tests, fake_program_setup, fake_program_teardown);
