@@ -6,17 +6,12 @@
 #include "ipsec_daemon.h"
 
 #include "base/program.h"
+#include "base/text.h"
 
 #include <stdio.h>
 
 #define OUTPUT_MAX 262144
 #define PART_MAX   160
-
-static bool
-begins_with(const char *text, const char *prefix)
-{
-    return strncmp(text, prefix, strlen(prefix)) == 0;
-}
 
 /* Find the line that says what failed: the first one with such a word, else the last line. */
 static const char *
@@ -94,11 +89,12 @@ count_sas(const struct connection *c, struct deadline d, struct sa_counts *ret, 
     for (const char *sa = strstr(buf_str(&output), begin); sa != NULL; sa = next) {
         const char *name = sa + strlen(begin);
         const char *state = strstr(name, " state=");
-        bool own = begins_with(name, c->child) && name[strlen(c->child)] == ' ';
+        bool own = text_begins_with(name, c->child) && name[strlen(c->child)] == ' ';
 
         next = strstr(name, begin);
         if (state != NULL && (next == NULL || state < next) &&
-            (begins_with(state, " state=INSTALLED") || begins_with(state, " state=REKEYING"))) {
+            (text_begins_with(state, " state=INSTALLED") ||
+             text_begins_with(state, " state=REKEYING"))) {
             *(own ? &ret->own : &ret->others) += 1;
         }
     }
@@ -203,7 +199,8 @@ next_part(char **lines, const char *name, const struct addr *target, char ret[PA
         const char *other_side = strstr(line, "...");
 
         if (other_side != NULL && sscanf(line, "000 \"%159[^\"]", ret) == 1 &&
-            begins_with(ret, name) && (ret[strlen(name)] == '\0' || ret[strlen(name)] == '/') &&
+            text_begins_with(ret, name) &&
+            (ret[strlen(name)] == '\0' || ret[strlen(name)] == '/') &&
             (target == NULL || leads_to(other_side, target))) {
             return true;
         }

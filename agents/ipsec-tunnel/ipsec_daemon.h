@@ -51,7 +51,7 @@ extern const struct ipsec_daemon ipsec_libreswan;
  *                   first child replaces it
  *
  * \return 0; -ERR_PARAM_LOCAL if the daemon does not know the connection; -ERR_CONFLICT if no
- * daemon answers; -ERR_CANCELLED
+ *         daemon answers; -ERR_CANCELLED
  */
 int ipsec_find_connection(struct connection *c, struct deadline d, struct err *e) OCF_MUST_CHECK;
 

@@ -8,6 +8,12 @@
 #include <stdio.h>
 
 bool
+text_begins_with(const char *text, const char *prefix)
+{
+    return strncmp(text, prefix, strlen(prefix)) == 0;
+}
+
+bool
 text_is_word(const char *text)
 {
     for (; *text > ' ' && *text <= '~'; text++) {
@@ -25,7 +31,7 @@ text_blank_len(const char *text)
         "\u200a", "\u2028", "\u2029", "\u202f", "\u205f", "\u3000",   "\u200b", "\ufeff"};
 
     for (size_t i = 0; i < ARRAY_LEN(blanks); i++) {
-        if (strncmp(text, blanks[i], strlen(blanks[i])) == 0) {
+        if (text_begins_with(text, blanks[i])) {
             return strlen(blanks[i]);
         }
     }

@@ -6,6 +6,8 @@
 
 #include <stdarg.h>
 
+bool text_begins_with(const char *text, const char *prefix);
+
 /*! \brief Check that a text is empty, or printable ASCII without blanks. */
 bool text_is_word(const char *text);
 

@@ -38,12 +38,6 @@ const struct metadata_action ocf_standard_actions[] = {
     {0},
 };
 
-static const char *
-get_environment(const char *name)
-{
-    return getenv(name);
-}
-
 struct handler {
     const char *name;
     enum ocf_operation operation;
@@ -93,7 +87,7 @@ load_params(struct ocf_ctx *ctx, bool *ret_usable, struct err *e)
     if (ctx->operation == OCF_OP_START) {
         remove_wrong_tuning(ctx);
     }
-    rc = param_load(ctx->agent->metadata.tables, get_environment, ctx->params, e);
+    rc = param_load(ctx->agent->metadata.tables, ctx->params, e);
     *ret_usable = rc == 0 || rc == -ERR_PARAM_DOUBTFUL;
     if (*ret_usable && ctx->agent->check != NULL && ctx->operation != OCF_OP_STOP) {
         struct err misfit = {0};

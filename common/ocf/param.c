@@ -121,9 +121,9 @@ set_string(struct setting s)
 static int
 set_url(struct setting s)
 {
-    const char *scheme = strncmp(s.value, "https", 5) == 0 ? "https://" : "http://";
+    const char *scheme = text_begins_with(s.value, "https") ? "https://" : "http://";
 
-    if (strncmp(s.value, scheme, strlen(scheme)) != 0 || s.value[strlen(scheme)] == '\0' ||
+    if (!text_begins_with(s.value, scheme) || s.value[strlen(scheme)] == '\0' ||
         strpbrk(s.value, " \t\r\n?#@") != NULL) {
         return refuse(s, "http://HOST[:PORT][/PATH] or https://...");
     }
@@ -323,12 +323,13 @@ set_ids(struct setting s)
 static bool
 is_role_arn(const char *text)
 {
-    if (strncmp(text, "arn:aws", 7) != 0 || !text_is_word(text) || text[strlen(text) - 1] == '/') {
+    if (!text_begins_with(text, "arn:aws") || !text_is_word(text) ||
+        text[strlen(text) - 1] == '/') {
         return false;
     }
     text += 4 + strspn(text + 4, "abcdefghijklmnopqrstuvwxyz-");
-    return strncmp(text, ":iam::", 6) == 0 && strspn(text + 6, "0123456789") == 12 &&
-           strncmp(text + 18, ":role/", 6) == 0;
+    return text_begins_with(text, ":iam::") && strspn(text + 6, "0123456789") == 12 &&
+           text_begins_with(text + 18, ":role/");
 }
 
 /* Add an item of a list, "ARN" or "REGION=ARN", to `roles`. */
@@ -395,9 +396,8 @@ bool
 param_is_role_of(const char *role_arn, const char *account)
 {
     const char *found = strstr(role_arn, ":iam::") + strlen(":iam::");
-    size_t len = strlen(account);
 
-    return strncmp(found, account, len) == 0 && found[len] == ':';
+    return text_begins_with(found, account) && found[strlen(account)] == ':';
 }
 
 /* --- loading ---------------------------------------------------------------------------------- */
@@ -447,14 +447,13 @@ load_one(const struct param *p, const char *value, void *base, struct err *e)
 }
 
 int
-param_load(const struct param_table *tables, const char *(*getenv_fn)(const char *), void *ret,
-           struct err *e)
+param_load(const struct param_table *tables, void *ret, struct err *e)
 {
     int worst = 0;
 
     for (struct param_walk w = {.table = tables}; param_next(&w);) {
         struct err wrong;
-        int rc = load_one(w.p, getenv_fn(w.variable), (char *)ret + w.table->base, &wrong);
+        int rc = load_one(w.p, getenv(w.variable), (char *)ret + w.table->base, &wrong);
 
         if (rc < 0 && rc != worst && worst != -ERR_PARAM) {
             worst = rc;

@@ -111,23 +111,21 @@ struct param_walk {
 bool param_next(struct param_walk *w);
 
 /*!
- * \brief Store the values of all parameters in the agent's struct
+ * \brief Read all parameters from the environment into the agent's struct
  *
  * If a value is invalid, the parameter gets its default, and the other parameters are still set,
  * because a stop must work with the valid parameters. An address that other hosts cannot reach is
- * invalid, but still set.
+ * invalid, but still set. The values of strings point into the environment.
  *
- * \param[in]  tables     list of tables; the last table has no rows
- * \param[in]  getenv_fn  reads the environment; the values of strings point into the environment
- * \param[out] ret        the agent's struct, which the caller has filled with zeros
- * \param[out] e          must not be NULL
+ * \param[in]  tables  list of tables; the last table has no rows
+ * \param[out] ret     the agent's struct, which the caller has filled with zeros
+ * \param[out] e       must not be NULL
  *
  * \return 0; -ERR_PARAM, with the first invalid parameter, its value and the allowed values in \p
  *         e; -ERR_PARAM_DOUBTFUL, with the same: all parameters are set, but hosts may not be able
  *         to reach an address
  */
-int param_load(const struct param_table *tables, const char *(*getenv_fn)(const char *), void *ret,
-               struct err *e) OCF_MUST_CHECK;
+int param_load(const struct param_table *tables, void *ret, struct err *e) OCF_MUST_CHECK;
 
 /*!
  * \brief Clean up values in the environment that were copied from another program

@@ -11,12 +11,6 @@
 #include <stdio.h>
 #include <strings.h>
 
-static bool
-begins_with(const char *text, const char *prefix)
-{
-    return strncmp(text, prefix, strlen(prefix)) == 0;
-}
-
 /* Whether a variable is set by Pacemaker or the OCF standard, and not by the user. */
 static bool
 is_foreign(const char *name)
@@ -25,7 +19,7 @@ is_foreign(const char *name)
                                         "trace_ra",  "trace_file",      "__"};
 
     for (size_t i = 0; i < ARRAY_LEN(names); i++) {
-        if (begins_with(name, names[i])) {
+        if (text_begins_with(name, names[i])) {
             return true;
         }
     }
@@ -83,11 +77,11 @@ ocf_validate(struct ocf_ctx *ctx)
             continue;
         }
         (void)snprintf(variable, sizeof(variable), "%.*s", (int)(value - *entry), *entry);
-        if (begins_with(variable, PARAM_PREFIX) && !is_foreign(name)) {
+        if (text_begins_with(variable, PARAM_PREFIX) && !is_foreign(name)) {
             warn_of_unknown(&ctx->agent->metadata, name, value + 1);
         }
         /* Without the parameter endpoint_url, the environment may have a URL for each service. */
-        if (url == NULL && begins_with(variable, "AWS_ENDPOINT_URL")) {
+        if (url == NULL && text_begins_with(variable, "AWS_ENDPOINT_URL")) {
             warn_of_clear_url(variable, value + 1);
         }
     }

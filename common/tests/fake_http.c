@@ -203,12 +203,6 @@ fake_count(const struct fake *f, const char *part)
 
 /* --- environment and files ------------------------------------------------------------------ */
 
-const char *
-fake_getenv(const char *name)
-{
-    return getenv(name);
-}
-
 void
 fake_env(const char *name, const char *value)
 {

@@ -126,8 +126,6 @@ const char *fake_header(const struct fake_request *q, const char *name);
 /*! \brief The number of requests with \p part in the URL or the body. */
 size_t fake_count(const struct fake *f, const char *part);
 
-const char *fake_getenv(const char *name);
-
 /*!
  * \brief Set an environment variable; NULL: remove it
  *

@@ -4,6 +4,8 @@
 
 #include "ocf/param.h"
 
+#include <stdio.h>
+
 struct values {
     const char *string;
     const char *url;
@@ -102,25 +104,29 @@ check_words(const struct values *v, struct buf *trace)
              v->choice);
 }
 
-static const char *value;
-
-static const char *
-environment(const char *name)
-{
-    return strncmp(name, PARAM_PREFIX, strlen(PARAM_PREFIX)) == 0 ? value : NULL;
-}
-
 /* param_load() must report the first invalid parameter and set the others as param_set() does. */
 static void
-load(const struct values *one_by_one, struct buf *trace)
+load(const char *value, const struct values *one_by_one, struct buf *trace)
 {
     static const struct param_table tables[] = {{.rows = rows}, {.rows = NULL}};
     OCF_FREE struct values *all = calloc(1, sizeof(*all));
+    char *entries[ARRAY_LEN(rows)] = {NULL};
+    char **before = environ;
     struct err e = {0};
+    size_t n = 0;
     int rc = 0;
 
     FUZZ_CHECK(all != NULL);
-    rc = param_load(tables, environment, all, &e);
+    /* setenv() is not used, because it never frees a value. */
+    for (struct param_walk w = {.table = tables}; param_next(&w); n++) {
+        FUZZ_CHECK(asprintf(&entries[n], "%s=%s", w.variable, value) > 0);
+    }
+    environ = entries;
+    rc = param_load(tables, all, &e);
+    environ = before;
+    while (n > 0) {
+        free(entries[--n]);
+    }
     if (rc < 0) {
         fuzz_error(trace, rc, &e);
     }
@@ -154,8 +160,7 @@ fuzz_run(const char *text, size_t len, struct buf *trace)
     check_ids(&v->regions, NULL, trace);
     check_roles(&v->roles, trace);
     check_words(v, trace);
-    value = text;
-    load(v, trace);
+    load(text, v, trace);
     nearest = param_nearest(tables, text);
     FUZZ_CHECK(nearest == NULL || param_nearest(tables, nearest) == nearest);
 }

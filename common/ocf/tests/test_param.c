@@ -492,7 +492,7 @@ param_load_defaults_and_environment(void **state)
     fake_env("OCF_RESKEY_name", "n");
     fake_env("OCF_RESKEY_port", ""); /* an empty value counts as not set */
     fake_env("OCF_RESKEY_on_unknown", "ok");
-    assert_int_equal(param_load(tables, fake_getenv, &p, &e), 0);
+    assert_int_equal(param_load(tables, &p, &e), 0);
     assert_int_equal(p.addresses.n, 1);
     assert_int_equal(p.port, 80);
     assert_int_equal(p.duration, 5000);
@@ -568,10 +568,10 @@ param_load_required_missing_or_empty_refused(void **state)
 
     (void)state;
     fake_env("OCF_RESKEY_name", "n");
-    assert_int_equal(param_load(tables, fake_getenv, &p, &e), -ERR_PARAM);
+    assert_int_equal(param_load(tables, &p, &e), -ERR_PARAM);
     assert_string_equal(e.text, "ip is not set, but required: Virtual IP addresses");
     fake_env("OCF_RESKEY_ip", "");
-    assert_int_equal(param_load(tables, fake_getenv, &p, &e), -ERR_PARAM);
+    assert_int_equal(param_load(tables, &p, &e), -ERR_PARAM);
     assert_string_equal(e.text, "ip=\"\": allowed is " ADDR);
 }
 
@@ -586,7 +586,7 @@ param_load_tells_the_first_and_sets_the_rest(void **state)
     fake_env("OCF_RESKEY_api_timeout", "-1");
     fake_env("OCF_RESKEY_port", "http");
     fake_env("OCF_RESKEY_ip", "10.1.0.10");
-    assert_int_equal(param_load(tables, fake_getenv, &p, &e), -ERR_PARAM);
+    assert_int_equal(param_load(tables, &p, &e), -ERR_PARAM);
     assert_non_null(strstr(e.text, "api_timeout=\"-1\""));
     assert_int_equal(p.addresses.n, 1); /* a stop needs it */
     assert_int_equal(p.port, 80);       /* the default */
@@ -601,7 +601,7 @@ param_load_wrong_value_leaves_the_default(void **state)
     (void)state;
     fake_env("OCF_RESKEY_api_timeout", "soon");
     fake_env("OCF_RESKEY_on_drift", "pray");
-    assert_int_equal(param_load(shared, fake_getenv, &p, &(struct err){0}), -ERR_PARAM);
+    assert_int_equal(param_load(shared, &p, &(struct err){0}), -ERR_PARAM);
     assert_int_equal(p.api_timeout_ms, 5000);
     assert_int_equal(p.on_drift, ON_DRIFT_REPORT);
 }
@@ -624,7 +624,7 @@ param_load_several_tables_each_at_its_base(void **state)
     fake_env("OCF_RESKEY_ip", "10.1.0.10");
     fake_env("OCF_RESKEY_region", "eu-west-1");
     fake_env("OCF_RESKEY_on_drift", "repair");
-    assert_int_equal(param_load(both, fake_getenv, &p, &(struct err){0}), 0);
+    assert_int_equal(param_load(both, &p, &(struct err){0}), 0);
     assert_int_equal(p.own.addresses.n, 1);
     assert_string_equal(p.aws.region, "eu-west-1");
     assert_int_equal(p.aws.api_timeout_ms, 5000);
