@@ -61,11 +61,12 @@ check_zones(struct ocf_ctx *ctx, struct err *e)
                            r->host, z->id, shown.name);
         }
         if (shown.is_private && !shown.in_vpc && !is_resolved(ctx, z)) {
-            return err_set(
-                e, ERR_PARAM_LOCAL,
-                "private zone %s is not associated with %s: aws route53 "
-                "associate-vpc-with-hosted-zone --hosted-zone-id %s --vpc VPCRegion=%s,VPCId=%s",
-                z->id, nic.vpc_id, z->id, ctx->client.session.region, nic.vpc_id);
+            (void)err_set(e, ERR_PARAM_LOCAL, "private zone %s is not associated with %s", z->id,
+                          nic.vpc_id);
+            return err_advise(e,
+                              "aws route53 associate-vpc-with-hosted-zone --hosted-zone-id %s "
+                              "--vpc VPCRegion=%s,VPCId=%s",
+                              z->id, ctx->client.session.region, nic.vpc_id);
         }
         TRY(checks_leftover(r, z, e));
     }

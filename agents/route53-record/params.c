@@ -155,10 +155,9 @@ record_parse_names(struct record *r, struct err *e)
         return err_set(e, ERR_PARAM, "name is not set, but required");
     }
     if (!dns_name_canonical(r->name, r->host)) {
-        return err_set(e, ERR_PARAM,
-                       "name=\"%.60s\": allowed is a host name like db.corp.example; write "
-                       "non-ASCII characters in Punycode",
-                       r->name);
+        (void)err_set(e, ERR_PARAM, "name=\"%.60s\": allowed is a host name like db.corp.example",
+                      r->name);
+        return err_advise(e, "write non-ASCII characters in Punycode");
     }
     if ((r->hosted_zone_id == NULL) == (r->zone == NULL)) {
         return err_set(e, ERR_PARAM, "set hosted_zone_id or zone, %s",

@@ -15,8 +15,6 @@
 
 #include "base/log.h"
 
-#include <stdio.h>
-
 int
 untouchable_check(const struct record *r, const struct zone *z, const struct route53_set *set,
                   struct err *e)
@@ -69,9 +67,9 @@ untouchable_explain_protection(const struct record *r, const struct zone *z, str
     if (strstr(e->text, "type AAAA") != NULL) {
         buf_addf(&protections, " RecordName=%s,RecordType=AAAA", r->host);
     }
-    (void)snprintf(e->text, sizeof(e->text),
-                   "%.200s is protected: aws route53 delete-resource-record-set-protections "
-                   "--hosted-zone-id %s --protections%s",
-                   r->host, z->id, buf_str(&protections));
-    e->code = -ERR_REJECTED;
+    (void)err_set(e, ERR_REJECTED, "%.200s is protected", r->host);
+    (void)err_advise(e,
+                     "aws route53 delete-resource-record-set-protections --hosted-zone-id %s "
+                     "--protections%s",
+                     z->id, buf_str(&protections));
 }

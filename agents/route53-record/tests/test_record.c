@@ -474,6 +474,16 @@ record_write_that_always_comes_too_late_is_an_error(void **state)
     }
 }
 
+/* A command that is cut could look complete. */
+static void
+assert_no_part_of_a_command(const struct err *e)
+{
+    char reason[RESULT_REASON_MAX + 1];
+
+    result_reason("not started", e, reason);
+    assert_null(strstr(reason, "aws route53"));
+}
+
 #define IS_PROTECTED(type)                                                                         \
     "RRSet with DNS name " NAME "., type " type                                                    \
     " is protected and cannot be changed. Protection comment: \"mine\". Call "                     \
@@ -515,7 +525,8 @@ record_write_of_a_protected_record_names_the_protection(void **state)
                     {.method = "POST", .url = WRITES("Z1"), .status = 400, .answer = answer});
         assert_int_equal(look(n), OCF_ELSEWHERE);
         assert_int_equal(write_changes(n), cases[i].rc);
-        assert_non_null(strstr(n->why.text, cases[i].text));
+        assert_non_null(strstr(RESULT_TEXT(&n->why), cases[i].text));
+        assert_no_part_of_a_command(&n->why);
     }
 }
 
@@ -841,13 +852,28 @@ record_check_zones_tells_what_keeps_clients_away(void **state)
         fake_script(f, &cases[i].answer, 1);
         assert_int_equal(checks_by_depth(&n->ctx, &n->why), cases[i].verdict);
         assert_non_null(strstr(n->why.text, cases[i].why));
+        assert_no_part_of_a_command(&n->why);
     }
+}
+
+static void
+record_parse_names_of_a_long_wrong_name_keeps_the_advice(void **state)
+{
+    struct record r = {.name = "a name that is long and also has blanks.corp.example"};
+    char reason[RESULT_REASON_MAX + 1];
+    struct err e = {0};
+
+    (void)state;
+    assert_int_equal(record_parse_names(&r, &e), -ERR_PARAM);
+    result_reason("configuration", &e, reason);
+    assert_non_null(strstr(reason, "; write non-ASCII characters in Punycode"));
 }
 
 int
 main(void)
 {
     static const struct CMUnitTest tests[] = {
+        cmocka_unit_test(record_parse_names_of_a_long_wrong_name_keeps_the_advice),
         cmocka_unit_test(record_check_names_what_is_wrong),
         FAKE_TEST(record_is_compared_and_only_what_differs_is_written),
         FAKE_TEST(record_state_of_several_values_and_zones),
