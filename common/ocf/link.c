@@ -166,13 +166,13 @@ link_probe(struct ocf_ctx *ctx, bool stop_releases, struct ocf_probe *p)
 {
     const struct err local_why = p->why;
 
-    if (p->local == OCF_INACTIVE && !ocf_must_query_aws(ctx)) {
-        p->state = OCF_INACTIVE;
-        return;
-    }
     if (ctx->operation == OCF_OP_PROBE) { /* a probe that fails restarts a healthy service */
         no_memory_exits_with(
             result_exit_code(OCF_UNKNOWN, OCF_OP_PROBE, p->local, ON_UNKNOWN_FAIL));
+    }
+    if (p->local == OCF_INACTIVE && !ocf_must_query_aws(ctx)) {
+        p->state = OCF_INACTIVE;
+        return;
     }
     p->why = (struct err){0};
     p->state = read_state(ctx, p);
@@ -348,7 +348,9 @@ link_take(struct ocf_ctx *ctx, bool rewrite, struct err *e)
     size_t refused = SIZE_MAX; /* the first rewrite that AWS has refused */
 
     if (lead_away(ctx, LINK_EVICT, e) < 0) {
-        return ocf_write_result(e->code);
+        /* No link has been rewritten yet, so the next attempt must still do that (rule 5). */
+        return rewrite && e->code == -ERR_UNCERTAIN ? OCF_ACQUIRE_REPEAT
+                                                    : ocf_write_result(e->code);
     }
     b = send_changes(ctx, LINK_TAKE, rewrite, false);
     for (size_t i = 0; i < b.n; i++) {

@@ -290,7 +290,8 @@ link_take_sums_up_the_writes(void **state)
          0,
          ""},
         {"V", {DENIED}, "Evict a", OCF_ACQUIRE_FAILED, ERR_DENIED, "Evict: "},
-        {"V", {LOST}, "Evict a", OCF_ACQUIRE_UNCONFIRMED, ERR_UNCERTAIN, "Evict: "},
+        /* The rewrite of b has not been sent yet, so the start must not forget it. */
+        {"VR", {LOST}, "Evict a", OCF_ACQUIRE_REPEAT, ERR_UNCERTAIN, "Evict: "},
     };
     struct fake *f = *state;
 
@@ -319,6 +320,7 @@ link_take_without_rewrite_leaves_right_links_alone(void **state)
     struct fake *f = *state;
     struct err e = {0};
     FAKE_INSTANCE all_right;
+    FAKE_INSTANCE evicts;
     FAKE_INSTANCE ctx;
 
     begin(f, &all_right, "RR", NULL);
@@ -327,6 +329,8 @@ link_take_without_rewrite_leaves_right_links_alone(void **state)
     begin(f, &ctx, "RDO", (const struct fake_rule[3]){FINE});
     assert_int_equal(link_take(&ctx, false, &e), OCF_ACQUIRE_ACCEPTED);
     assert_requests(f, 0, "Take b");
+    begin(f, &evicts, "VR", (const struct fake_rule[3]){LOST});
+    assert_int_equal(link_take(&evicts, false, &e), OCF_ACQUIRE_UNCONFIRMED);
 }
 
 /* Neither another error nor the tolerance for rewrites hides the signal. */
@@ -424,8 +428,9 @@ read_without_memory(struct ocf_ctx *ctx, struct err *e)
     no_memory();
 }
 
-static void
-link_probe_without_memory_believes_the_node(void **state)
+/* The exit code of a probe that runs out of memory while it reads, or else afterwards. */
+static int
+probe_without_memory(enum ocf_state local)
 {
     static const struct link_ops greedy = {.read = read_without_memory};
     int status = -1;
@@ -435,12 +440,21 @@ link_probe_without_memory_believes_the_node(void **state)
         struct ocf_ctx ctx = {.agent = &(struct ocf_agent){.links = &greedy},
                               .operation = OCF_OP_PROBE};
 
-        link_probe(&ctx, false, &(struct ocf_probe){.local = OCF_ACTIVE});
-        _exit(99);
+        no_memory_exits_with(99);
+        link_probe(&ctx, false, &(struct ocf_probe){.local = local});
+        no_memory();
     }
-    (void)state;
     assert_int_equal(waitpid(pid, &status, 0), pid);
-    assert_int_equal(status, 0);
+    assert_true(WIFEXITED(status));
+    return WEXITSTATUS(status);
+}
+
+static void
+link_probe_without_memory_believes_the_node(void **state)
+{
+    (void)state;
+    assert_int_equal(probe_without_memory(OCF_ACTIVE), 0);
+    assert_int_equal(probe_without_memory(OCF_INACTIVE), 7);
 }
 
 int
