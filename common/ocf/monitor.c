@@ -112,8 +112,8 @@ confirm_loss(struct ocf_ctx *ctx, struct ocf_probe *p)
             return;
         }
         if (rc < 0 && i == 0) {
-            (void)err_set(&p->why, ERR_DEADLINE,
-                          "no time to read again, raise the monitor's timeout: %s", p->why.text);
+            (void)err_prefix(&p->why, "no time to read again, raise the monitor's timeout");
+            p->why.code = -ERR_DEADLINE;
             p->state = OCF_UNKNOWN;
             p->unconfirmed = true;
             return;
@@ -137,7 +137,7 @@ repair(struct ocf_ctx *ctx, struct ocf_probe *p)
 
     log_notice("monitor: %s; repairing it because of on_drift=repair", p->why.text);
     if (ctx->agent->acquire(ctx, false, &e) == OCF_ACQUIRE_FAILED) {
-        log_warning("monitor: repair failed: %s", e.text);
+        log_warning("monitor: repair failed: %s", RESULT_TEXT(&e));
         return;
     }
     if (e.code < 0) {

@@ -2,11 +2,14 @@
 #include "tests/fake_instance.h"
 #include "tests/fake_program.h"
 
+#include "ocf/actions.h"
+
 #include <crm/common/results.h>
 #include <json-c/json.h>
 #include <signal.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
+#include <sys/wait.h>
 
 #define ANSWERS_MAX 8
 #define WAITS       "3000" /* ms: a timeout that leaves time for a few looks */
@@ -34,6 +37,7 @@ static struct {
     bool nothing_to_write; /* acquire has nothing to write */
     bool terminate;        /* SIGTERM comes during the first probe, or while it lets go */
 
+    const char *advice;      /* of each error; NULL: none */
     const char *interval;    /* of the monitors; NULL: as recorded */
     uint64_t api_timeout_ms; /* with which the last probe or release ran */
     unsigned n_probes;
@@ -50,7 +54,11 @@ static struct {
 static int
 say(const struct answer *a, struct err *e)
 {
-    return a->code == 0 ? 0 : err_set(e, (enum err_code) - a->code, "%s", a->text);
+    if (a->code == 0) {
+        return 0;
+    }
+    (void)err_set(e, (enum err_code) - a->code, "%s", a->text);
+    return err_advise(e, "%s", the.advice == NULL ? "" : the.advice);
 }
 
 static void
@@ -268,6 +276,25 @@ ocf_stop_releases_then_lets_go(void **state)
     /* And never more than there is. */
     assert_int_equal(run(&agent, "stop", "3000"), PCMK_OCF_OK);
     assert_true(the.let_go_left_ms <= 2500);
+}
+
+/* A stop that fails fences the node. */
+static void
+ocf_stop_without_memory_after_the_release_succeeds(void **state)
+{
+    int status = -1;
+    pid_t pid = -1;
+    FAKE_INSTANCE ctx;
+
+    fake_instance_init(*state, &ctx, &keeps_all);
+    pid = fork();
+    if (pid == 0) {
+        no_memory_exits_with(99);
+        (void)ocf_stop(&ctx);
+        no_memory();
+    }
+    assert_int_equal(waitpid(pid, &status, 0), pid);
+    assert_int_equal(status, 0);
 }
 
 #define LEFT "WARNING: stopped; next start updates AWS: what AWS said"
@@ -1106,6 +1133,34 @@ ocf_monitor_looks_again_after_a_repair(void **state)
     assert_int_equal(run(&keeps_all, "monitor", "30000"), PCMK_OCF_DEGRADED);
 }
 
+static void
+ocf_monitor_keeps_the_advice_of_a_failed_repair_and_of_a_possible_loss(void **state)
+{
+    const struct fake *f = *state;
+    char path[PATH_MAX];
+    char logged[4096] = "";
+    FILE *file = NULL;
+
+    the.local = OCF_ACTIVE;
+    the.advice = "mend it";
+    the.probes[0] = (struct answer){OCF_INACTIVE, -ERR_NOT_FOUND, "gone"};
+    assert_int_equal(run(&keeps_all, "monitor", "2000"), PCMK_OCF_DEGRADED);
+    assert_non_null(strstr(told, "timeout: gone; mend it\n"));
+
+    (void)snprintf(path, sizeof(path), "%s/log", f->dir);
+    file = fopen(path, "w+e");
+    assert_non_null(file);
+    assert_int_equal(setenv("PCMK_logfile", path, 1), 0);
+    assert_int_equal(setenv("OCF_RESKEY_on_drift", "repair", 1), 0);
+    the.probes[0] = (struct answer){OCF_DEGRADED, -ERR_NOT_FOUND, "in part"};
+    the.acquire = (struct answer){.code = -ERR_CONFLICT, .text = "refused"};
+    assert_int_equal(run(&keeps_all, "monitor", "30000"), PCMK_OCF_DEGRADED);
+    (void)!fread(logged, 1, sizeof(logged) - 1, file);
+    (void)fclose(file);
+    (void)unlink(path);
+    assert_non_null(strstr(logged, "repair failed: refused; mend it"));
+}
+
 /* --- what the user sees, and the set-up ------------------------------------------------------- */
 
 static void
@@ -1389,6 +1444,8 @@ main(void)
 {
     static const struct CMUnitTest tests[] = {
         TEST(ocf_stop_releases_then_lets_go),
+        TEST(ocf_stop_without_memory_after_the_release_succeeds),
+        TEST(ocf_monitor_keeps_the_advice_of_a_failed_repair_and_of_a_possible_loss),
         TEST(ocf_stop_that_cannot_let_go_is_a_success_with_a_warning),
         TEST(ocf_stop_ended_by_a_signal_fails),
         TEST(ocf_stop_that_cannot_release_fails_and_lets_nothing_go),
