@@ -129,19 +129,6 @@ call(struct ocf_ctx *ctx, const struct link *l, enum link_change change, bool dr
     }
 }
 
-/* Whether IMDS shows the addresses here. EC2 has answered already, so the wait is short. */
-static bool
-is_confirmed_by_imds(struct ocf_ctx *ctx)
-{
-    struct deadline whole = ctx->deadline;
-    int shown = 0;
-
-    ctx->deadline = deadline_cap(whole, ctx->aws_params->api_timeout_ms);
-    shown = shown_by_imds(ctx);
-    ctx->deadline = whole;
-    return shown == 1;
-}
-
 static void
 settle(struct ocf_ctx *ctx, const struct link *l, enum link_change change, struct aws_call *c)
 {
@@ -153,7 +140,8 @@ settle(struct ocf_ctx *ctx, const struct link *l, enum link_change change, struc
         return;
     }
     /* EC2 refuses the loopback address, and an IPv6 address that the interface has already. */
-    if (!c->write || (ipv6 && l->fit == LINK_RIGHT && is_confirmed_by_imds(ctx))) {
+    if (!c->write || (ipv6 && l->fit == LINK_RIGHT &&
+                      link_ask_imds(ctx, ctx->aws_params->api_timeout_ms) == 1)) {
         c->error = (struct err){0};
         return;
     }

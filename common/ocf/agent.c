@@ -12,7 +12,6 @@
 #include <crm/common/results.h>
 #include <errno.h>
 #include <stdio.h>
-#include <string.h>
 
 /*
  * Pacemaker kills an agent that is still running at the timeout of the action. To avoid this, the
@@ -38,19 +37,9 @@ const struct metadata_action ocf_standard_actions[] = {
     {0},
 };
 
-struct handler {
-    const char *name;
-    enum ocf_operation operation;
-    int (*run)(struct ocf_ctx *ctx);
-};
-
-static const struct handler handlers[] = {
-    {"start", OCF_OP_START, ocf_start},
-    {"stop", OCF_OP_STOP, ocf_stop},
-    {"monitor", OCF_OP_MONITOR, ocf_monitor},
-    {"reload-agent", OCF_OP_RELOAD, ocf_reload},
-    {"validate-all", OCF_OP_VALIDATE, ocf_validate},
-};
+static int (*const actions[])(struct ocf_ctx *ctx) = {
+    [OCF_OP_START] = ocf_start,   [OCF_OP_STOP] = ocf_stop,     [OCF_OP_MONITOR] = ocf_monitor,
+    [OCF_OP_PROBE] = ocf_monitor, [OCF_OP_RELOAD] = ocf_reload, [OCF_OP_VALIDATE] = ocf_validate};
 
 /*
  * Remove wrong values of parameters that only tune, so that these get their defaults. When a node
@@ -80,6 +69,7 @@ remove_wrong_tuning(const struct ocf_ctx *ctx)
 static int
 load_params(struct ocf_ctx *ctx, bool *ret_usable, struct err *e)
 {
+    struct err misfit = {0};
     int rc = 0;
 
     memset(ctx->params, 0, ctx->agent->params_size);
@@ -89,13 +79,10 @@ load_params(struct ocf_ctx *ctx, bool *ret_usable, struct err *e)
     }
     rc = param_load(ctx->agent->metadata.tables, ctx->params, e);
     *ret_usable = rc == 0 || rc == -ERR_PARAM_DOUBTFUL;
-    if (*ret_usable && ctx->agent->check != NULL && ctx->operation != OCF_OP_STOP) {
-        struct err misfit = {0};
-
-        if (ctx->agent->check(ctx, &misfit) < 0) {
-            *e = misfit;
-            rc = misfit.code;
-        }
+    if (*ret_usable && ctx->operation != OCF_OP_STOP && ctx->agent->check != NULL &&
+        ctx->agent->check(ctx, &misfit) < 0) {
+        *e = misfit;
+        return e->code;
     }
     return rc;
 }
@@ -162,7 +149,7 @@ run_with_wrong_params(struct ocf_ctx *ctx, const struct err *wrong)
 }
 
 static int
-load_and_run(struct ocf_ctx *ctx, const struct handler *handler)
+load_and_run(struct ocf_ctx *ctx)
 {
     struct err e = {0};
     bool is_usable = false;
@@ -176,7 +163,7 @@ load_and_run(struct ocf_ctx *ctx, const struct handler *handler)
         ocf_warn(ctx, "used all the same", &e);
         rc = 0;
     }
-    return rc < 0 ? run_with_wrong_params(ctx, &e) : handler->run(ctx);
+    return rc < 0 ? run_with_wrong_params(ctx, &e) : actions[ctx->operation](ctx);
 }
 
 /* Returns the number in an environment variable that Pacemaker sets, or the default value. */
@@ -240,17 +227,18 @@ exit_code_without_memory(const struct ocf_ctx *ctx)
 }
 
 static int
-run_action(const struct ocf_agent *agent, const struct handler *handler, int cancel_fd)
+run_action(const struct ocf_agent *agent, enum ocf_operation operation, int cancel_fd)
 {
     const char *role = getenv("OCF_RESKEY_CRM_meta_role");
     OCF_FREE void *params = NULL;
     char instance[256];
     struct ocf_ctx ctx = {.agent = agent,
                           .instance = instance_name(instance, sizeof(instance)),
-                          .operation = handler->operation,
+                          .operation = operation,
                           .depth = (unsigned)environment_number("OCF_CHECK_LEVEL", 0),
                           .role_stopped = role != NULL && strcmp(role, "Stopped") == 0,
-                          .deadline = action_deadline(agent, handler->name, cancel_fd)};
+                          .deadline =
+                              action_deadline(agent, ocf_operation_name(operation), cancel_fd)};
     char entity[256];
     int code = PCMK_OCF_UNKNOWN_ERROR;
 
@@ -267,7 +255,7 @@ run_action(const struct ocf_agent *agent, const struct handler *handler, int can
     cache_open(&ctx.cache, getenv("HA_RSCTMP"));
     ocf_client_init(&ctx.client);
     ocf_hold_repeated_warning(&ctx);
-    code = load_and_run(&ctx, handler);
+    code = load_and_run(&ctx);
     no_memory_exits_with(code);
     ocf_end_repeated_warning(&ctx, code);
     ocf_end_past_warning(&ctx, code);
@@ -306,11 +294,11 @@ ocf_main(const struct ocf_agent *agent, int argc, char **argv)
     if (strcmp(action, "usage") == 0 || strcmp(action, "help") == 0) {
         return print(metadata_usage, agent);
     }
-    for (size_t i = 0; i < ARRAY_LEN(handlers); i++) {
-        if (strcmp(action, handlers[i].name) == 0) {
+    for (enum ocf_operation op = 0; op < ARRAY_LEN(actions); op++) {
+        if (op != OCF_OP_PROBE && strcmp(action, ocf_operation_name(op)) == 0) {
             process_protect_secrets();
             cancel_fd = process_open_signals();
-            return run_action(agent, &handlers[i], cancel_fd);
+            return run_action(agent, op, cancel_fd);
         }
     }
     ocf_print_line(OCF_REASON_PREFIX "unknown action \"%.40s\": try \"%s usage\"",

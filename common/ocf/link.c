@@ -17,7 +17,8 @@
  * When a write is repeated:
  *   5. A start on a node that did not have the resource also writes the links that are shown as
  *      right: the read may be older than the last takeover. This is a rewrite. Indirect links
- *      need none: they are the same for all nodes of a VPC. send_changes()
+ *      need none: they are the same for all nodes of a VPC. Nor do records, because reads of
+ *      Route 53 do not lag. send_changes()
  *   6. A write that AWS has accepted is repeated only if reads do not show it after
  *      OCF_READ_LAG_MS. acquire_if_due() in start.c
  *   7. After a write without an answer, the next read decides whether to repeat it. result_of()
@@ -30,8 +31,8 @@
  *  10. A loss counts after OCF_CONFIRM_TIMES more reads, or after one more if the time ends then.
  *      confirm_loss() in monitor.c
  *  11. "AWS does not answer" is never a loss. report_unknown() in monitor.c
- *  12. A monitor repairs a degraded resource only, so it never takes back what another node has
- *      taken over. ocf_monitor()
+ *  12. A monitor repairs a degraded resource only, so it never takes back a resource whose links
+ *      have all moved to another node. ocf_monitor()
  */
 #include "ocf/link.h"
 
@@ -131,6 +132,18 @@ link_state(const struct ocf_ctx *ctx, struct err *why)
     return state;
 }
 
+int
+link_ask_imds(struct ocf_ctx *ctx, uint64_t max_ms)
+{
+    struct deadline whole = ctx->deadline;
+    int shown = 0;
+
+    ctx->deadline = deadline_cap(whole, max_ms);
+    shown = ctx->agent->links->shown_by_imds(ctx);
+    ctx->deadline = whole;
+    return shown;
+}
+
 /* The state that AWS shows. A monitor that finds all in IMDS needs no API and no credentials. */
 static enum ocf_state
 read_state(struct ocf_ctx *ctx, struct ocf_probe *p)
@@ -140,12 +153,8 @@ read_state(struct ocf_ctx *ctx, struct ocf_probe *p)
     int shown = -ERR_NOT_FOUND;
 
     if (ops->shown_by_imds != NULL && !ocf_must_query_aws(ctx) && ctx->depth < 10) {
-        struct deadline whole = ctx->deadline;
-
         /* A silent IMDS must leave time for the API. */
-        ctx->deadline = deadline_cap(whole, deadline_left_ms(whole) / 2);
-        shown = ops->shown_by_imds(ctx);
-        ctx->deadline = whole;
+        shown = link_ask_imds(ctx, deadline_left_ms(ctx->deadline) / 2);
     }
     if (shown == 1) {
         return OCF_ACTIVE;

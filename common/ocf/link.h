@@ -101,6 +101,9 @@ void link_clear(struct ocf_ctx *ctx);
 /*! \brief Replace the links by those that AWS shows now. After an error there are none. */
 int link_read(struct ocf_ctx *ctx, struct err *e) OCF_MUST_CHECK;
 
+/*! \brief Call shown_by_imds() of struct link_ops, and wait for IMDS no longer than \p max_ms. */
+int link_ask_imds(struct ocf_ctx *ctx, uint64_t max_ms);
+
 /*!
  * \brief The state that the links of the last read show
  *

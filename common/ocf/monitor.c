@@ -75,22 +75,6 @@ is_lost(const struct ocf_probe *p)
 }
 
 /*
- * Probe once more. If the deadline ends this probe, and at least two earlier probes agreed, the
- * result of the earlier probes counts.
- */
-static void
-probe_again(struct ocf_ctx *ctx, unsigned n_seen, struct ocf_probe *p)
-{
-    struct ocf_probe before = *p;
-
-    ocf_probe(ctx, p);
-    if (p->state == OCF_UNKNOWN && n_seen > 1 && ocf_is_cut_short(ctx, &p->why)) {
-        before.local = p->local;
-        *p = before;
-    }
-}
-
-/*
  * Probe again if AWS shows the resource on another node or on no node, unless this node shows that
  * the resource is inactive here.
  *
@@ -102,6 +86,7 @@ static void
 confirm_loss(struct ocf_ctx *ctx, struct ocf_probe *p)
 {
     for (unsigned i = 0; i < OCF_CONFIRM_TIMES && p->local != OCF_INACTIVE && is_lost(p); i++) {
+        struct ocf_probe before = *p;
         int rc = 0;
 
         log_info("%s: %s; reading again", ocf_operation_name(ctx->operation), p->why.text);
@@ -121,7 +106,11 @@ confirm_loss(struct ocf_ctx *ctx, struct ocf_probe *p)
         if (rc < 0) {
             return;
         }
-        probe_again(ctx, i + 1, p);
+        ocf_probe(ctx, p);
+        if (i > 0 && p->state == OCF_UNKNOWN && ocf_is_cut_short(ctx, &p->why)) {
+            before.local = p->local;
+            *p = before; /* the time has ended, and two reads have agreed (rule 10) */
+        }
     }
 }
 
@@ -168,11 +157,10 @@ report_state(const struct ocf_ctx *ctx, const struct ocf_probe *p)
         log_debug("%s: active", ocf_operation_name(ctx->operation));
         return;
     }
-    if (p->state == OCF_DEGRADED) {
-        const char *effect = p->why.effect == NULL ? "active here, but" : p->why.effect;
-
-        (void)snprintf(what, sizeof(what), "%s%s %s", effect, p->why.effect == NULL ? "" : ":",
-                       p->why.text);
+    if (p->state == OCF_DEGRADED && p->why.effect != NULL) {
+        (void)snprintf(what, sizeof(what), "%s: %s", p->why.effect, p->why.text);
+    } else if (p->state == OCF_DEGRADED) {
+        (void)snprintf(what, sizeof(what), "active here, but %s", p->why.text);
     } else if (ocf_is_active_monitor(ctx)) {
         (void)snprintf(what, sizeof(what), "not serving: %s", p->why.text);
         /* Say that the operator need not act, unless this would cost a part of the reason. */

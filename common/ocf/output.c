@@ -29,14 +29,12 @@ ocf_operation_name(enum ocf_operation operation)
 void
 ocf_print_line(const char *format, ...)
 {
-    char text[RESULT_TEXT_MAX];
     char line[RESULT_TEXT_MAX];
     va_list args;
 
     va_start(args, format);
-    (void)vsnprintf(text, sizeof(text), format, args);
+    text_format_line(line, sizeof(line), format, args);
     va_end(args);
-    text_one_line(text, line, sizeof(line));
     buf_addf(&output, "%s\n", line);
     if (!is_held) {
         (void)fprintf(stderr, "%s\n", line);
@@ -134,14 +132,12 @@ ocf_finding_error(struct ocf_ctx *ctx, const struct err *e)
 void
 ocf_finding(struct ocf_ctx *ctx, int code, const char *format, ...)
 {
-    char text[ERR_TEXT_MAX];
-    struct err e;
+    struct err e = {.code = code};
     va_list args;
 
     va_start(args, format);
-    (void)vsnprintf(text, sizeof(text), format, args);
+    text_format_line(e.text, sizeof(e.text), format, args);
     va_end(args);
-    (void)err_set(&e, (enum err_code) - code, "%s", text);
     ocf_finding_error(ctx, &e);
 }
 

@@ -16,6 +16,7 @@
 #include "ocf/actions.h"
 
 #include <crm/common/results.h>
+#include <sys/param.h>
 
 /* The pause between two probes doubles each time, from POLL_FIRST_MS to POLL_MAX_MS. */
 #define POLL_FIRST_MS 200
@@ -64,11 +65,10 @@ is_unconfirmed(const struct start *s)
  * after a pause each later time.
  */
 static int
-acquire_if_due(struct ocf_ctx *ctx, struct start *s, struct ocf_probe *p)
+acquire_if_due(struct ocf_ctx *ctx, struct start *s, enum ocf_state local, struct err *why)
 {
     uint64_t now_ms = deadline_now_ms(ctx->deadline);
-    bool rewrite =
-        ctx->operation == OCF_OP_START && (p->local == OCF_INACTIVE || is_unconfirmed(s));
+    bool rewrite = ctx->operation == OCF_OP_START && (local == OCF_INACTIVE || is_unconfirmed(s));
     bool was_accepted = s->n_acquires == 0 || s->last == OCF_ACQUIRE_ACCEPTED;
     struct err e = {0};
 
@@ -83,25 +83,13 @@ acquire_if_due(struct ocf_ctx *ctx, struct start *s, struct ocf_probe *p)
         s->pause_ms = 0;
     }
     if (s->last == OCF_ACQUIRE_FAILED) {
-        p->why = e;
+        *why = e;
         return e.code;
     }
     if (s->last > OCF_ACQUIRE_ACCEPTED) {
         log_info("start: %s; checking whether it was done", e.text);
     }
     return 0;
-}
-
-static int
-pause_until_next(struct ocf_ctx *ctx, struct start *s)
-{
-    int rc = s->pause_ms == 0 ? 0 : deadline_sleep(ctx->deadline, s->pause_ms);
-
-    s->pause_ms = s->pause_ms == 0 ? POLL_FIRST_MS : s->pause_ms * 2;
-    if (s->pause_ms > POLL_MAX_MS) {
-        s->pause_ms = POLL_MAX_MS;
-    }
-    return rc;
 }
 
 /* The result of a start that has no time left, or that a signal has ended. */
@@ -147,17 +135,17 @@ is_done(const struct ocf_ctx *ctx, const struct start *s, const struct ocf_probe
  * Returns 0 to continue the start, else the error that ends the start.
  */
 static int
-act_on(struct ocf_ctx *ctx, struct start *s, struct ocf_probe *p)
+act_on(struct ocf_ctx *ctx, struct start *s, const struct ocf_probe *p, struct err *why)
 {
     int rc = 0;
 
     if (p->state == OCF_UNKNOWN) {
-        rc = is_final(p->why.code) ? p->why.code : 0;
+        rc = is_final(why->code) ? why->code : 0;
     } else if (p->state != OCF_PROPAGATING) {
-        rc = acquire_if_due(ctx, s, p);
+        rc = acquire_if_due(ctx, s, p->local, why);
     }
-    if (rc < 0 && p->why.may_be_stale && s->n_confirmed < OCF_CONFIRM_TIMES) {
-        log_info("%s: %s; reading again", ocf_operation_name(ctx->operation), p->why.text);
+    if (rc < 0 && why->may_be_stale && s->n_confirmed < OCF_CONFIRM_TIMES) {
+        log_info("%s: %s; reading again", ocf_operation_name(ctx->operation), why->text);
         s->n_confirmed++;
         s->pause_ms = OCF_CONFIRM_MS;
         return 0;
@@ -182,28 +170,25 @@ start_until_active(struct ocf_ctx *ctx, struct err *why)
         if (is_done(ctx, &s, &p, read_ms)) {
             return 0;
         }
-        if (why->code < 0 && ocf_is_cut_short(ctx, &p.why)) {
-            p.why = *why; /* the earlier error explains more than this one */
+        /* An earlier error explains more than the end of the time. */
+        if (why->code == 0 || !ocf_is_cut_short(ctx, &p.why)) {
+            *why = p.why;
         }
         if (p.state == OCF_UNKNOWN) {
             s.last_error.code = 0;
         }
         s.is_propagating =
             p.state == OCF_PROPAGATING || (p.state == OCF_UNKNOWN && s.is_propagating);
-        if (p.state == OCF_UNKNOWN && err_class(p.why.code) == ERR_CLASS_THROTTLED) {
+        if (p.state == OCF_UNKNOWN && err_class(why->code) == ERR_CLASS_THROTTLED) {
             /* The call was already repeated until no time was left. */
-            *why = p.why;
             return end_waiting(ctx, &s, -ERR_DEADLINE, why);
         }
-        rc = act_on(ctx, &s, &p);
-        *why = p.why;
-        if (rc < 0) {
-            return rc;
-        }
-        rc = pause_until_next(ctx, &s);
+        TRY(act_on(ctx, &s, &p, why));
+        rc = s.pause_ms == 0 ? 0 : deadline_sleep(ctx->deadline, s.pause_ms);
         if (rc < 0) {
             return end_waiting(ctx, &s, rc, why);
         }
+        s.pause_ms = s.pause_ms == 0 ? POLL_FIRST_MS : MIN(2 * s.pause_ms, POLL_MAX_MS);
     }
 }
 

@@ -6,7 +6,6 @@
 #include "vip/routes.h"
 
 #include <stdio.h>
-#include <string.h>
 
 const struct param route_create_rows[] = {
     {.name = "create_routes",

@@ -2,30 +2,10 @@
 /* For a validation: check that the addresses fit the network, and that their replies get out. */
 #include "vip/vip.h"
 
-#include "aws/ec2.h"
 #include "base/routing.h"
+#include "vip/routes.h"
 
 #include <stdio.h>
-
-/*
- * Find the network that contains the address, and write the network to `out`. `networks` has one
- * network on each line.
- */
-static bool
-covered_by(const char *networks, const struct addr *a, char out[ADDR_TEXT_MAX])
-{
-    while (*networks != '\0') {
-        size_t len = strcspn(networks, "\r\n");
-        struct addr net;
-
-        (void)snprintf(out, ADDR_TEXT_MAX, "%.*s", (int)len, networks);
-        if (addr_parse_cidr(out, &net) && addr_contains(&net, a)) {
-            return true;
-        }
-        networks += len + strspn(networks + len, "\r\n");
-    }
-    return false;
-}
 
 /*
  * Ask IMDS for the network of the subnet or VPC that contains an address; `ret` is "" if none does.
@@ -47,9 +27,17 @@ find_network(struct ocf_ctx *ctx, const struct instance_nic *nic, const char *le
         ocf_finding_of(ctx, "the networks of the interface", &e);
         return false;
     }
-    if (!covered_by(buf_str(&networks), a, ret)) {
-        ret[0] = '\0';
+    for (const char *line = buf_str(&networks); *line != '\0'; line += strspn(line, "\r\n")) {
+        size_t len = strcspn(line, "\r\n");
+        struct addr net;
+
+        (void)snprintf(ret, ADDR_TEXT_MAX, "%.*s", (int)len, line);
+        if (addr_parse_cidr(ret, &net) && addr_contains(&net, a)) {
+            return true;
+        }
+        line += len;
     }
+    ret[0] = '\0';
     return true;
 }
 
@@ -105,14 +93,11 @@ vip_preflight_inside_subnet(struct ocf_ctx *ctx, const struct vip_params *v,
 static bool
 drops_foreign_sources(struct ocf_ctx *ctx, const char *interface)
 {
-    struct aws_session *aws = NULL;
     struct instance_nic nic = {0};
-    bool is_on = true;
     struct err ignored = {0};
 
     return ocf_nic(ctx, interface, &nic, &ignored) < 0 ||
-           ocf_aws_for_eni(ctx, &aws, &ignored) < 0 ||
-           ec2_get_source_dest_check(aws, nic.eni_id, &is_on, ctx->deadline, &ignored) < 0 || is_on;
+           route_check_eni(ctx, nic.eni_id, &ignored) != OCF_ACTIVE;
 }
 
 void
