@@ -157,10 +157,11 @@ report_state(const struct ocf_ctx *ctx, const struct ocf_probe *p)
         log_debug("%s: active", ocf_operation_name(ctx->operation));
         return;
     }
-    if (p->state == OCF_DEGRADED && p->why.effect != NULL) {
-        (void)snprintf(what, sizeof(what), "%s: %s", p->why.effect, p->why.text);
-    } else if (p->state == OCF_DEGRADED) {
-        (void)snprintf(what, sizeof(what), "active here, but %s", p->why.text);
+    if (p->state == OCF_DEGRADED) {
+        const char *effect = p->why.effect == NULL ? "active here, but" : p->why.effect;
+
+        (void)snprintf(what, sizeof(what), "%s%s %s", effect, p->why.effect == NULL ? "" : ":",
+                       p->why.text);
     } else if (ocf_is_active_monitor(ctx)) {
         (void)snprintf(what, sizeof(what), "not serving: %s", p->why.text);
         /* Say that the operator need not act, unless this would cost a part of the reason. */
