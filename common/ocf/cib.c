@@ -37,7 +37,7 @@ cib_read(struct deadline d, struct cib *ret, struct err *e)
     if (ret->resources == NULL || ret->nodes == NULL) {
         return err_set(e, ERR_MALFORMED, "cibadmin shows no resources or no nodes");
     }
-    ret->devices = xml_select_all(ret->resources, "*[@class='stonith']");
+    ret->devices = xml_select_all(ret->resources, ".//*[@class='stonith']");
     return 0;
 }
 

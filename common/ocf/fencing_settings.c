@@ -12,7 +12,7 @@
 #define FENCING_S 180
 
 /* XPath of the devices that can fence. fence_kdump only reports that a node has crashed. */
-#define DEVICES "*[@class='stonith'][not(@type='fence_kdump')]"
+#define DEVICES ".//*[@class='stonith'][not(@type='fence_kdump')]"
 
 /* The name of a property that Pacemaker 3.0.2 has renamed. If both are set, the new one counts. */
 static const char *

@@ -144,7 +144,7 @@ static void
 add_missing_device(struct trial *t, const struct cluster_node *node)
 {
     /* The name "fence" may be used by a device for other nodes. */
-    bool is_taken = xml_select(t->cib->resources, "*[@id='fence']") != NULL;
+    bool is_taken = xml_select(t->cib->resources, ".//*[@id='fence']") != NULL;
 
     for (size_t i = 0; t->cib->devices[i] != NULL; i++) {
         const struct xml_node *device = t->cib->devices[i];
@@ -318,7 +318,7 @@ static int
 read_nodes(struct trial *t, struct err *e)
 {
     OCF_FREE const struct xml_node **remote =
-        xml_select_all(t->cib->resources, "*[@provider='pacemaker'][@type='remote']");
+        xml_select_all(t->cib->resources, ".//*[@provider='pacemaker'][@type='remote']");
 
     TRY(cluster_nodes_read(deadline_in(&clock_system, NULL, LIMIT_MS, -1), &t->nodes, e));
     for (size_t i = 0; remote[i] != NULL; i++) {
@@ -368,7 +368,7 @@ static bool
 digest_of(const struct trial *t, char ret[SHA256_HEX_SIZE])
 {
     OCF_FREE const struct xml_node **all =
-        xml_select_all(t->cib->resources, "*[@class='stonith']/descendant-or-self::*");
+        xml_select_all(t->cib->resources, ".//*[@class='stonith']/descendant-or-self::*");
     OCF_BUF struct buf text = BUF_INIT_SECRET(CIB_OUTPUT_MAX);
 
     for (size_t i = 0; all[i] != NULL; i++) {

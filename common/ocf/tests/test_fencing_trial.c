@@ -94,6 +94,10 @@ wrong_maps_are_named_with_the_right_one(void **state)
         {DEVICE("fence", "fence_ec2_instance", PAIR("pcmk_host_map", "n1:;n2:" I2)), ""},
         {DEVICE("fence", "fence_aws", PAIR("pcmk_host_map", "n1:" I1 ";n2:" I2)), ""},
         {DEVICE("ipmi", "fence_ipmilan", ""), ""},
+        {"<clone id='c'>" DEVICE("fence", "fence_ec2_instance", "") "</clone>", ""},
+        {"<group id='g'>" DEVICE("a", "fence_aws", PAIR("pcmk_host_map", "n1:" OLD)) N2_IS_FINE "</group>",
+         "ERROR: n1 cannot be fenced, it is " I1 ", but a has \"" OLD
+         "\" for it: pcs stonith update a pcmk_host_map=\"n1:" I1 "\"\n"},
         {DEVICE("a", "fence_aws", PAIR("pcmk_host_map", "n1:" OLD)) N2_IS_FINE,
          "ERROR: n1 cannot be fenced, it is " I1 ", but a has \"" OLD
          "\" for it: pcs stonith update a pcmk_host_map=\"n1:" I1 "\"\n"},
