@@ -174,7 +174,7 @@ start_until_active(struct ocf_ctx *ctx, struct err *why)
         if (why->code == 0 || !ocf_is_cut_short(ctx, &p.why)) {
             *why = p.why;
         }
-        if (p.state == OCF_UNKNOWN) {
+        if (p.state == OCF_UNKNOWN && !ocf_is_cut_short(ctx, &p.why)) {
             s.last_error.code = 0;
         }
         s.is_propagating =

@@ -727,6 +727,10 @@ ocf_start_whose_writes_stay_open_pauses_and_tells_why(void **state)
     assert_int_equal(run(&agent, "start", WAITS), PCMK_OCF_UNKNOWN_ERROR);
     assert_in_range(the.n_acquires, 3, ANSWERS_MAX);
     assert_non_null(strstr(told, "ocf-exit-reason:not started in time: the answer was lost"));
+    /* So it is when the time ends during a read. */
+    the.probes[1] = (struct answer){OCF_UNKNOWN, -ERR_DEADLINE, "no time left"};
+    assert_int_equal(run(&agent, "start", HARDLY), PCMK_OCF_UNKNOWN_ERROR);
+    assert_non_null(strstr(told, "ocf-exit-reason:not started in time: the answer was lost"));
     /* One that was looked for and not found is repeated at once. */
     the.acquire_next = (struct answer){OCF_UNKNOWN, 0, "accepted"};
     the.probes[1] = the.probes[0];
