@@ -2,6 +2,8 @@
 /* Read the options from standard input or from the command line, and check them. */
 #include "options.h"
 
+#include "base/text.h"
+
 #include <errno.h>
 #include <getopt.h>
 #include <limits.h>
@@ -38,20 +40,6 @@ is_name_of(const struct fence_option *option, const char *name)
     }
     return (name[i] == '\0' && option->param.name[i] == '\0') ||
            (option->obsoletes != NULL && strcmp(name, option->obsoletes) == 0);
-}
-
-/* Remove white space at both ends of a text. Returns the new start. */
-static char *
-trim(char *text)
-{
-    size_t len = 0;
-
-    text += strspn(text, " \t\r");
-    len = strlen(text);
-    while (len > 0 && strchr(" \t\r", text[len - 1]) != NULL) {
-        text[--len] = '\0';
-    }
-    return text;
 }
 
 /* Remove the quotation marks around a value, which some users write. */
@@ -102,9 +90,9 @@ read_input(struct fence_options *o, int fd, struct err *e)
     }
     for (char *lines = o->input.data; lines != NULL;) {
         char *value = strsep(&lines, "\n");
-        const char *name = trim(strsep(&value, "="));
+        const char *name = text_trim(strsep(&value, "="));
 
-        TRY(read_line(o, name, value == NULL ? NULL : unquote(trim(value)), e));
+        TRY(read_line(o, name, value == NULL ? NULL : unquote(text_trim(value)), e));
     }
     return 0;
 }

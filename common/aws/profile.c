@@ -16,8 +16,6 @@
 #include <stdio.h>
 #include <sys/stat.h>
 
-#define BLANK_LEN_MAX 3 /* bytes of the longest blank in UTF-8 */
-
 /* A line of a file. The head of a section counts as a setting whose key is "". */
 struct profile_setting {
     const char *kind;    /* of a section [KIND NAME]: "profile" or "services"; "" for [NAME] */
@@ -43,24 +41,6 @@ struct parser {
     size_t indent;               /* number of blanks before this line; SIZE_MAX: there is none */
 };
 
-/* Remove the blanks at both ends, as the AWS CLI does, also those beyond ASCII. */
-static char *
-trim(char *text)
-{
-    char *end = NULL;
-
-    for (size_t len = text_blank_len(text); len > 0; len = text_blank_len(text)) {
-        text += len;
-    }
-    end = text + strlen(text);
-    for (char *p = end; p > text && end - p < BLANK_LEN_MAX;) {
-        p--;
-        end = text_blank_len(p) == (size_t)(end - p) ? p : end;
-    }
-    *end = '\0';
-    return text;
-}
-
 /* A '#' or ';' begins a comment only after a blank; otherwise it belongs to the value. */
 static char *
 without_comment(char *value)
@@ -71,7 +51,7 @@ without_comment(char *value)
             break;
         }
     }
-    return trim(value);
+    return text_trim(value);
 }
 
 /* Parse the text between the brackets of a section's head. */
@@ -87,7 +67,7 @@ parse_head(char *text)
         return head;
     }
     text[len] = '\0';
-    name = trim(text + len + 1);
+    name = text_trim(text + len + 1);
     len = strlen(name);
     if (len > 2 && (name[0] == '"' || name[0] == '\'') && name[len - 1] == name[0]) {
         name[len - 1] = '\0';
@@ -114,7 +94,7 @@ describe_error(const char *text, const char *error)
 static const char *
 parse_line(struct parser *p, char *line, struct profile_setting *ret)
 {
-    char *text = trim(line);
+    char *text = text_trim(line);
     size_t indent = (size_t)(text - line);
     char *sign = strpbrk(text, text[0] == '[' ? "]" : "=:");
 
@@ -129,7 +109,7 @@ parse_line(struct parser *p, char *line, struct profile_setting *ret)
         if (sign == NULL) {
             return describe_error(text, "section without \"]\"");
         }
-        *ret = p->last = parse_head(trim(text + 1));
+        *ret = p->last = parse_head(text_trim(text + 1));
         return NULL;
     }
     /* An indented line continues the value above, or is nested below a key without a value. */
@@ -138,12 +118,12 @@ parse_line(struct parser *p, char *line, struct profile_setting *ret)
     }
     if (indent > p->indent && p->last.value[0] == '\0') {
         *ret = p->last;
-        ret->subkey = trim(text);
+        ret->subkey = text_trim(text);
         ret->value = without_comment(sign + 1);
         return NULL;
     }
     p->indent = indent;
-    p->last.key = trim(text);
+    p->last.key = text_trim(text);
     p->last.value = sign == NULL ? "" : without_comment(sign + 1);
     if (sign == NULL) {
         return describe_error(text, "line without \"=\"");

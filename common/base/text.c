@@ -121,3 +121,22 @@ text_format_line(char *out, size_t size, const char *format, va_list args)
     (void)vsnprintf(text, sizeof(text), format, args);
     text_one_line(text, out, size);
 }
+
+char *
+text_trim(char *text)
+{
+    char *begin = NULL;
+    char *end = text;
+
+    while (*text != '\0') {
+        size_t space_len = *text == '\n' ? 1 : text_blank_len(text);
+
+        if (space_len == 0) {
+            begin = begin == NULL ? text : begin;
+            end = ++text;
+        }
+        text += space_len;
+    }
+    *end = '\0';
+    return begin == NULL ? end : begin;
+}

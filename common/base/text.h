@@ -19,6 +19,9 @@ bool text_is_word(const char *text);
  */
 size_t text_blank_len(const char *text);
 
+/*! \brief Remove blanks and newlines at both ends of a text. Returns its new beginning. */
+char *text_trim(char *text);
+
 /*!
  * \brief Find the part of a URL that is safe to show in messages: the part after "user:password@"
  *

@@ -483,26 +483,6 @@ convert_full_width(char *text)
     *text = '\0';
 }
 
-/* Remove white space at both ends of a text. Returns the new beginning. */
-static char *
-trim(char *text)
-{
-    char *begin = NULL;
-    char *end = text;
-
-    while (*text != '\0') {
-        size_t space_len = *text == '\n' ? 1 : text_blank_len(text);
-
-        if (space_len == 0) {
-            begin = begin == NULL ? text : begin;
-            end = ++text;
-        }
-        text += space_len;
-    }
-    *end = '\0';
-    return begin == NULL ? end : begin;
-}
-
 void
 param_tidy_environment(const struct param_table *tables)
 {
@@ -515,7 +495,7 @@ param_tidy_environment(const struct param_table *tables)
             if (w.p->type != PARAM_STRING || (w.p->flags & PARAM_ASCII) != 0) {
                 convert_full_width(value);
             }
-            (void)setenv(w.variable, trim(value), 1);
+            (void)setenv(w.variable, text_trim(value), 1);
         }
     }
 }
