@@ -25,7 +25,12 @@ sha256_hex(const void *data, size_t len, char ret[SHA256_HEX_SIZE])
 {
     uint8_t digest[SHA256_LEN];
 
-    if (EVP_Digest(data, len, digest, NULL, EVP_sha256(), NULL) != 1) {
+    /*
+     * The name of a state file is an action's first use of OpenSSL. Tell OpenSSL not to free its
+     * memory at the end of the process, which costs more than reading all state files.
+     */
+    if (OPENSSL_init_crypto(OPENSSL_INIT_NO_ATEXIT, NULL) != 1 ||
+        EVP_Digest(data, len, digest, NULL, EVP_sha256(), NULL) != 1) {
         return -ERR_SYSTEM;
     }
     sha256_to_hex(digest, ret);
