@@ -38,7 +38,10 @@ is_associated(struct ocf_ctx *ctx, const struct addr *public_ip, struct deadline
     return p->private_ip.family == 0 ? found.n > 0 : addr_list_has(&found, &p->private_ip);
 }
 
-/* IMDS knows no allocation ids, so the cache has the public address of the last read. */
+/*
+ * Check whether IMDS shows the Elastic IP on this node. IMDS does not list allocation ids, so if
+ * public_ip is not set, use the public address that read_association() has cached.
+ */
 static int
 shown_by_imds(struct ocf_ctx *ctx)
 {
@@ -80,7 +83,10 @@ association_find_displaced(struct ocf_ctx *ctx, struct addr *ret)
 
 /* --- the link -------------------------------------------------------------------------------- */
 
-/* Blame the parameter that names the Elastic IP. Waiting does not help, so a start ends. */
+/*
+ * Report an error in allocation_id or public_ip, whichever names the Elastic IP. The error ends a
+ * start, because waiting would not help.
+ */
 static int
 blame_parameter(const struct elastic_ip *p, const char *fault, struct err *e)
 {
@@ -109,7 +115,10 @@ report_not_found(struct ocf_ctx *ctx, struct err *e)
     return 0;
 }
 
-/* AWS refuses to show the Elastic IP, for example that of another account. Its message says why. */
+/*
+ * Report that AWS rejects DescribeAddresses, for example because the Elastic IP belongs to another
+ * account. The report quotes AWS's message, which gives the reason.
+ */
 static int
 report_refused(const struct elastic_ip *p, struct err *e)
 {
@@ -169,8 +178,10 @@ read_association(struct ocf_ctx *ctx, struct err *e)
 }
 
 /*
- * Each association has a new id, so a release cannot end that of the next node. A dry run needs an
- * id, but not one that exists. Source: EC2 API Reference, AssociateAddress, DisassociateAddress.
+ * Set up the call that associates or disassociates the Elastic IP. Each association gets a new id,
+ * so a late DisassociateAddress cannot remove the association that the next node has made. A dry
+ * run needs an association id, but the id need not exist. Source: EC2 API Reference,
+ * AssociateAddress, DisassociateAddress.
  */
 static void
 call(struct ocf_ctx *ctx, const struct link *l, enum link_change change, bool dry_run,

@@ -12,16 +12,20 @@ struct elastic_ip {
     struct addr public_ip;
     const char *interface;
     struct addr private_ip; /* family 0: not set; then the interface's primary address is used */
-    /* No parameters: this node's interface and the Elastic IP, as the last read has found them. */
+    /* The following members are not parameters. They hold the results of the last read. */
     struct instance_nic nic;
     struct ec2_elastic_ip now;
 };
 
-/* The one link of an Elastic IP: its association with a private address of an interface. */
+/*
+ * This agent has one link (ocf/link.h): the association of the Elastic IP with a private address of
+ * an interface.
+ */
 extern const struct link_ops association_links;
 
 /*!
- * \brief Find this node's public address, which the Elastic IP of the last read would replace
+ * \brief Find the public address that this node would lose if the Elastic IP were associated with
+ *        private_ip. Call link_read() first
  *
  * \return false if there is no such address, or if IMDS does not answer
  */

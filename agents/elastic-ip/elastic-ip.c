@@ -92,7 +92,7 @@ preflight(struct ocf_ctx *ctx)
     }
     ocf_finding(ctx, 0, "ec2:DescribeAddresses: %s is associated with %s", p->now.allocation_id,
                 p->now.eni_id[0] == '\0' ? "no interface" : p->now.eni_id);
-    /* A start does not say this, because it must not wait for IMDS. */
+    /* Only validate-all prints this hint. It needs IMDS requests, which would delay a start. */
     if (association_find_displaced(ctx, &displaced)) {
         ocf_finding(ctx, 0,
                     "a start replaces %s, the public address of %s on this node, by %s; to keep "

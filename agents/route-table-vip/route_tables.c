@@ -1,11 +1,14 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* List the routes of this node's VPC that lead clients to the resource, as links. */
+/*
+ * Read the routes to the resource's addresses in this node's VPC, and describe each route as a
+ * struct link (ocf/link.h).
+ */
 #include "route_tables.h"
 
-/* Why a link is `manual`; its index. */
+/* The reason why only the operator can repair a link. The reason is stored in link.index. */
 enum fault { FAULT_NONE, FAULT_NO_ROUTE, FAULT_LOST_ROUTE, FAULT_NO_TABLE };
 
-/* `table_id` is "" if no table of the VPC has the route. */
+/* Add a link for a missing route. `table_id` is "" if no table of the VPC has the route. */
 static void
 add_missing(struct ocf_ctx *ctx, const char *table_id, const struct addr *destination)
 {
@@ -17,7 +20,7 @@ add_missing(struct ocf_ctx *ctx, const char *table_id, const struct addr *destin
     route_add_link(ctx, &l, NULL);
 }
 
-/* Add the routes to one destination, and note in `found` which tables have one. */
+/* Add a link for each route to one destination, and add the routes that exist to `found`. */
 static void
 add_routes(struct ocf_ctx *ctx, const struct ec2_route_tables *all, const struct addr *destination,
            struct route_history *found)
@@ -41,7 +44,10 @@ add_routes(struct ocf_ctx *ctx, const struct ec2_route_tables *all, const struct
     }
 }
 
-/* Add the routes that have disappeared from tables which are only known by these routes. */
+/*
+ * Add a link for each route that was deleted since an earlier read. Without the parameter
+ * route_tables, the agent finds tables by their routes, so only the history shows such a loss.
+ */
 static void
 add_lost_routes(struct ocf_ctx *ctx, const struct route_history *found,
                 const struct param_addresses *destinations)
@@ -62,8 +68,9 @@ add_lost_routes(struct ocf_ctx *ctx, const struct route_history *found,
 }
 
 /*
- * A table of route_tables does not exist. Clients of the other tables still reach a running
- * service. For a start it is an error on every node, because AWS never uses an id again.
+ * Report that a table named in route_tables does not exist. A monitor reports only a degraded
+ * resource, because clients that use the other tables still reach the service. A start reports a
+ * configuration error for all nodes, because AWS never reuses the id of a deleted table.
  */
 static int
 report_no_table(struct ocf_ctx *ctx, struct err *e)

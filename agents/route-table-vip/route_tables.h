@@ -16,14 +16,15 @@ struct route_table_vip {
 };
 
 /*
- * A link for each route to the addresses and networks of the resource. If route_tables is set, each
- * of these tables needs each route. Otherwise each route must be in at least one table of the VPC.
- * A link that the agent may not create is `manual`.
+ * This agent has one link (ocf/link.h) for each route to an address or network of the resource. If
+ * route_tables is set, every named table must have all routes. Otherwise each route must be in at
+ * least one table of the VPC. If a route is missing and the agent may not create it, the link is
+ * marked `manual`.
  */
 extern const struct link_ops route_table_links;
 
 /*!
- * \brief Check that a start can lead clients to this node: it creates routes only if it is told to
+ * \brief Check that all routes that a start needs exist, or that create_routes allows creating them
  *
  * \return 0; -ERR_PARAM, with the command that creates the route; -ERR_CONFLICT if a table of
  *         route_tables does not exist

@@ -1,15 +1,15 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Check that clients can find the records, and that the next start could write them: for monitors
- * with OCF_CHECK_LEVEL 10 and 20, and for validate-all.
+ * Check that clients can find the records, and that the next start could write them. Monitors with
+ * OCF_CHECK_LEVEL 10 or 20 and validate-all run these checks.
  */
 #include "record.h"
 
 #define NO_CHANGE "C00000000000000" /* id of a change that does not exist */
 
 /*
- * Whether the resolver answers with a record of this zone. If a Route 53 Profile makes a private
- * zone visible in the VPC, GetHostedZone does not show it.
+ * Whether the resolver answers with a record of this zone. A Route 53 Profile can make a private
+ * zone visible in the VPC, although GetHostedZone does not list the VPC for the zone.
  */
 static bool
 is_resolved(const struct ocf_ctx *ctx, const struct zone *z)
@@ -44,7 +44,10 @@ checks_leftover(const struct record *r, const struct zone *z, struct err *e)
     return 0;
 }
 
-/* Level 10: each zone contains the host name and is visible in this VPC, and has no leftover. */
+/*
+ * Level 10: check that each zone contains the host name, is visible in this VPC, and passes
+ * checks_leftover().
+ */
 static int
 check_zones(struct ocf_ctx *ctx, struct err *e)
 {
@@ -74,8 +77,8 @@ check_zones(struct ocf_ctx *ctx, struct err *e)
 }
 
 /*
- * Level 20: the resolver answers with the wanted addresses. If the record has a routing policy, it
- * may answer with any record of the host name.
+ * Level 20: check that the resolver answers with the wanted addresses. If the record has a routing
+ * policy, accept any address, because Route 53 may choose another record with the same name.
  */
 static int
 check_answers(const struct ocf_ctx *ctx, struct err *e)
@@ -165,7 +168,8 @@ checks_preflight(struct ocf_ctx *ctx)
     if (r->wait_insync) {
         int rc = route53_get_change(&ctx->client.session, NO_CHANGE, &info, ctx->deadline, &e);
 
-        e.code = rc == -ERR_NOT_FOUND ? 0 : rc; /* "not found" shows the permission */
+        /* The change does not exist, so the answer "not found" proves that IAM allows the call. */
+        e.code = rc == -ERR_NOT_FOUND ? 0 : rc;
         ocf_finding_of(ctx, "route53:GetChange", &e);
     }
     link_try(ctx, LINK_TAKE);

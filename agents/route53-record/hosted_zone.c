@@ -60,7 +60,10 @@ count_zones_of_vpc(struct ocf_ctx *ctx, const struct route53_zones *zones, const
     return n;
 }
 
-/* Select the only zone of a visibility; of several private zones, the one of this node's VPC. */
+/*
+ * Select the private or the public zone, as `is_private` says. If there are several private zones,
+ * select the zone that is associated with this node's VPC. Fails unless exactly one zone fits.
+ */
 static int
 select_zone(struct ocf_ctx *ctx, const struct route53_zones *zones, bool is_private,
             const char **ret_id, struct err *e)

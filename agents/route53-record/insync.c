@@ -12,7 +12,10 @@ is_pending(const struct zone *z)
     return z->change.id[0] != '\0' && !z->change.in_sync;
 }
 
-/* Sleep until the next call. If no time is left for another call, sleep until the deadline. */
+/*
+ * Sleep until the next GetChange call is due, and return true. If no time is left for another call,
+ * sleep until the deadline and return false.
+ */
 static bool
 pause_before_check(struct deadline d, uint64_t pause_ms)
 {
@@ -41,7 +44,10 @@ check_change(struct ocf_ctx *ctx, struct zone *z, struct err *why)
         ocf_warn(ctx, "record written; cannot check whether the change is INSYNC", &e);
         z->change.in_sync = true;
     } else if (rc < 0 && rc != -ERR_DEADLINE && deadline_left_ms(ctx->deadline) > 0) {
-        *why = e; /* after the deadline, the reason is "still PENDING" */
+        /*
+         * Keep the error only while time is left. Otherwise insync_wait() reports "still PENDING".
+         */
+        *why = e;
     }
     return rc != -ERR_NOT_FOUND;
 }

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * The links of the resource: compare the records of the host name with the wanted addresses, and
- * name the calls that change them. untouchable.c says which records must not be touched.
+ * Compare the records of the host name with the wanted addresses, and set up the API calls that
+ * change the records. untouchable.c says which records must not be touched.
  *
- * The A and the AAAA record in a hosted zone are one link, because one call changes both or none.
+ * The A and the AAAA record in a hosted zone form one link (ocf/link.h), because one call changes
+ * the two records atomically.
  */
 #include "record.h"
 
@@ -71,8 +72,8 @@ record_has_exactly(const struct addr_list *list, const struct addr_list *wanted)
 }
 
 /*
- * Find the record of a family that the agent may change. A record that must not be touched is an
- * error only if it is in the way of a wanted address.
+ * Find the A or AAAA record that the agent may change. If untouchable_check() refuses a record,
+ * fail only if the agent has an address of this family to write.
  */
 static int
 find_set(const struct record *r, struct zone *z, enum family f, struct err *e)
@@ -97,8 +98,8 @@ find_set(const struct record *r, struct zone *z, enum family f, struct err *e)
 }
 
 /*
- * Whether the record of a family belongs to the link. The agent cannot create a record with a
- * SetIdentifier, because it does not know the routing policy, such as the weight.
+ * Whether the agent manages the record of this address family. The agent cannot create a record
+ * with a SetIdentifier, because it does not know the routing policy, such as the weight.
  */
 static bool
 is_managed(const struct record *r, const struct zone *z, enum family f)
@@ -125,7 +126,7 @@ fit_of(const struct record *r, const struct zone *z, enum family f)
     return z->of[f]->ttl_s == wanted_ttl_s(r, z->of[f]) ? LINK_RIGHT : LINK_DRIFTED;
 }
 
-/* Say what is wrong with a record that is not right. */
+/* Describe how a record differs from the wanted record. */
 static void
 describe(const struct record *r, const struct zone *z, enum family f, struct buf *ret)
 {
@@ -144,7 +145,10 @@ describe(const struct record *r, const struct zone *z, enum family f, struct buf
     }
 }
 
-/* Add the link of a zone. It has drifted if only one of its two records leads to this node. */
+/*
+ * Add the link of a zone. If only one of the A and AAAA records points to this node, the link is
+ * LINK_DRIFTED.
+ */
 static void
 add_link(struct ocf_ctx *ctx, size_t index)
 {
@@ -160,7 +164,7 @@ add_link(struct ocf_ctx *ctx, size_t index)
             if (fit != LINK_RIGHT && problem.len == 0) {
                 describe(r, z, f, &problem);
             }
-            l.fit = fit < l.fit ? fit : l.fit; /* enum link_fit begins with the best */
+            l.fit = fit < l.fit ? fit : l.fit; /* keep the best fit, which has the lowest value */
         }
     }
     if (l.fit == LINK_RIGHT && problem.len > 0) {
@@ -179,7 +183,10 @@ read_zone(struct ocf_ctx *ctx, struct zone *z, struct err *e)
     TRY(route53_list_sets(&ctx->client.session, z->id, r->host, &z->sets, ctx->deadline, e));
     TRY(find_set(r, z, FAMILY_IPV4, e));
     TRY(find_set(r, z, FAMILY_IPV6, e));
-    /* Each address that the user has listed needs a record; of the interface's, one is enough. */
+    /*
+     * If `value` lists addresses, each listed family needs a record. If the addresses come from the
+     * interface, either an A or an AAAA record is enough.
+     */
     if (r->value.word != VALUE_ADDRESSES &&
         (is_managed(r, z, FAMILY_IPV4) || is_managed(r, z, FAMILY_IPV6))) {
         return 0;
@@ -252,7 +259,10 @@ verify(struct ocf_ctx *ctx, enum ocf_state local, struct err *why)
 
 /* --- writing --------------------------------------------------------------------------------- */
 
-/* Replace the records that are not right, or delete those that have the wanted addresses. */
+/*
+ * Set up the call for one zone. LINK_TAKE replaces the records that differ from the wanted records.
+ * LINK_RELEASE deletes the records that have the wanted addresses.
+ */
 static void
 call(struct ocf_ctx *ctx, const struct link *l, enum link_change change, bool dry_run,
      struct aws_call *ret)
@@ -284,8 +294,9 @@ call(struct ocf_ctx *ctx, const struct link *l, enum link_change change, bool dr
 }
 
 /*
- * A conflict means that the record is not as the call says. A dry run expects this, a stop leaves
- * such a record alone, and a start reads it again.
+ * Route 53 reports a conflict if the current record differs from the record that the call expects.
+ * For a dry run, a conflict is the normal answer. A stop leaves the changed record alone, and a
+ * start reads the record again.
  */
 static void
 settle(struct ocf_ctx *ctx, const struct link *l, enum link_change change, struct aws_call *c)

@@ -21,8 +21,9 @@ enum value_word { VALUE_ADDRESSES, VALUE_PRIVATE, VALUE_PUBLIC };
 /* A hosted zone that has the records. */
 struct zone {
     char id[ROUTE53_ID_MAX];
-    struct route53_sets sets;               /* all records of the host name, from the last read */
-    const struct route53_set *of[FAMILIES]; /* those that may be changed; NULL: there is none */
+    struct route53_sets sets; /* all records of the host name, from the last read */
+    /* The A and the AAAA record in `sets` that the agent may change; NULL: there is none. */
+    const struct route53_set *of[FAMILIES];
     struct route53_batch batch;
     struct route53_change_info change; /* last write of this action; `id` is "" if there was none */
 };
@@ -51,8 +52,9 @@ struct record {
     size_t n_zones;
     unsigned n_conflicts; /* writes refused because a record had changed since the read */
     bool is_denied;       /* IAM has denied a write */
-    bool is_in_place;     /* a start or reload has seen all records right, and reads no more */
-    bool was_active;      /* the resource was active on this node before the stop */
+    /* A start or reload has found all records correct, so read_links() does not read them again. */
+    bool is_in_place;
+    bool was_active; /* the resource was active on this node before the stop */
 };
 
 /* --- params.c --------------------------------------------------------------------------------- */
@@ -87,14 +89,16 @@ int hosted_zone_find(struct ocf_ctx *ctx, bool refresh, struct err *e) OCF_MUST_
 /* --- record.c --------------------------------------------------------------------------------- */
 
 /*
- * A read sends one request to Route 53 for each zone, if the caches are filled. It fails with
- * -ERR_PARAM if the user must change a parameter or a record, and with -ERR_NOT_FOUND if the zone
- * does not exist.
+ * The callback read() sends one request to Route 53 for each zone, once the zone ids are cached. It
+ * fails with -ERR_PARAM if the user must change a parameter or a record, and with -ERR_NOT_FOUND if
+ * the zone does not exist.
  */
 extern const struct link_ops record_links;
 
-/*! \brief Set `wanted`. Returns 0; -ERR_PARAM_LOCAL if this node has no such address; or an error
- *         of IMDS. */
+/*!
+ * \brief Set the member `wanted` of struct record from the parameter `value`. Returns 0,
+ *        -ERR_PARAM_LOCAL if the interface has no address for `value`, or an error of IMDS
+ */
 int record_find_wanted(struct ocf_ctx *ctx, struct err *e) OCF_MUST_CHECK;
 
 /*! \brief Whether a list has the wanted addresses, in any order, and no others. */
@@ -102,11 +106,16 @@ bool record_has_exactly(const struct addr_list *list, const struct addr_list *wa
 
 /* --- untouchable.c ---------------------------------------------------------------------------- */
 
-/*! \brief Check a CNAME record, or one of the type to be written. Returns 0 or -ERR_PARAM. */
+/*!
+ * \brief Check that an existing record does not prevent the agent from writing. \p set is a CNAME
+ *        record, or has the type that the agent wants to write. Returns 0 or -ERR_PARAM
+ */
 int untouchable_check(const struct record *r, const struct zone *z, const struct route53_set *set,
                       struct err *e) OCF_MUST_CHECK;
 
-/*! \brief If a write has failed because of a protection, make \p e -ERR_REJECTED with the remedy.
+/*!
+ * \brief If a write has failed because the record is protected, change \p e to -ERR_REJECTED, and
+ *        advise the command that removes the protection
  */
 void untouchable_explain_protection(const struct record *r, const struct zone *z, struct err *e);
 
@@ -152,7 +161,7 @@ enum ocf_state checks_by_depth(struct ocf_ctx *ctx, struct err *why);
 /*!
  * \brief Look for a record of an address family in which this node has no address
  *
- * \return 0; -ERR_PARAM_LOCAL if there is one: it points to another node
+ * \return 0; -ERR_PARAM_LOCAL if such a record exists, because the record points to another node
  */
 int checks_leftover(const struct record *r, const struct zone *z, struct err *e) OCF_MUST_CHECK;
 

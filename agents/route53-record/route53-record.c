@@ -28,8 +28,9 @@ probe(struct ocf_ctx *ctx, struct ocf_probe *ret)
 }
 
 /*
- * Create the marker file before the records are written. So a later probe also finds a start that
- * was interrupted. Reads of Route 53 do not lag behind its writes, so nothing is rewritten.
+ * Create the marker file before the records are written. If the start is interrupted, the marker
+ * file then tells a later probe that the records may have been changed. `rewrite` is ignored,
+ * because a read from Route 53 always shows the latest write.
  */
 static enum ocf_acquired
 acquire(struct ocf_ctx *ctx, bool rewrite, struct err *e)
@@ -41,7 +42,7 @@ acquire(struct ocf_ctx *ctx, bool rewrite, struct err *e)
 
     (void)rewrite;
     if (result == OCF_ACQUIRE_FAILED && e->code == -ERR_REJECTED && r->is_denied) {
-        e->code = -ERR_DENIED; /* also if only one of two zones is denied */
+        e->code = -ERR_DENIED; /* report a denial even if IAM denies only one of two zones */
     }
     for (size_t i = 0; has_started && i < r->n_zones; i++) {
         struct err leftover;

@@ -9,7 +9,7 @@
  *   protected       Route 53 refuses the change; a read does not show this
  *
  * Records with another SetIdentifier, and records of an address family without a wanted address,
- * are no part of the links (record.c), so they are never written either.
+ * are ignored by record.c, so they are never written either.
  */
 #include "record.h"
 
@@ -47,8 +47,8 @@ untouchable_check(const struct record *r, const struct zone *z, const struct rou
 
 /*
  * Route 53 returns InvalidChangeBatch for a protected record, and also for a record that has
- * changed since the read. Only its message shows the difference. A host name in the message cannot
- * look like one of these phrases, because it contains no blanks.
+ * changed since the read. Only the error message shows the difference. A host name in the message
+ * cannot match the phrases that are searched for here, because a host name contains no spaces.
  *
  * Source: Route 53 Developer Guide, "Changing records that are protected".
  */

@@ -26,7 +26,10 @@ shown_by_imds(struct ocf_ctx *ctx)
     for (size_t i = 0; i < s->vip.addresses.n; i++) {
         const struct addr *a = &s->vip.addresses.items[i];
 
-        /* The first IPv4 address is the primary one. read_owners() reports it as wrong. */
+        /*
+         * IMDS lists the primary IPv4 address first. Do not accept the primary address here, so
+         * that read_owners() reports the wrong parameter.
+         */
         if (!addr_list_has(&found, a) || (a->family == AF_INET && addr_equal(a, &found.items[0]))) {
             return 0;
         }
@@ -95,10 +98,11 @@ read_owners(struct ocf_ctx *ctx, struct err *e)
 }
 
 /*
- * These actions have no dry run. The loopback address stands in for it: no subnet has this address,
- * so EC2 refuses it after it has checked the permission.
+ * These EC2 actions have no DryRun parameter, so a dry run asks for the loopback address instead.
+ * No subnet contains that address, so EC2 checks the permission and then refuses the call.
  *
- * Source: EC2 API Reference, AssignPrivateIpAddresses, AssignIpv6Addresses and their opposites.
+ * Source: EC2 API Reference, AssignPrivateIpAddresses, AssignIpv6Addresses and the two Unassign
+ * actions.
  */
 static void
 call(struct ocf_ctx *ctx, const struct link *l, enum link_change change, bool dry_run,
@@ -123,7 +127,10 @@ call(struct ocf_ctx *ctx, const struct link *l, enum link_change change, bool dr
             aws_call_param(ret, ADDR_TEXT(&s->vip.addresses.items[i]), "%s.%zu", list, ++n);
         }
     }
-    /* An address that was free must not be taken from an interface that has got it since. */
+    /*
+     * Do not allow reassignment of an address that was free at the last read: AWS may have given
+     * the address to another interface since then.
+     */
     if (ipv4 && change == LINK_TAKE && l->fit != LINK_MISSING) {
         aws_call_param(ret, "true", "AllowReassignment");
     }
@@ -139,7 +146,10 @@ settle(struct ocf_ctx *ctx, const struct link *l, enum link_change change, struc
     if (c->error.code != -ERR_REJECTED || (change != LINK_TAKE && c->write)) {
         return;
     }
-    /* EC2 refuses the loopback address, and an IPv6 address that the interface has already. */
+    /*
+     * Two refusals are not errors: EC2 refuses the loopback address of a dry run, and it refuses an
+     * IPv6 address that the interface already has.
+     */
     if (!c->write || (ipv6 && l->fit == LINK_RIGHT &&
                       link_ask_imds(ctx, ctx->aws_params->api_timeout_ms) == 1)) {
         c->error = (struct err){0};

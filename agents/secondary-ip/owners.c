@@ -21,7 +21,10 @@ is_elsewhere(const struct secondary *s, const struct ec2_address_owner *owner)
     return owner->eni_id[0] != '\0' && strcmp(owner->eni_id, s->nic.eni_id) != 0;
 }
 
-/* Whether an interface is known to belong to a node. It may have been detached from the node. */
+/*
+ * Whether an interface is known to belong to a node. A detached interface also counts if it has the
+ * node's Corosync address.
+ */
 static bool
 is_node(const struct machines *m, const struct ec2_address_owner *owner)
 {
@@ -102,7 +105,7 @@ owners_check(struct ocf_ctx *ctx, const struct secondary *s, struct err *e)
     int rc = 0;
 
     if (are_nodes(&m, s)) {
-        return 0; /* no other interface has an address */
+        return 0; /* no address of the resource is assigned to another interface */
     }
     if (cluster_nodes_read(ctx->deadline, &m.nodes, &no_cluster) < 0) {
         log_info("the nodes of the cluster are not known: %s", no_cluster.text);

@@ -55,8 +55,9 @@ release_local(struct ocf_ctx *ctx, struct err *e)
 }
 
 /*
- * Remove the addresses that AWS shows as secondary addresses of this node, also if the operating
- * system has added them. Otherwise this node could not reach the next node that gets them.
+ * Remove the addresses from the local interface if AWS shows them as secondary addresses of this
+ * node, even if the operating system has added them. Otherwise, after the addresses have moved to
+ * another node, this node could not reach them there.
  */
 static int
 remove_secondary(struct ocf_ctx *ctx, const struct secondary *s, struct err *e)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* Parse, compare and print IP addresses and networks. netif.c adds them to this host. */
+/* Parse, compare and print IP addresses and networks. netif.c adds addresses to this host. */
 #include "base/address.h"
 
 #include "base/parse.h"

@@ -60,7 +60,7 @@ const char *addr_text(const struct addr *a, char out[ADDR_TEXT_MAX]);
  */
 const char *addr_cidr_text(const struct addr *a, char out[ADDR_TEXT_MAX]);
 
-/* The same texts in memory that lasts until the end of the enclosing block. */
+/* Call addr_text() or addr_cidr_text() with a buffer that lasts until the end of the block. */
 #define ADDR_TEXT(a) addr_text((a), (char[ADDR_TEXT_MAX]){""})
 #define CIDR_TEXT(a) addr_cidr_text((a), (char[ADDR_TEXT_MAX]){""})
 

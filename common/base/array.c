@@ -5,8 +5,8 @@
 #include "base/error.h"
 
 /*
- * A pointer to items of any type. The pointer of the caller has another type, so this type needs
- * the attribute may_alias.
+ * array_add() accesses the caller's pointer through this type. The caller's pointer has a different
+ * type, so the attribute may_alias is needed.
  */
 typedef void *__attribute__((may_alias)) items_ptr;
 

@@ -28,7 +28,10 @@ int array_add(void *array, size_t *n, size_t max, const void *item, size_t size)
         array_add((array), (n), (max), array_item_, sizeof(*array_item_));                         \
     })
 
-/* The same for an array whose length something else has limited, such as the size of an answer. */
+/*
+ * As ARRAY_ADD(), but without a maximum. Use this macro only if the number of items is already
+ * limited, for example by the size of an answer.
+ */
 #define ARRAY_PUSH(array, n, item) ((void)!ARRAY_ADD(array, n, SIZE_MAX, item))
 
 #endif

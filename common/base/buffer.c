@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Build texts up to a maximum length, escape them for URLs and XML, and wipe those that hold
+ * Build texts up to a maximum length, escape them for URLs and XML, and wipe the texts that hold
  * secrets.
  */
 #include "base/buffer.h"
@@ -75,7 +75,8 @@ buf_addf(struct buf *b, const char *format, ...)
     va_start(args, format);
     need = vsnprintf(NULL, 0, format, args);
     va_end(args);
-    TRY(reserve(b, (size_t)need)); /* -1, for a text beyond INT_MAX, does not fit either */
+    /* vsnprintf() returns -1 for a text longer than INT_MAX. The cast makes reserve() refuse -1. */
+    TRY(reserve(b, (size_t)need));
     va_start(args, format);
     (void)vsnprintf(b->data + b->len, (size_t)need + 1, format, args);
     va_end(args);

@@ -49,8 +49,9 @@ int buf_addf(struct buf *b, const char *format, ...) OCF_PRINTF(2, 3);
  */
 int buf_add_uri(struct buf *b, const char *s, const char *keep);
 
-/*! \brief Append \p s, escaped for XML elements and quoted attributes. Returns the same as
- * buf_add(). */
+/*!
+ * \brief Append \p s, escaped for XML elements and quoted attributes. Returns the same as buf_add()
+ */
 int buf_add_xml(struct buf *b, const char *s);
 
 /*!

@@ -92,14 +92,17 @@ enum err_code { ERR_NONE = 0, ERR_LIST(ERR_ENUM_ROW) ERR_CODE_END };
 
 /* Details of an error. A string is empty if its value is not known. */
 struct err {
-    int code;                    /* -ERR_x; 0: no error */
-    char text[ERR_TEXT_MAX];     /* message for people: what failed, on which object, and why */
-    char advice[ERR_ADVICE_MAX]; /* what the user can do; "": the class of the code tells */
-    char aws_code[64];           /* error code of the AWS service, such as UnauthorizedOperation */
-    char request_id[64];         /* id of the request at the AWS service, for a support case */
-    char action[96];             /* IAM action that was refused or failed: ec2:ReplaceRoute */
-    const char *effect; /* what clients notice; static storage; only for a degraded resource */
-    bool may_be_stale;  /* the answer of AWS may be out of date: a start reads it again */
+    int code;                /* -ERR_x; 0: no error */
+    char text[ERR_TEXT_MAX]; /* message for people: what failed, on which object, and why */
+    /* What the user can do; "": result_advice() chooses the advice by the class of the error. */
+    char advice[ERR_ADVICE_MAX];
+    char aws_code[64];   /* error code of the AWS service, such as UnauthorizedOperation */
+    char request_id[64]; /* id of the request at the AWS service, for a support case */
+    char action[96];     /* IAM action that was refused or failed: ec2:ReplaceRoute */
+    /* For a degraded resource only: the effect that clients notice; static storage. */
+    const char *effect;
+    /* The error is based on an answer of AWS that may be out of date, so a start reads again. */
+    bool may_be_stale;
 };
 
 /*! \brief The class of a return value, -ERR_x or 0. An unknown value belongs to ERR_CLASS_BUG. */
@@ -120,14 +123,13 @@ const char *err_text(int code);
  */
 int err_set(struct err *e, enum err_code code, const char *format, ...) OCF_PRINTF(3, 4);
 
-/*! \brief Store an error that has only a code, -ERR_x, with the code's own text. Returns \p code.
- */
+/*! \brief Store the error \p code, -ERR_x, with the text from err_text(). Returns \p code. */
 int err_of(struct err *e, int code);
 
 /*!
  * \brief Say what the user can do about the error in \p e. Returns e->code
  *
- * An exit reason that is too long loses the end of the error's text, but not this advice.
+ * If an exit reason is too long, the error's text is shortened first, to leave room for the advice.
  * Unlike in err_set(), \p e must not be NULL.
  */
 int err_advise(struct err *e, const char *format, ...) OCF_PRINTF(2, 3);

@@ -18,8 +18,8 @@ object_of(const struct json *j)
 }
 
 /*
- * Whether a text is ASCII, as all JSON of AWS is. json-c does not check this in the same way in all
- * versions: 0.18 refuses invalid UTF-8, and 0.13 accepts it.
+ * Whether a text is ASCII. All JSON that AWS sends is ASCII. The check is not left to json-c,
+ * because its versions differ: 0.18 refuses invalid UTF-8, and 0.13 accepts it.
  */
 static bool
 is_ascii(const char *text, size_t len)

@@ -77,7 +77,8 @@ log_write(int priority, const char *function, const char *format, ...)
     n = snprintf(line, sizeof(line), "%s.%03ld %s %-20s[%d] (%s) \t%s: %s\n", when,
                  now.tv_nsec / 1000000, host, name, getpid(), function, names[priority], shown);
     if (!is_held || buf_add(&held, line, (size_t)n) < 0) {
-        (void)!write(fd, line, (size_t)n); /* one call, because other processes write there, too */
+        /* Write the line in one call, because other processes append to the same file. */
+        (void)!write(fd, line, (size_t)n);
     }
 }
 

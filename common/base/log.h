@@ -9,14 +9,18 @@
 /*
  * Messages go to Pacemaker's detail log, $PCMK_logfile, in the same form as those of its daemons.
  *
- * The agents link no library of Pacemaker. An upgrade replaces such a library by one with another
- * name; an agent that cannot start then fails its stop, and the cluster fences the node.
+ * The agents link no library of Pacemaker. An upgrade of Pacemaker may replace a library by a
+ * version with another file name. An agent that needs the old library could no longer run, so its
+ * stop would fail, and the cluster would fence the node.
  *
  * Never log a secret, or a text that may contain a secret, such as a header, a token or a body;
  * `make lint` looks for such calls.
  */
 
-/*! \brief Open the log as \p entity, "route-table-vip(vip)". Messages before this call are lost. */
+/*!
+ * \brief Set the name that each log line shows, such as "route-table-vip(vip)". Messages that are
+ *        logged before this call are lost
+ */
 void log_open(const char *entity);
 
 void log_write(int priority, const char *function, const char *format, ...) OCF_PRINTF(3, 4);
@@ -29,13 +33,13 @@ void log_write(int priority, const char *function, const char *format, ...) OCF_
 #define log_error(...)        log_at(LOG_ERR, __VA_ARGS__)
 
 /*!
- * \brief Keep the lines that are logged from now on, until log_release() writes or drops them
+ * \brief Hold back new log lines in memory, until log_release() writes or drops them
  *
- * If PCMK_debug asks for all details, the lines are written at once as before.
+ * If PCMK_debug turns debug messages on, no lines are held back.
  */
 void log_hold(void);
 
-/*! \brief Write the kept lines, or drop them, and write at once again. */
+/*! \brief Write or drop the lines that were held back. Later lines are written immediately. */
 void log_release(bool write);
 
 #endif

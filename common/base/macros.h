@@ -9,7 +9,7 @@
 #include <string.h>
 #include <unistd.h>
 
-/* Callers must check the result. Every function that can fail has this attribute. */
+/* Callers must check the result. Most functions that can fail have this attribute. */
 #define OCF_MUST_CHECK        __attribute__((warn_unused_result))
 #define OCF_PRINTF(fmt, args) __attribute__((format(printf, fmt, args)))
 

@@ -5,8 +5,9 @@
 #include "base/macros.h"
 
 /*
- * Allocations that do not fail: an action without memory ends at once. Each action says beforehand
- * which exit code is safe then, so that no other function has to pass this error on.
+ * These allocations never return NULL: if memory runs out, the action ends at once. Each action
+ * chooses a safe exit code for this case in advance, so no function has to return an out-of-memory
+ * error.
  */
 
 /*! \brief Choose the exit code of no_memory(). It is 1 until this function is called. */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Find network interfaces of this host, and add or remove their addresses, by requests to the
- * kernel that netlink.c sends.
+ * Find the network interfaces of this host, and add or remove their addresses. netlink.c sends the
+ * requests to the kernel.
  */
 #include "base/netif.h"
 
@@ -50,7 +50,10 @@ read_link(struct netlink *n, int index)
     return l;
 }
 
-/* Whether `wanted` is a name of the current link. Adds all its names to the list `all`. */
+/*
+ * Whether `wanted` is the name or an alternative name of the link in the current message. Appends
+ * all names of the link to the list `all`.
+ */
 static bool
 has_name(struct netlink *n, const char *first_name, const char *wanted, struct buf *all)
 {
@@ -74,8 +77,8 @@ has_name(struct netlink *n, const char *first_name, const char *wanted, struct b
 }
 
 /*
- * The link that does not lie on top of another one, as a VLAN, a bond or a bridge does. Of several
- * such links, the oldest: the one with the lowest index.
+ * Return the link that is not stacked on any of the other links. A VLAN, a bond and a bridge are
+ * stacked links. If several links are not stacked, return the oldest, which has the lowest index.
  */
 static const struct netif_link *
 lowest(const struct stacked_link *links, size_t n)
@@ -153,7 +156,7 @@ is_local(struct netlink *n, const struct addr *a)
 {
     const struct nlattr *local = netlink_attr(n, IFA_LOCAL, MNL_TYPE_BINARY);
 
-    /* If there is IFA_LOCAL, then IFA_ADDRESS may be the peer of a point-to-point link. */
+    /* Prefer IFA_LOCAL: on a point-to-point link, IFA_ADDRESS may be the address of the peer. */
     if (local == NULL) {
         local = netlink_attr(n, IFA_ADDRESS, MNL_TYPE_BINARY);
     }

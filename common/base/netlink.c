@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Send a request to the kernel through rtnetlink, and collect the whole answer. The callers read
- * the messages in it.
+ * Send a request to the kernel through rtnetlink, and collect the whole answer. The callers parse
+ * the messages of the answer.
  */
 #include "base/netlink.h"
 
@@ -36,7 +36,7 @@ static int
 on_message(const struct nlmsghdr *h, void *arg)
 {
     struct netlink *n = arg;
-    /* The answer to RTM_GETLINK is RTM_NEWLINK. All other objects are numbered in the same way. */
+    /* Each RTM_GETx is answered by RTM_NEWx. Their numbers differ by the same amount for all x. */
     int expected = n->request->nlmsg_type - RTM_GETLINK + RTM_NEWLINK;
 
     if (h->nlmsg_type != expected || mnl_nlmsg_get_payload_len(h) < n->info_len) {

@@ -8,26 +8,27 @@
 #include <linux/rtnetlink.h>
 
 /*
- * A request to the kernel through rtnetlink, and its answer. The request and each message of the
- * answer consist of the same struct, such as struct ifaddrmsg, and of attributes.
+ * A request to the kernel through rtnetlink, and its answer. The request consists of a fixed
+ * struct, such as struct ifaddrmsg, followed by attributes. Each message of the answer begins with
+ * a struct of the same type.
  */
 struct netlink {
     struct nlmsghdr *request; /* add attributes with mnl_attr_put() */
     _Alignas(struct nlmsghdr) char request_data[256];
-    size_t info_len;                /* size of the struct */
+    size_t info_len;                /* size of the fixed struct */
     struct buf answer;              /* all messages */
     size_t next;                    /* offset of the next message in `answer` */
     const struct nlmsghdr *message; /* the current message */
     bool malformed;                 /* netlink_attr() has met an attribute of the wrong kind */
 };
 
-/*! \brief Begin a request with its struct \p info. Free it with netlink_done(). */
+/*! \brief Begin a request whose fixed struct is \p info. Free \p n with netlink_done(). */
 void netlink_init(struct netlink *n, uint16_t type, uint16_t flags, const void *info, size_t len);
 
 /*!
  * \brief Send the request, and wait for the whole answer
  *
- * A list that changed while it was read is read again.
+ * If the kernel changes a list while it is sending the list, the request is repeated.
  *
  * \return 0 or an errno. EINTR: the list changed each time. ETIMEDOUT: there was no answer
  */

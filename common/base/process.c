@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Prepare a process that handles credentials: no core files, and signals that end a wait instead of
- * the process.
+ * Prepare a process that handles credentials: disable core files, and make signals interrupt a wait
+ * instead of killing the process.
  */
 #include "base/process.h"
 

@@ -7,8 +7,8 @@
 /* Each program of this project calls these functions before it handles credentials. */
 
 /*!
- * \brief Prevent that credentials leave this process in a core file or in a file with TLS keys, and
- *        that the process gets more privileges
+ * \brief Disable core files and the logging of TLS keys, which could reveal credentials, and
+ *        prevent the process from gaining privileges
  */
 void process_protect_secrets(void);
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Find out through which interface the kernel would send the replies of an address. Nothing is
- * changed.
+ * Find out through which interface the kernel would send replies that have a given source address.
+ * This file changes no routes or rules.
  */
 #include "base/routing.h"
 
@@ -15,7 +15,10 @@
 static int
 find_default_interface(int family, int *ret)
 {
-    /* Only a default route leads to addresses for documentation (RFC 5737, RFC 3849). */
+    /*
+     * Look up the route to an address that is reserved for documentation (RFC 5737, RFC 3849). Only
+     * a default route matches such an address.
+     */
     const char *far_away = family == AF_INET ? "192.0.2.1" : "2001:db8:ffff:ffff::1";
     struct rtmsg route = {.rtm_family = (uint8_t)family};
     OCF_NETLINK struct netlink n;

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Keep entries in the node's state directory. Readers never see half of an entry, and refuse what
- * is damaged or open to other users. Later releases read these files, so never change their format:
+ * Keep entries in the node's state directory. Readers never see a partly written entry, and they
+ * refuse a file that is damaged or accessible to other users. Later releases read these files, so
+ * never change their format:
  *
  *   file name  SHA-256 of the key, in hex
  *   content    "ocf-aws cache 1 LENGTH SHA256\n" and LENGTH bytes; empty after state_touch()
@@ -25,13 +26,14 @@
 #define MAGIC      "ocf-aws cache 1"
 #define HEADER_LEN (sizeof(MAGIC " 0123456789abcdef \n") - 1 + 2 * SHA256_LEN)
 
-/* A link is not followed, and a FIFO does not make open() wait for its other end. */
+/* With these flags, open() does not follow a symbolic link, and does not block on a FIFO. */
 #define FILE_ONLY (O_NOFOLLOW | O_NONBLOCK)
 
 /*
- * Temporary files are called ".new-TIME-RANDOM", and sort by time. TIME is of CLOCK_BOOTTIME,
- * because somebody may set the wall clock, and with it the modification time of the file. Writing a
- * file takes milliseconds, so an older file was left behind by a writer that was killed.
+ * Temporary files are called ".new-TIME-RANDOM", so their names sort by time. TIME comes from
+ * CLOCK_BOOTTIME. The file's modification time is not used, because somebody may set the wall
+ * clock. Writing a file takes milliseconds, so a file older than TEMP_MAX_AGE_MS was left behind by
+ * a writer that was killed.
  */
 #define TEMP_PREFIX     ".new-"
 #define TEMP_FORMAT     TEMP_PREFIX "%016" PRIx64 "-%016" PRIx64
@@ -203,8 +205,8 @@ make_header(const void *data, size_t len, char ret[HEADER_LEN + 1])
 }
 
 /*
- * Read a regular file that only this user can access. Its header is not parsed, but compared with
- * the header that its content must have.
+ * Read a regular file that only this user can access. To detect damage, compute the header from the
+ * content, and compare the result with the header in the file.
  */
 static bool
 read_intact(int fd, struct buf *file)
@@ -241,7 +243,10 @@ cache_get(const struct cache *c, const char *key, struct buf *ret)
     return false;
 }
 
-/* A time in the future is from before the last boot, which has set CLOCK_BOOTTIME to 0. */
+/*
+ * Whether a file is a temporary file that a writer has left behind. If the time in its name is in
+ * the future, the file was created before the last boot, which reset CLOCK_BOOTTIME to 0.
+ */
 static int
 is_stale_temp(const struct dirent *file)
 {
@@ -291,7 +296,7 @@ replace_file(int dir_fd, const char *name, const struct buf *file)
     if (fd < 0) {
         return errno;
     }
-    errno = ENOSPC; /* write() sets no errno if there is room for a part of the file */
+    errno = ENOSPC; /* write() does not set errno if only a part of the file fits */
     if (write(fd, file->data, file->len) != (ssize_t)file->len ||
         renameat(dir_fd, temp, dir_fd, name) < 0) {
         error = errno;
@@ -319,7 +324,10 @@ state_store(const struct cache *c, const char *key, const void *data, size_t len
     delete_stale_temps(c->dir_fd);
     error = replace_file(c->dir_fd, name, &file);
     if (error == ENOENT) {
-        /* This process was suspended for so long that another one deleted its temporary file. */
+        /*
+         * Another process has deleted the temporary file as stale while this process was suspended.
+         * Try again.
+         */
         error = replace_file(c->dir_fd, name, &file);
     }
     return error == 0 ? 0 : fail(c, "write to", name, error, e);

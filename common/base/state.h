@@ -6,12 +6,14 @@
 #include "base/error.h"
 
 /*
- * The state directory of a node has entries that outlive one run of an agent: a file for each key.
- * It is $HA_RSCTMP/ocf-aws, by default /run/resource-agents/ocf-aws, so a reboot clears it.
+ * The state directory of a node holds entries that outlive one run of an agent. Each entry is a
+ * file. The directory is $HA_RSCTMP/ocf-aws, by default /run/resource-agents/ocf-aws, so a reboot
+ * clears it.
  *
- * The state_*() functions report each failure. They are for what an agent relies on, such as
+ * The state_*() functions report each failure. Use them for data that an agent relies on, such as
  * whether a resource was started here. The cache_*() functions only log a failure at debug level.
- * They are for what can be fetched again, such as credentials. cache_get() reads both.
+ * Use them for data that can be fetched again, such as credentials. cache_get() reads the entries
+ * of state_store() and of cache_put().
  *
  * An upgrade leaves resources running, so later releases must be able to read what earlier releases
  * have written: never rename a key, and use a new key when the meaning of a value changes. The
@@ -36,7 +38,7 @@
  *   services-returned AGENT RESOURCE
  *                                  monotonic time in ms when services came back despite an event
  *
- * Entries of fence_ec2_instance: see its operator.c.
+ * For the entries of fence_ec2_instance, see agents/fence_ec2_instance/operator.c.
  *
  * Early releases of nlb-health-probe kept more files here: see its listener_process.c.
  */
@@ -87,7 +89,7 @@ bool cache_get(const struct cache *c, const char *key, struct buf *ret);
 int state_has(const struct cache *c, const char *key, struct err *e) OCF_MUST_CHECK;
 
 /*!
- * \brief Write an entry. Readers see the old or the new content
+ * \brief Write an entry. Readers see either the old or the new content, never a mixture
  *
  * \return 0; -ERR_SYSTEM, with the path and errno's text in \p e; -ERR_BUG: \p len is more than
  *         CACHE_ENTRY_MAX

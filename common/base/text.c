@@ -46,7 +46,7 @@ text_after_userinfo(const char *url)
     return at == NULL ? NULL : at + 1;
 }
 
-/* Not in XML are the halves of UTF-16 pairs, U+FFFE, U+FFFF, and numbers beyond Unicode. */
+/* XML does not allow UTF-16 surrogates, U+FFFE, U+FFFF, or code points beyond Unicode. */
 static bool
 is_in_xml(unsigned c)
 {
@@ -62,7 +62,10 @@ is_in_xml(unsigned c)
 static size_t
 decode(const unsigned char *s, unsigned *ret)
 {
-    /* A row for each length: the range of the first byte, and the lowest number that needs it. */
+    /*
+     * Each row describes the UTF-8 sequences of one length: the range of their first byte, and the
+     * lowest code point that needs this length.
+     */
     static const struct {
         unsigned first, last, lowest;
     } forms[] = {{0x00, 0x7f, 0}, {0xc0, 0xdf, 0x80}, {0xe0, 0xef, 0x800}, {0xf0, 0xf7, 0x10000}};
@@ -99,7 +102,8 @@ text_one_line(const char *text, char *out, size_t size)
         if (len == 0) {
             shown[0] = '?';
         } else if (c < ' ' || (c >= 0x7f && c < 0xa0)) {
-            shown[0] = ' '; /* a terminal may also take a C1 character for a command */
+            /* C1 characters are replaced too, because a terminal may interpret them as commands. */
+            shown[0] = ' ';
         } else if (len > 1) {
             (void)snprintf(shown, sizeof(shown), "<U+%04X>", c);
         }

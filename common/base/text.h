@@ -14,8 +14,9 @@ bool text_is_word(const char *text);
 /*!
  * \brief Length in bytes of the blank at the beginning of a text; 0: there is none
  *
- * Blanks are all characters that look like one, and the byte order mark, but not a newline.
- * Japanese input methods write U+3000, and text that is copied from a web page often has U+00A0.
+ * All Unicode white space except the newline counts as a blank, and so do the zero-width space and
+ * the byte order mark. Japanese input methods write U+3000, and text that is copied from a web page
+ * often has U+00A0.
  */
 size_t text_blank_len(const char *text);
 

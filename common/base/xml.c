@@ -141,7 +141,10 @@ xml_find(const struct xml_node *n, const char *path)
     return n;
 }
 
-/* The first text among a node and those that follow it, which may also be comments. */
+/*
+ * Return the content of the first text node among `n` and its following siblings. Other nodes, such
+ * as comments, are skipped.
+ */
 static const char *
 first_text(const xmlNode *n)
 {

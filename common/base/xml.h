@@ -73,8 +73,9 @@ bool xml_is(const struct xml_node *n, const char *path, const char *text);
 /*!
  * \brief Find elements by an XPath expression, which is formatted as by printf()
  *
- * For documents of Pacemaker: the names in an expression do not match those in a namespace. A text
- * that is put into quotes must not contain this quote, else nothing is found.
+ * Use this function for Pacemaker's documents only: the names in an expression do not match
+ * elements that have a namespace. If the format puts an argument in quotes, the argument must not
+ * contain that quote character; otherwise nothing is found.
  *
  * \param[in] n  the element at which a relative path begins; NULL: nothing is found
  *

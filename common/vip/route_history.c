@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
  * Remember which routes led to this node, so that a monitor notices a route that somebody has
- * deleted. The callers read the routes.
+ * deleted. The callers read the current routes from AWS.
  */
 #include "vip/route_history.h"
 
@@ -126,7 +126,7 @@ route_history_update(const struct ocf_ctx *ctx, const struct route_history_input
             continue;
         }
         if (look->has_answered != NULL && !look->has_answered(route->region, look->arg)) {
-            add(&now, route); /* it may still exist */
+            add(&now, route); /* the region was not read, so the route may still exist */
         } else if (reports) {
             add(&now, route);
             add(ret_lost, route);
@@ -134,7 +134,8 @@ route_history_update(const struct ocf_ctx *ctx, const struct route_history_input
     }
     if ((ocf_is_active_monitor(ctx) || begins) && !is_same_list(&before, &now)) {
         buf_clear(&text);
-        (void)!route_history_format(&now, &text); /* a list that is too long is removed */
+        /* If the list is too long, `text` overflows, and ocf_entry_put() removes the entry. */
+        (void)!route_history_format(&now, &text);
         ocf_entry_put(ctx, KEY, &text);
     }
 }

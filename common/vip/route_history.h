@@ -10,7 +10,7 @@
  * If the user does not name the route tables, the agent finds the tables by their routes. When
  * somebody deletes such a route, the agent no longer finds the table of the route, and everything
  * else looks right. But the clients in the subnets of this table have lost the service. To notice
- * this, a monitor compares the list with the routes that exist.
+ * this, a monitor compares a list of the routes seen earlier with the routes that exist.
  *
  * The list is a file in the node's state directory, with one line for each route: REGION TABLE
  * DESTINATION. A monitor adds routes to the list. Start and reload-agent replace the list, so
@@ -71,7 +71,7 @@ void route_history_update(const struct ocf_ctx *ctx, const struct route_history_
 /*! \brief Remove the list, when the resource stops. */
 void route_history_drop(const struct ocf_ctx *ctx);
 
-/* The words of a message about a lost route: "rtb-1 " WHAT " 10.1.0.10/32: " REMEDY. */
+/* Parts of the message about a lost route, which reads: TABLE WHAT DESTINATION: REMEDY. */
 #define ROUTE_HISTORY_WHAT   "has lost its route to"
 #define ROUTE_HISTORY_REMEDY "create it, or accept this by crm_resource --force-start"
 

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Make a link of a route, and set up the call that writes it. Also the source/destination check,
- * which must be off for packets that a route leads to this node.
+ * Describe a route as a struct link (ocf/link.h), and set up the API call that writes the route.
+ * This file also reads and disables the ENI's source/destination check, which must be off for the
+ * routed packets to reach this node.
  */
 #include "vip/routes.h"
 
@@ -102,7 +103,10 @@ route_call(struct ocf_ctx *ctx, const struct link *l, enum link_change change, b
 void
 route_settle(struct ocf_ctx *ctx, const struct link *l, enum link_change change, struct aws_call *c)
 {
-    /* For a VPC, only the message of this general code says that the route does not exist. */
+    /*
+     * If a VPC route does not exist, EC2 returns the general code InvalidParameterValue. Only the
+     * message shows the cause.
+     */
     bool is_gone = c->error.code == -ERR_NOT_FOUND ||
                    (strcmp(c->error.aws_code, "InvalidParameterValue") == 0 &&
                     strstr(c->error.text, "There is no route defined") != NULL);

@@ -5,7 +5,7 @@
 #include "aws/ec2.h"
 #include "vip/route_history.h"
 
-/* Routes of VPCs and Transit Gateways as links, see ocf/link.h. */
+/* These functions describe routes of VPCs and Transit Gateways as struct link (ocf/link.h). */
 
 /* Parameters of all agents that change routes. Each agent's struct contains this struct. */
 struct route_params {
@@ -31,27 +31,37 @@ extern const struct param route_rows[];
 extern const struct param route_create_rows[];
 
 /*!
- * \brief Make the link of a route
+ * \brief Return a struct link that describes a route
  *
  * \param[in] table_id  "rtb-..." or "tgw-rtb-..."; "": no table of the VPC has the route
- * \param[in] target    that the route must have: "eni-..." or "tgw-..." in the table of a VPC,
- *                      "tgw-attach-..." in that of a Transit Gateway
+ * \param[in] target    the target that the route must have: "eni-..." or "tgw-..." in a VPC route
+ *                      table, "tgw-attach-..." in a Transit Gateway route table
  */
 struct link route_link(const char *table_id, const struct addr *destination, const char *target);
 
-/*! \brief Set the fit of a link by the route that AWS shows, NULL for none, and add the link. */
+/*!
+ * \brief Set l->fit by comparing \p l with the route that AWS shows, and add \p l to ctx->links.
+ *        \p shown is NULL if the route does not exist
+ */
 void route_add_link(struct ocf_ctx *ctx, struct link *l, const struct ec2_route *shown);
 
-/*! \brief call() of struct link_ops: create a missing route, and replace any other. */
+/*!
+ * \brief The callback call() of struct link_ops: create the route if it is missing, and otherwise
+ *        replace it
+ */
 void route_call(struct ocf_ctx *ctx, const struct link *l, enum link_change change, bool dry_run,
                 struct aws_call *ret);
 
-/*! \brief settle() of struct link_ops: read again if a route or table has gone since the read. */
+/*!
+ * \brief The callback settle() of struct link_ops: request a new read if the route or its table was
+ *        deleted after the last read
+ */
 void route_settle(struct ocf_ctx *ctx, const struct link *l, enum link_change change,
                   struct aws_call *c);
 
 /*!
- * \brief Advise the command that creates a missing route to an ENI. Returns e->code
+ * \brief Set the advice of \p e to the AWS CLI command that creates a missing route to an ENI.
+ *        Returns e->code
  *
  * \param[in] region  value of the option --region; "": leave the option out
  */
@@ -75,7 +85,8 @@ enum ocf_acquired route_disable_source_dest_check(struct ocf_ctx *ctx,
 enum ocf_state route_check_eni(struct ocf_ctx *ctx, const char *eni_id, struct err *why);
 
 /*!
- * \brief For preflight(): print whether the source/destination check is off, or may be turned off.
+ * \brief For preflight(): print whether the source/destination check is off or, with
+ *        disable_source_dest_check, whether IAM allows turning it off
  */
 void route_preflight_eni(struct ocf_ctx *ctx, const struct route_params *params,
                          const char *eni_id);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Add the addresses of a resource to this node's network interface, remove them, and find out from
- * them whether the resource is active here. The agents change the routes or the owners at AWS.
+ * Add the addresses of a resource to this node's network interface, remove them, and check whether
+ * they are present. Changes at AWS, such as routes and address assignments, are left to each agent.
  */
 #include "vip/vip.h"
 
@@ -11,7 +11,10 @@
 
 #include <stdio.h>
 
-/* The key of an address's start record, until the end of the block. See base/state.h. */
+/*
+ * The key of the entry that records the start of an address. The string is valid until the end of
+ * the enclosing block. See base/state.h.
+ */
 #define STARTED_KEY(a) started_key((a), (char[KEY_MAX]){""})
 #define KEY_MAX        (ADDR_TEXT_MAX + 16)
 
@@ -37,7 +40,10 @@ const struct param vip_rows[] = {
     {0},
 };
 
-/* Whether the resource adds addresses to the interface. If not, a marker file shows its state. */
+/*
+ * Whether the resource adds addresses to the interface. If it adds none, a marker file shows
+ * whether the resource is active.
+ */
 static bool
 adds_addresses(const struct vip_params *v)
 {

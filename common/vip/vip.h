@@ -54,7 +54,8 @@ extern const struct param vip_rows[];
 enum ocf_state vip_look(const struct ocf_ctx *ctx, const struct vip_params *v, struct err *why);
 
 /*!
- * \brief Finish a probe with the records of started addresses, see the beginning of this file
+ * \brief Adjust the result of a probe according to the start records, as described at the beginning
+ *        of this file
  *
  * In a probe, this function may change the result to "not running". In a recurring monitor, this
  * function records the addresses.
@@ -97,7 +98,7 @@ void vip_preflight_outside_vpc(struct ocf_ctx *ctx, const struct vip_params *v,
 /*!
  * \brief For preflight(): print each address whose replies AWS would drop
  *
- * These replies leave through another interface, whose source/destination check is on.
+ * AWS drops replies that leave through another interface whose source/destination check is on.
  */
 void vip_preflight_replies(struct ocf_ctx *ctx, const struct addr *addresses, size_t n,
                            const struct instance_nic *nic);

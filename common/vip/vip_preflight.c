@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* For a validation: check that the addresses fit the network, and that their replies get out. */
+/*
+ * Checks for validate-all: the addresses must be inside the subnet or outside the VPC, and AWS must
+ * not drop the replies from these addresses.
+ */
 #include "vip/vip.h"
 
 #include "base/routing.h"
@@ -8,8 +11,9 @@
 #include <stdio.h>
 
 /*
- * Ask IMDS for the network of the subnet or VPC that contains an address; `ret` is "" if none does.
- * Returns false, after a finding, if IMDS does not answer.
+ * Ask IMDS for the CIDR blocks of the subnet or VPC, and store the block that contains `a` in
+ * `ret`; "" if no block contains `a`. If IMDS does not answer, print the error as a finding and
+ * return false.
  */
 static bool
 find_network(struct ocf_ctx *ctx, const struct instance_nic *nic, const char *leaf,
