@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Make API calls to AWS. The single actions are in files such as ec2.c. aws_call_all() gets the
- * credentials, and gives each call to http_retry.c, which decides when to try again, for example
- * after AWS has throttled a call. For each attempt, http_retry.c calls these functions:
+ * Make API calls to AWS. The individual API actions are implemented in files such as ec2.c.
+ * aws_call_all() gets the credentials, and gives each call to http_retry.c, which decides when to
+ * try again, for example after AWS has throttled a call. For each attempt, http_retry.c calls these
+ * functions:
  *
  *   prepare()   finds the endpoint and signs the request, which http.c then sends
  *   classify()  parses the answer, or lets errors.c turn it into an error such as ERR_THROTTLED
@@ -88,8 +89,9 @@ env_is_true(const char *name)
 }
 
 /*
- * Find the URL that the user has set for a service; NULL: none. The first of these is used: the
- * parameter endpoint_url, AWS_ENDPOINT_URL_<SERVICE>, AWS_ENDPOINT_URL, the URL in the profile.
+ * Find the URL that the user has set for a service, or return NULL. The first of the following
+ * settings that exists is used: the parameter endpoint_url, AWS_ENDPOINT_URL_<SERVICE>,
+ * AWS_ENDPOINT_URL, the URL in the profile.
  * Source: AWS SDKs and Tools Reference Guide, "Service-specific endpoints".
  */
 static const char *
@@ -242,7 +244,7 @@ correct_clock(struct aws_session *s, struct deadline d, int64_t date_s)
     return true;
 }
 
-/* Set the error of an answer with an HTTP status other than 200. */
+/* Set the job's error from an answer that has an HTTP status other than 200. */
 static void
 classify_refusal(struct aws_session *s, struct http_job *job)
 {
@@ -253,7 +255,7 @@ classify_refusal(struct aws_session *s, struct http_job *job)
 
     (void)err_prefix(e, "%s", c->action);
     if (rc == -ERR_SERVICE && e->aws_code[0] == '\0' && c->write) {
-        /* A proxy or gateway sent this answer. AWS may have received the request before. */
+        /* A proxy or gateway sent this answer. AWS may still have received the request. */
         e->code = -ERR_UNCERTAIN;
     } else if (rc == -ERR_CREDENTIALS && correct_clock(s, job->deadline, answer->date_s)) {
         e->code = -ERR_CLOCK_SKEW;
@@ -266,7 +268,10 @@ classify_lost_answer(const struct aws_call *c, bool sent, struct err *e)
 {
     enum err_class class = err_class(e->code);
 
-    /* An error of the network concerns the host, so the text of a read needs no action. */
+    /*
+     * Begin the error text with the name of the API action. Omit the name if a read has failed with
+     * a network or TLS error, because such an error concerns the host and not the action.
+     */
     if (c->write || (class != ERR_CLASS_TRANSIENT && e->code != -ERR_TLS)) {
         (void)err_prefix(e, "%s", c->action);
     }
@@ -324,7 +329,7 @@ classify(void *arg, struct http_job *job)
 
 /* --- credentials ----------------------------------------------------------------------------- */
 
-/* Several calls may be refused together. Only the first of them renews the credentials. */
+/* Several calls may be refused together. Only the first refused call renews the credentials. */
 static int
 refresh(void *arg, struct http_job *job)
 {
@@ -350,7 +355,7 @@ refresh(void *arg, struct http_job *job)
 
 /*
  * Returns the time limit for getting credentials: the longest timeout among all calls that use the
- * source. 0: only the deadline counts, because one of these calls has no timeout.
+ * source. Returns 0 if one of these calls has no timeout, so that only the deadline applies.
  */
 static uint64_t
 credentials_timeout(const struct batch *b, const struct aws_credentials_source *source)
@@ -370,9 +375,10 @@ credentials_timeout(const struct batch *b, const struct aws_credentials_source *
 }
 
 /*
- * Ask each source once for its credentials. If it fails, its jobs get the error; after a signal all
- * jobs do. The sources are asked in turn and share one timeout, so ten roles that do not answer
- * delay the calls no longer than one such role.
+ * Ask each source once for its credentials. If a source fails, the jobs that use this source get
+ * the error. If a signal interrupts the request, all jobs get the error. The sources are asked in
+ * turn and share one timeout, so ten roles that do not answer delay the calls no longer than one
+ * such role.
  */
 static void
 get_credentials(const struct batch *b, struct http_job *jobs, struct deadline d)

@@ -11,14 +11,14 @@
 
 /*
  * Makes one or several AWS API calls at the same time: signs and sends them, classifies their
- * errors, and retries them until the deadline. The single API actions are in ec2.h, route53.h,
+ * errors, and retries them until the deadline. The individual API actions are in ec2.h, route53.h,
  * elbv2.h and sts.h.
  */
 
 /* Where credentials come from. All sessions with the same role share one source. */
 struct aws_credentials_source {
     /*!
-     * \brief Get credentials. NULL: `current` is fixed, and cannot be renewed
+     * \brief Get credentials. If `get` is NULL, `current` is fixed and cannot be renewed.
      *
      * \param[in]  renew  true when AWS refused the credentials that the last call of get()
      *                    returned: fetch new credentials instead of cached credentials
@@ -56,10 +56,13 @@ struct aws_session {
      * files.
      */
     const struct profile_files *config;
-    const char *profile;       /* name of the profile to use in `config` */
-    const struct cache *cache; /* per-node cache for rate limits and clock skew; NULL: neither is
-                                  used */
-    uint64_t attempt_ms;       /* timeout of one attempt */
+    const char *profile; /* name of the profile to use in `config` */
+    /*
+     * The node's cache for the rate limit and the clock skew; NULL: no rate limit is applied, and
+     * the clock skew is not stored.
+     */
+    const struct cache *cache;
+    uint64_t attempt_ms; /* timeout of one attempt */
     int64_t skew_s; /* how many seconds AWS's clock is ahead of this host; see clock_skew_get() */
     bool skew_corrected; /* `skew_s` was corrected after the last request was signed */
 };
@@ -80,15 +83,24 @@ struct aws_call {
     const struct aws_service *service;
     const char *action;          /* API action: "ReplaceRoute" */
     struct aws_session *session; /* NULL: the session passed to aws_call_all() */
-    uint64_t timeout_ms; /* time limit for all attempts and pauses together. When it has passed, the
-                            call has the error of the last attempt. 0: only the deadline counts */
-    const char *method;  /* HTTP method */
-    const char *path;    /* path and query string */
+    /*
+     * Time limit for all attempts and pauses together. When the limit is reached, the call fails
+     * with the error of its last attempt. 0: only the deadline applies.
+     */
+    uint64_t timeout_ms;
+    const char *method;       /* HTTP method */
+    const char *path;         /* path and query string */
     const char *content_type; /* of the body */
-    struct buf
-        body; /* form of a Query call, or body of a REST call; aws_call_all() reports an overflow */
-    bool write;  /* the call changes something in AWS: if the answer is lost, the error is
-                    ERR_UNCERTAIN */
+    /*
+     * The form of a Query call, or the body of a REST call. If the buffer overflows,
+     * aws_call_all() reports an error.
+     */
+    struct buf body;
+    /*
+     * The call changes something in AWS. If the answer to such a call is lost, the error is
+     * ERR_UNCERTAIN.
+     */
+    bool write;
     bool secret; /* the answer contains a secret */
     /*!
      * Called with the parsed answer of a successful call. The answer is freed when this function
@@ -108,8 +120,8 @@ void aws_call_init(struct aws_call *c, const struct aws_service *service, const 
 /*!
  * \brief Set up a REST call
  *
- * \p path begins with '/' and is percent-encoded. The parameters of its query string are in the
- * order of their names, as they are signed.
+ * \p path begins with '/' and is percent-encoded. The parameters of its query string must be sorted
+ * by name, because the signature requires this order.
  */
 void aws_call_init_rest(struct aws_call *c, const struct aws_service *service, const char *action,
                         const char *method, const char *path);

@@ -1,15 +1,18 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Remember on this node by how much AWS's clock differs from this host's. call.c measures the
- * difference, and signs with AWS's time.
+ * Store the difference between AWS's clock and this host's clock in the node's cache. call.c
+ * measures the difference, and uses AWS's time to sign requests.
  */
 #include "aws/clock_skew.h"
 
 #include "base/parse.h"
 
-/* The entry is the time of AWS's clock, in seconds since 1970, at which CLOCK_BOOTTIME was 0. */
+/*
+ * The cache entry holds the time that AWS's clock showed when CLOCK_BOOTTIME was 0, in seconds
+ * since 1970.
+ */
 #define KEY        "aws-clock"
-#define NUMBER_LEN 12 /* digits of this number, with leading zeros */
+#define NUMBER_LEN 12 /* digits of the cache entry, with leading zeros */
 
 static int64_t
 boot_s(struct deadline d)

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
  * Get credentials from a provider: environment, instance role, container endpoint, web identity or
- * profile. providers_search(), at the end, decides which. credentials.c caches and renews them.
+ * profile. providers_search(), at the end of this file, chooses the provider. credentials.c caches
+ * and renews the credentials.
  */
 #include "aws/credential_providers.h"
 
@@ -84,7 +85,10 @@ read_json(const struct search *s, const struct buf *body, const char *provider)
     return 0;
 }
 
-/* s->found->source is set when the instance has a role, even if its credentials cannot be read. */
+/*
+ * Get the credentials of the instance role. If the instance has a role, s->found->source is set
+ * even when the role's credentials cannot be read.
+ */
 static int
 from_instance_role(const struct search *s)
 {
@@ -120,8 +124,8 @@ is_in_container(void)
 
 /*
  * Check the URL of the container endpoint. Plain HTTP is allowed only for this host and for the
- * link-local endpoints of ECS and EKS. Only a port may follow the host, because the host in
- * "http://127.0.0.1:x@example.com/" is example.com.
+ * link-local endpoints of ECS and EKS. Only a port number may follow the host name. Otherwise
+ * "http://127.0.0.1:x@example.com/" would pass the check, although its real host is example.com.
  */
 static bool
 is_allowed_container_url(const char *url)
@@ -392,8 +396,8 @@ has_credential_settings(const struct profile_files *f, const char *profile)
 }
 
 /*
- * Get the credentials of the profile that the user has named; NULL: of [default], which need not
- * exist. Returns 0, SILENT_PROFILE or an error.
+ * Get the credentials of the profile `named`. If `named` is NULL, use the profile [default], which
+ * need not exist. Returns 0, SILENT_PROFILE or an error.
  */
 static int
 from_files(const struct search *s, const char *named)
@@ -420,8 +424,9 @@ from_files(const struct search *s, const char *named)
 
 /*
  * Use the instance role. If the instance certainly has no role, use the profile [default] of the
- * shared files. SDKs read the files first. But earlier versions of the agents did not read
- * [default], and a cluster that works with the instance role must not switch to old keys in a file.
+ * shared files. The SDKs use the opposite order. But a cluster may have been set up with a version
+ * of the agents that ignores [default], and an upgrade must not switch this cluster from the
+ * instance role to old keys in a file.
  */
 static int
 from_instance_role_or_default(const struct search *s)
@@ -447,7 +452,10 @@ providers_search(const struct credential_chain *c, struct deadline d, struct aws
     const char *token_file = aws_getenv("AWS_WEB_IDENTITY_TOKEN_FILE");
     int rc = 0;
 
-    /* If the secret key is missing, use AWS_PROFILE. Without it, report the missing key. */
+    /*
+     * If AWS_ACCESS_KEY_ID is set without AWS_SECRET_ACCESS_KEY, use the profile that AWS_PROFILE
+     * names. If AWS_PROFILE is not set either, from_environment() reports the missing key.
+     */
     if (!has_parameter && aws_getenv("AWS_ACCESS_KEY_ID") != NULL &&
         (aws_getenv("AWS_SECRET_ACCESS_KEY") != NULL || profile == NULL)) {
         return from_environment(&s);

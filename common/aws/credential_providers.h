@@ -5,7 +5,7 @@
 #include "aws/credentials.h"
 
 /*!
- * \brief Get credentials from the first provider that has any, in the order of credentials.h
+ * \brief Get credentials from the first provider that has any; credentials.h lists the order
  *
  * Neither the cache nor the parameter role_arn is used.
  *

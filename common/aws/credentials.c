@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Cache credentials on this node, renew them before they expire, and assume the role of the
- * parameter role_arn with them. credential_providers.c finds them.
+ * Cache credentials on this node, and renew them before they expire. If the parameter role_arn is
+ * set, use the credentials to assume that role. credential_providers.c gets the credentials from
+ * their provider.
  */
 #include "aws/credentials.h"
 
@@ -52,7 +53,10 @@ credentials_done(struct credential_chain *c)
 
 /* --- the cache ------------------------------------------------------------------------------- */
 
-/* The lines of an entry. Earlier versions write and read only the first five. */
+/*
+ * The lines of a cache entry. The line RENEW is optional, because older versions of the agents
+ * write and read only the first five lines.
+ */
 enum { KEY_ID, SECRET, TOKEN, EXPIRES, SOURCE, RENEW, N_LINES };
 
 /* Build the key of the cache entry from all settings that decide which credentials are found. */
@@ -119,7 +123,7 @@ read_cache(struct credential_chain *c)
     for (size_t i = 0; i < N_LINES; i++) {
         lines[i] = strsep(&rest, "\n");
     }
-    /* After five complete lines, the sixth is at least "". */
+    /* lines[RENEW] is NULL only if the entry has fewer than five complete lines. */
     if (lines[RENEW] == NULL || !parse_number(lines[EXPIRES], &expires_s) || expires_s == 0 ||
         aws_credentials_set(&c->current, lines[KEY_ID], lines[SECRET], lines[TOKEN]) < 0) {
         return;
@@ -144,10 +148,10 @@ credentials_denied(void *arg)
 /* --- renewal --------------------------------------------------------------------------------- */
 
 /*
- * Assume the role that the parameters name, with the credentials of a chain without this role.
- * These credentials have a separate cache entry, because they can last longer than the role's
- * session: six hours instead of one. So the role can still be assumed while the metadata service is
- * unavailable.
+ * Assume the role that the parameter role_arn names. The call to STS is signed with base
+ * credentials, which come from a second chain that has no role_arn. The base credentials have their
+ * own cache entry, because they can last longer than the role's session: six hours instead of one.
+ * So the role can still be assumed while the metadata service is unavailable.
  */
 static int
 assume_role(const struct credential_chain *c, struct deadline d, struct aws_credentials *ret,
@@ -205,8 +209,9 @@ fetch(struct credential_chain *c, int64_t now_s, struct deadline d, struct err *
 }
 
 /*
- * Renew credentials that will soon expire, and keep them if that fails. The renewal gets at most
- * half of the time that is left, so that the caller has the other half for its call.
+ * Renew credentials that will soon expire, and keep the old credentials if the renewal fails. The
+ * renewal gets at most half of the time that is left, so that the caller has the other half for its
+ * call.
  *
  * If the provider cannot be reached, even expired credentials are kept. AWS may still accept them,
  * because AWS can extend credentials that the metadata service cannot renew.
@@ -234,7 +239,9 @@ renew_or_keep(struct credential_chain *c, int64_t now_s, struct deadline d, stru
     return 0;
 }
 
-/* Replace credentials that AWS has refused. If it refuses the new ones too, wait before the next.
+/*
+ * Replace credentials that AWS has refused. If the last such replacement was less than
+ * RENEW_AGAIN_S seconds ago, fail without asking the provider again.
  */
 static int
 replace_refused(struct credential_chain *c, int64_t now_s, struct deadline d, struct err *e)
@@ -254,7 +261,8 @@ credentials_get(void *arg, bool renew, struct deadline d, const struct aws_crede
 {
     struct credential_chain *c = arg;
     int64_t now_s = deadline_wall_s(d) + c->session->skew_s;
-    struct err failure = {0}; /* a search may fail on its way and still succeed */
+    /* A step can set an error even if this function succeeds, so `e` is not passed on. */
+    struct err failure = {0};
     int rc = 0;
 
     if (!renew && c->current.access_key_id.len == 0) {

@@ -6,7 +6,7 @@
 #include "aws/imds.h"
 
 /*
- * Credentials for AWS calls. The first of these that exists is used:
+ * Credentials for AWS calls. The first of the following providers that exists is used:
  *
  *   1. the profile and credentials file of the resource's parameters
  *   2. AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY
@@ -16,8 +16,8 @@
  *   6. the role of the EC2 instance
  *   7. profile [default] of the shared files
  *
- * If the profile of step 1 or 3 has no settings about credentials, only steps 5 and 6 are tried
- * after this step. If the resource's parameters name a role, the credentials found in this way are
+ * If the profile of step 1 or 3 has no settings about credentials, the search continues with steps
+ * 5 and 6 only. If the resource's parameters name a role, the credentials found in this way are
  * used to assume that role.
  *
  * Temporary credentials are cached on the node and renewed before they expire. If the renewal
@@ -42,7 +42,7 @@ struct credentials_options {
 struct credential_chain {
     struct credentials_options options;
     const struct aws_session *session;    /* region, endpoints and transport for calls to STS */
-    struct imds *imds;                    /* also has the node's cache */
+    struct imds *imds;                    /* IMDS client; imds->cache stores credentials */
     struct aws_credentials_source source; /* for the sessions that use this chain */
     struct aws_credentials current;       /* empty until the first credentials_get() */
     int64_t renew_s;         /* when to renew `current`: seconds since 1970 by AWS's clock */
@@ -56,14 +56,17 @@ struct credential_chain {
  */
 const char *credentials_profile(const struct credentials_options *options);
 
-/*! \brief Set up a chain. What the arguments point to must stay valid until credentials_done(). */
+/*!
+ * \brief Set up a chain. The memory that the arguments point to must stay valid until
+ *        credentials_done().
+ */
 void credentials_init(struct credential_chain *c, struct credentials_options options,
                       const struct aws_session *session, struct imds *imds);
 
 void credentials_done(struct credential_chain *c);
 
 /*!
- * \brief Get credentials; the member `get` of the chain's source
+ * \brief Get credentials. This function is the callback `get` of the chain's source.
  *
  * \param[in] arg    a struct credential_chain
  * \param[in] renew  true when AWS has refused the last credentials: get new credentials. The
@@ -78,10 +81,11 @@ int credentials_get(void *arg, bool renew, struct deadline d, const struct aws_c
                     struct err *e) OCF_MUST_CHECK;
 
 /*!
- * \brief Remove the credentials from the node's cache; the member `denied` of the chain's source
+ * \brief Remove the credentials from the node's cache
  *
- * Called when IAM has denied a call. If an administrator then switches to another instance role or
- * profile, the next action uses the new credentials at once.
+ * This function is the callback `denied` of the chain's source, and is called when IAM has denied a
+ * call. If an administrator then switches to another instance role or profile, the next action uses
+ * the new credentials at once.
  *
  * \param[in] arg  a struct credential_chain
  */

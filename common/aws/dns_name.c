@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Convert host names to the spelling of Route 53, so that equal names are equal texts, and to the
- * spelling of the resolver.
+ * Convert DNS names to the canonical form that Route 53 uses, so that names can be compared as
+ * strings. Also convert canonical names to the form that libc's resolver expects.
  */
 #include "aws/dns_name.h"
 

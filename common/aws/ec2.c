@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Read the routes of VPCs, and read and change network interfaces. The other lists of EC2 also use
- * the functions for pages here.
+ * Read the routes of VPCs, and read and change network interfaces. This file also has the
+ * pagination functions, ec2_pages_*(), which other EC2 describe calls use.
  */
 #include "aws/ec2.h"
 
@@ -113,7 +113,10 @@ add_filters(struct aws_call *c, const struct ec2_table_query *q)
     }
 }
 
-/* The id or ARN of a route's target. A route to an instance names its ENI, too, which counts. */
+/*
+ * Returns the id or ARN of a route's target. A route to an instance names both the instance and its
+ * ENI; the id of the ENI is returned in that case.
+ */
 static const char *
 target_of(const struct xml_node *route)
 {
@@ -198,7 +201,7 @@ read_routes(const struct xml_node *item, const struct ec2_table_query *q, struct
         t->has_prefix_lists |= q->every_route && xml_text(n, "destinationPrefixListId") != NULL;
         t->uses_tgw |= xml_text(n, "transitGatewayId") != NULL;
         if (take_route(n, q, &r)) {
-            /* In state files the target must be a single word. */
+            /* The target is written to state files, which require it to be a single word. */
             TRY(text_is_word(r.target) ? add_route(t, &r) : -ERR_MALFORMED);
         }
     }
@@ -206,8 +209,8 @@ read_routes(const struct xml_node *item, const struct ec2_table_query *q, struct
 }
 
 /*
- * Add a table of an answer to `all`, or only its routes if `all` has the table already. A table
- * without selected routes is left out, unless the query names it.
+ * Add a route table from an answer to `all`. If `all` already has this table, add only the routes.
+ * A table without selected routes is left out, unless the query names it.
  */
 static int
 read_table(const struct xml_node *item, const struct ec2_table_query *q,

@@ -16,7 +16,7 @@ extern const struct aws_service ec2_service;
 /*! \brief Add a filter with its first value to a call. Filters are numbered from 1. */
 void ec2_add_filter(struct aws_call *c, unsigned number, const char *name, const char *value);
 
-/*! \brief If \p dry_run is true, let a call only check the permission. */
+/*! \brief If \p dry_run is true, add DryRun to a call, so that EC2 only checks the permission. */
 void ec2_ask_dry_run(struct aws_call *c, bool dry_run);
 
 /*! \brief Clear the error "DryRunOperation": EC2 answers a successful dry run with this error. */
@@ -96,8 +96,8 @@ struct ec2_table_query {
  * \brief Read route tables with DescribeRouteTables, all pages
  *
  * Each call reads up to EC2_TABLES_PAGE tables. If all destinations are of one address family, EC2
- * sends only the tables that have a route to one of them. This function always compares the
- * destinations itself, too.
+ * sends only the tables that have a route to one of them. Whether or not EC2 filters the tables,
+ * this function selects the routes by their destination.
  *
  * \param[out] ret  untouched on failure; free with ec2_route_tables_done()
  *
@@ -111,8 +111,8 @@ int ec2_describe_route_tables(struct aws_session *s, const struct ec2_table_quer
                               struct err *e) OCF_MUST_CHECK;
 
 /*!
- * \brief Copy the id in a child element of an answer. Returns false if there is no id, or if it
- * does not have the form PREFIX-...
+ * \brief Copy the resource id from the child element \p name of \p item. Returns false if there is
+ *        no id, or if the id does not have the form PREFIX-...
  */
 bool ec2_copy_id(const struct xml_node *item, const char *name, const char *prefix,
                  char ret[AWS_ID_MAX]) OCF_MUST_CHECK;

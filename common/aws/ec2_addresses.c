@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* Read which network interface has an Elastic IP or a private address. */
+/* Find the network interface that has a given Elastic IP or a given private address. */
 #include "aws/ec2_addresses.h"
 
 /* --- Elastic IPs --------------------------------------------------------------------------- */
@@ -55,10 +55,10 @@ ec2_describe_elastic_ip(struct aws_session *s, const char *allocation_id,
 /* The names in DescribeNetworkInterfaces that differ between IPv4 and IPv6. */
 struct family {
     int family;
-    const char *filter;  /* filter that finds the interface with an address */
-    const char *set;     /* in the answer: list of the addresses of an interface */
-    const char *member;  /* an address in this list */
-    const char *primary; /* whether it is the primary address */
+    const char *filter;  /* filter that finds an interface by its address */
+    const char *set;     /* XML element that lists the addresses of an interface */
+    const char *member;  /* XML element that contains one address */
+    const char *primary; /* XML element that marks the primary address */
 };
 
 static const struct family families[] = {
@@ -97,8 +97,8 @@ read_owner(const struct xml_node *eni, const struct family *f, const struct addr
 }
 
 /*
- * Set up the call that finds the owners of all addresses of one family. Returns false, with `c`
- * freed, when there is no address of this family.
+ * Set up the call that finds the owners of all addresses of one family. If there is no address of
+ * this family, free `c` and return false.
  */
 static bool
 init_find(struct aws_call *c, const struct family *f, const char *vpc_id, const struct addr *addrs,

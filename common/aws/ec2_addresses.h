@@ -5,8 +5,8 @@
 #include "aws/ec2.h"
 
 /*
- * The reading calls of the EC2 API for addresses of ENIs: Elastic IPs and secondary private
- * addresses. The parameter `e` must not be NULL, and is written only on failure.
+ * The EC2 API calls that read the addresses of ENIs: Elastic IPs and secondary private addresses.
+ * The parameter `e` must not be NULL, and is written only on failure.
  */
 
 /* An Elastic IP. */
@@ -36,9 +36,12 @@ int ec2_describe_elastic_ip(struct aws_session *s, const char *allocation_id,
 
 /* The ENI that has a private address. */
 struct ec2_address_owner {
-    char eni_id[AWS_ID_MAX];      /* "" when no ENI has the address */
-    char instance_id[AWS_ID_MAX]; /* instance that the ENI is attached to; "" for none, and for an
-                                     ENI of another AWS service */
+    char eni_id[AWS_ID_MAX]; /* "" when no ENI has the address */
+    /*
+     * The instance that the ENI is attached to; "" if the ENI is not attached, or belongs to
+     * another AWS service.
+     */
+    char instance_id[AWS_ID_MAX];
     bool primary; /* the address is the primary address of the ENI and cannot be moved */
 };
 

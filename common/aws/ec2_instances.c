@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Find instances, read their state, and stop or start them. fence_ec2_instance decides when, and
- * waits for the result.
+ * Find instances, read their state, and stop or start them. The fence agent fence_ec2_instance
+ * decides when to stop or start an instance, and waits for the new state.
  */
 #include "aws/ec2_instances.h"
 
@@ -9,7 +9,7 @@
 
 #include <stdio.h>
 
-/* In the order of enum ec2_instance_state. */
+/* The names that EC2 uses for the states, in the order of enum ec2_instance_state. */
 static const char *const state_names[] = {"pending", "running",       "stopping",
                                           "stopped", "shutting-down", "terminated"};
 
@@ -61,7 +61,7 @@ find_tag(const struct xml_node *item, const char *key)
     return tag;
 }
 
-/* Whether the interfaces below `n` have an address. */
+/* Check whether `address` is an IP address of any network interface in the XML subtree `n`. */
 static bool
 has_address(const struct xml_node *n, const char *address)
 {
@@ -73,7 +73,7 @@ has_address(const struct xml_node *n, const char *address)
     return found;
 }
 
-/* Whether an instance has this value of a filter. */
+/* Check whether the instance `item` matches the filter `filter` with the value `value`. */
 static bool
 has_value(const struct xml_node *item, const char *filter, const char *value)
 {
@@ -193,7 +193,7 @@ ec2_start_instance(struct aws_session *s, const char *id, struct deadline d, str
     return aws_call_one(s, &c, d, e);
 }
 
-/* Whether an instance has no EBS root volume, or is a Spot Instance of a fleet. */
+/* Whether an instance has no EBS root volume, or is a Spot Instance that belongs to a fleet. */
 static bool
 cannot_be_stopped(const struct xml_node *item)
 {

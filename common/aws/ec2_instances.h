@@ -27,14 +27,14 @@ const char *ec2_instance_state_name(enum ec2_instance_state state);
 #define EC2_INSTANCE_NAME_MAX 257 /* size of the value of a tag */
 
 /*
- * Filters of DescribeInstances. Those for addresses find an address on any interface of an
- * instance.
+ * Filters of DescribeInstances. The IPv4 and IPv6 filters match an address on any network interface
+ * of an instance.
  */
 #define EC2_FILTER_ID   "instance-id"
 #define EC2_FILTER_IPV4 "network-interface.addresses.private-ip-address"
 #define EC2_FILTER_IPV6 "network-interface.ipv6-addresses.ipv6-address"
 
-/* Which instances to read. The strings are borrowed. */
+/* Selects the instances to read. The strings point to memory of the caller. */
 struct ec2_instance_query {
     const char *filter; /* name of a filter of DescribeInstances */
     const char *const *values;
@@ -46,10 +46,11 @@ struct ec2_listed_instance {
     char name[EC2_INSTANCE_NAME_MAX]; /* value of the tag Name; "": the instance has no name */
     char vpc_id[AWS_ID_MAX];          /* "": none, as after the instance was terminated */
     enum ec2_instance_state state;
-    char reason[64]; /* code of the reason for the state, "Client.InternalError"; "": none */
+    char reason[64]; /* EC2's stateReason code, such as "Client.InternalError"; "": none */
     /*
-     * Index of the first of the query's values that this instance has. Set only for a tag and for
-     * the filters above; n_values: not known.
+     * Index of the first entry in the query's `values` that matches this instance. The index is
+     * known only for a tag filter and for the EC2_FILTER_* filters. If it is not known, `value`
+     * equals the query's n_values.
      */
     size_t value;
 };
@@ -70,8 +71,9 @@ const struct ec2_listed_instance *ec2_find_instance(const struct ec2_instance_li
 /*!
  * \brief Read instances with DescribeInstances, all pages
  *
- * Instances are selected by a filter, also by their ids. Such a query has twice the quota of one
- * with the parameter InstanceId, and an id that does not exist is no error.
+ * Instances are always selected with a filter, even when their ids are known. EC2 allows twice the
+ * request rate for a filter as for the parameter InstanceId. Also, an id that does not exist causes
+ * no error in a filter.
  *
  * \param[out] ret  untouched on failure; free with ec2_instance_list_done()
  *
@@ -87,8 +89,8 @@ int ec2_describe_instances(struct aws_session *s, const struct ec2_instance_quer
  * The function returns when EC2 has accepted the request; the instance is then still `stopping`.
  * The request may be repeated, also for an instance that is `stopping` or `stopped`.
  *
- * \param[in] skip_os_shutdown  true: EC2 takes the power away at once. false: the operating system
- *                              gets some minutes to shut down, in spite of Force
+ * \param[in] skip_os_shutdown  true: EC2 powers the instance off at once. false: the operating
+ *                              system gets some minutes to shut down, in spite of Force
  *
  * Source: EC2 API Reference, StopInstances.
  */
@@ -102,17 +104,19 @@ int ec2_start_instance(struct aws_session *s, const char *id, struct deadline d,
 /* Whether EC2 would stop an instance. */
 enum ec2_stop_verdict {
     EC2_STOP_POSSIBLE,
-    EC2_STOP_DENIED,      /* IAM does not allow StopInstances */
-    EC2_STOP_PROTECTED,   /* stop protection is on */
-    EC2_STOP_UNSUPPORTED, /* a one-time or fleet Spot Instance, or one without an EBS root volume */
-    EC2_STOP_UNKNOWN,     /* AWS has not answered */
+    EC2_STOP_DENIED,    /* IAM does not allow StopInstances */
+    EC2_STOP_PROTECTED, /* stop protection is on */
+    /* The instance is a one-time or fleet Spot Instance, or has no EBS root volume. */
+    EC2_STOP_UNSUPPORTED,
+    EC2_STOP_UNKNOWN, /* AWS has not answered */
 };
 
 /*!
  * \brief Find out whether EC2 would stop an instance, and change nothing
  *
  * A dry run only checks the permission, so the function also looks for stop protection and Spot
- * requests. If the role may not read these, they count as absent.
+ * requests. If IAM does not allow these reads, the function assumes that the instance has no stop
+ * protection and no Spot request.
  *
  * Source: EC2 User Guide, "Enable stop protection for your EC2 instances" and "Manage your Spot
  * Instances".

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* Read the transit gateways of several regions and their routes, in as few round trips as possible.
+/*
+ * Read the transit gateways (TGWs) of several regions and their routes, in as few round trips as
+ * possible.
  */
 #include "aws/ec2_transit_gateways.h"
 
@@ -10,7 +12,7 @@
 
 #define TABLES_MAX      200  /* maximum number of tables per region; default quota: 5 TGWs x 20 */
 #define ATTACHMENTS_MAX 5000 /* maximum number of attachments per region; quota per TGW: 5,000 */
-#define PEERINGS_MAX    500  /* maximum number of peerings per region; default of one TGW: 50 */
+#define PEERINGS_MAX    500  /* maximum number of peerings per region; default quota per TGW: 50 */
 #define ROUTES_MAX      64   /* maximum number of routes to the queried destinations in a table */
 #define INVENTORY_PAGE  500  /* page size (MaxResults) for all lists; AWS accepts 5 to 1,000 */
 
@@ -21,16 +23,16 @@ struct list {
     enum list_kind kind;
     struct tgw_region *region;
     const struct addr_list *wanted; /* destinations of the routes; NULL: any destination */
-    struct ec2_route_table *table;  /* the table of LIST_ROUTES */
+    struct ec2_route_table *table;  /* for LIST_ROUTES: the table whose routes are read */
     struct ec2_pages pages;
     struct err error; /* why the last answer could not be read */
 };
 
 /* State of tgw_read_regions(). */
 struct reading {
-    struct addr_list
-        families[2];    /* the IPv4 and the IPv6 destinations, which need separate calls */
-    struct list *lists; /* the lists of which more pages must be read */
+    /* The IPv4 destinations and the IPv6 destinations; each family needs separate calls. */
+    struct addr_list families[2];
+    struct list *lists; /* the lists that still have pages to read */
     size_t n_lists;
     bool one_by_one; /* make one call at a time: simultaneous answers were too big together */
 };
@@ -147,8 +149,9 @@ read_peering(const struct xml_node *n, const struct list *l)
 }
 
 /*
- * A route from a prefix list counts as propagated, because neither can be replaced. Only propagated
- * routes have several attachments, so the first attachment is enough.
+ * Add a TGW route to the list's table. A route that comes from a prefix list is marked as
+ * propagated because, like a propagated route, it cannot be replaced. Only the first attachment of
+ * a route is read: a static route never has more than one attachment.
  */
 static int
 read_route(const struct xml_node *n, const struct list *l)
@@ -179,7 +182,10 @@ read_route(const struct xml_node *n, const struct list *l)
 
 /* --- one page of a list ---------------------------------------------------------------------- */
 
-/* The calls for all lists but LIST_VPC_TABLES, which ec2.c reads. */
+/*
+ * The API action and the parser for each kind of list. LIST_VPC_TABLES has no entry, because ec2.c
+ * reads that list.
+ */
 static const struct {
     const char *action;
     const char *element; /* name of the list in the answer */
@@ -273,8 +279,8 @@ ask_for_page(struct aws_call *c, struct list *l)
 }
 
 /*
- * After a failed call, begin a list again with its first page if that can solve the error. Routes
- * to a few destinations are always a short list, so they are not begun again.
+ * After a failed call, restart a list from its first page if that can solve the error. A list of
+ * TGW routes is never restarted, because it covers only a few destinations and is always short.
  */
 static bool
 begin_again(struct list *l, const struct err *e)
@@ -295,7 +301,7 @@ begin_again(struct list *l, const struct err *e)
 
 /* --- all regions ----------------------------------------------------------------------------- */
 
-/* Open a list for each address family of the destinations. */
+/* Add the list `l` to the lists to read, once for each address family that has destinations. */
 static void
 open_for_families(struct reading *r, struct list l)
 {
@@ -319,7 +325,10 @@ open_route_lists(struct reading *r, struct tgw_region *region)
     }
 }
 
-/* Open the first lists of a region: its VPC route tables, and its TGW routes or its inventory. */
+/*
+ * Start to read a region. Its VPC route tables are always read. If the region's inventory is known,
+ * its TGW routes are read at the same time; otherwise the inventory is read first.
+ */
 static void
 begin_region(struct reading *r, struct tgw_region *region)
 {
@@ -343,7 +352,10 @@ begin_region(struct reading *r, struct tgw_region *region)
     }
 }
 
-/* Read the next page of all lists at the same time, or with `one_by_one` of the first list. */
+/*
+ * Read the next page of every list at the same time. If `one_by_one` is set, read only the next
+ * page of the first list.
+ */
 static int
 read_pages(struct reading *r, struct aws_session *s, struct deadline d)
 {
@@ -372,8 +384,8 @@ read_pages(struct reading *r, struct aws_session *s, struct deadline d)
 }
 
 /*
- * Close the lists that have ended, and all lists of regions with an error. When the TGW route
- * tables of a region are known, their routes are read next.
+ * Remove the lists that have been read completely, and all lists of regions that have an error.
+ * When the TGW route tables of a region are known, their routes are read next.
  */
 static void
 close_lists(struct reading *r)

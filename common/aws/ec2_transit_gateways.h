@@ -46,12 +46,15 @@ struct tgw_peering {
 /* The inventory of a region is its TGW route tables (without routes), attachments and peerings. */
 enum tgw_inventory {
     TGW_INVENTORY_NONE,
-    TGW_INVENTORY_CACHED,  /* the caller has filled it in */
-    TGW_INVENTORY_EARLIER, /* an earlier call of tgw_read_regions() has read it */
-    TGW_INVENTORY_NEW,     /* the last call of tgw_read_regions() has read it */
+    TGW_INVENTORY_CACHED,  /* the caller has filled in the inventory */
+    TGW_INVENTORY_EARLIER, /* an earlier tgw_read_regions() has read the inventory */
+    TGW_INVENTORY_NEW,     /* the last tgw_read_regions() has read the inventory */
 };
 
-/* A region: how to ask it, its inventory, and its routes to a set of destinations. */
+/*
+ * A region, with the sessions for calls to it, its inventory, and its routes to a set of
+ * destinations.
+ */
 struct tgw_region {
     char name[AWS_REGION_MAX];
     struct aws_session *session;     /* for VPC calls; memory of the caller */
@@ -72,20 +75,19 @@ struct tgw_region {
 /*! \brief Free the routes and the inventory. The region can then be read again. */
 void tgw_region_clear(struct tgw_region *r);
 
-/*! \brief Find a route table of a VPC or of a TGW by its id; NULL: the region shows no such table.
- */
+/*! \brief Find a VPC or TGW route table by its id; NULL if \p r has no such table. */
 struct ec2_route_table *tgw_find_table(const struct tgw_region *r, const char *id);
 
 /*!
- * \brief Read the routes of \p n regions at the same time, and each inventory that is not known
+ * \brief Read the routes of \p n regions at the same time, and any inventory not yet known
  *
  * Reading a region takes two round trips, or one when the inventory is known. Each further page of
  * an answer takes one more. If a table of a known inventory no longer exists, the inventory is read
  * again.
  *
- * When a call to a region fails, the region gets the error of that call and keeps what was read so
- * far: clear it before the next read. The other regions are still read, with a delay of at most the
- * timeout of the failed region.
+ * When a call to a region fails, the region gets the error of that call and keeps the data that was
+ * read so far. Call tgw_region_clear() before reading this region again. The other regions are
+ * still read, with a delay of at most the timeout of the failed region.
  *
  * \param[in] s               session whose transport is used for all calls
  * \param[in] n_destinations  at most ADDR_LIST_MAX

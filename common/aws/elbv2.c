@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* Read the health checks and the targets of a target group. Nothing is changed there. */
+/*
+ * Read the health check settings of a target group, and the health of its targets. This file makes
+ * no call that changes a target group.
+ */
 #include "aws/elbv2.h"
 
 #include "base/array.h"

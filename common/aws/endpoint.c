@@ -1,13 +1,16 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Find the host name and the signing region of a service from the name of a region. New regions
- * need no new release.
+ * Find the host name and the signing region of a service from the name of a region. The names are
+ * derived from the region's partition, so a new region works without a new release of the agents.
  */
 #include "aws/endpoint.h"
 
 #include <stdio.h>
 
-/* All partitions of AWS. A region whose prefix matches no other partition is in the first one. */
+/*
+ * All partitions of AWS. A region whose prefix matches no other partition belongs to the partition
+ * "aws".
+ */
 static const struct partition {
     const char *id;
     const char *prefix;           /* the names of the partition's regions begin with this */
@@ -41,7 +44,10 @@ static const struct {
     {"aws-us-gov", ENDPOINT_FIPS | ENDPOINT_DUALSTACK, "route53.us-gov.api.aws"},
 };
 
-/* A region may also be "PARTITION-global", the name that SDKs use for global services. */
+/*
+ * Find the partition of a region. `region` may also be "PARTITION-global", the name that SDKs use
+ * for global services.
+ */
 static const struct partition *
 partition_of(const char *region)
 {

@@ -15,7 +15,10 @@
 /* The endpoint of a service for a region. */
 struct endpoint {
     char host[ENDPOINT_HOST_MAX]; /* "ec2.ap-northeast-1.amazonaws.com" */
-    /* Requests are signed for this region: the caller's string, or "us-east-1" for Route 53. */
+    /*
+     * The region for which requests are signed. This is the caller's `region` string or, for a
+     * global service such as Route 53, a fixed region of the partition, for example "us-east-1".
+     */
     const char *signing_region;
 };
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Read the error in an answer of AWS, and find the error code that it has in this project.
- * http_retry.c decides whether a retry can help.
+ * Parse an error answer from AWS, and map AWS's error code to an enum err_code. http_retry.c
+ * decides whether a retry can help.
  */
 #include "aws/errors.h"
 
@@ -12,7 +12,10 @@
 
 #define GROUP_MAX 16
 
-/* For an AWS error code that is not in this table, code_of() uses its ending or the HTTP status. */
+/*
+ * The AWS error codes that map to each enum err_code. For any other AWS error code, code_of()
+ * decides by the suffix ".NotFound" or by the HTTP status.
+ */
 static const struct {
     enum err_code code;
     const char *aws_codes[GROUP_MAX];
@@ -69,7 +72,10 @@ code_of(long status, const char *aws_code, const char *message)
     return status >= 400 && aws_code[0] != '\0' ? ERR_REJECTED : ERR_MALFORMED;
 }
 
-/* Name the policy that denies a call, if it is not an identity-based IAM policy. */
+/*
+ * If AWS's message says that a policy other than an identity-based IAM policy has denied the call,
+ * add advice to the error that names this type of policy.
+ */
 static void
 advise_on_denial(const char *message, struct err *e)
 {
@@ -91,7 +97,7 @@ advise_on_denial(const char *message, struct err *e)
     }
 }
 
-/* Find the code and the message in an answer. Their place depends on the service. */
+/* Find the error code and message in an answer. Each service has its own XML layout. */
 static const char *
 find_error(const struct xml_node *root, const char **ret_message)
 {

@@ -6,10 +6,10 @@
 #include "base/error.h"
 
 /*!
- * \brief Turn an answer of any service with an HTTP status other than 200 into an error
+ * \brief Turn an answer whose HTTP status is not 200 into an error; works for all services
  *
  * \param[out] e  the error, with AWS's code and message as its text. e->aws_code is "" when the
- *                answer has no such code, like the answer of a proxy or gateway
+ *                answer has no AWS error code, for example because a proxy or gateway has sent it
  *
  * \return -ERR_x
  *

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Send HTTP requests at the same time with libcurl, each once, and explain why one has no answer.
- * http_retry.c repeats them.
+ * Send several HTTP requests at the same time with libcurl. Each request is sent once. If a request
+ * gets no answer, its error explains why. http_retry.c repeats failed requests.
  */
 #include "aws/http.h"
 
@@ -42,7 +42,7 @@ struct transfer {
     struct curl_slist *headers;
     char detail[CURL_ERROR_SIZE];
     size_t head_len;
-    bool hashed_trust; /* of `h`, when the transfer began */
+    bool hashed_trust; /* value of h->hashed_trust when the transfer began */
     bool too_big;
     bool no_status;
 };
@@ -101,7 +101,7 @@ on_header(char *data, size_t size, size_t n, void *arg)
     }
     memcpy(line, data, size * n < sizeof(line) ? size * n : sizeof(line) - 1);
     if (strncmp(line, "HTTP/", strlen("HTTP/")) == 0) {
-        size_t blank = strcspn(line, " "); /* of "HTTP/1.1 200 OK" */
+        size_t blank = strcspn(line, " "); /* first blank in a line like "HTTP/1.1 200 OK" */
 
         t->no_status = blank > strlen("HTTP/1.1") || strspn(line + blank + 1, "0123456789") < 3;
     }
@@ -131,9 +131,9 @@ set_reset_on_close(curl_socket_t fd, bool reset)
 }
 
 /*
- * Called by libcurl for the new socket of a write. If the write is abandoned, the kernel must
- * discard it. Otherwise it could reach AWS when a broken network recovers, and by then another node
- * may have taken over.
+ * libcurl calls this function for the new socket of a write request. If the request is abandoned,
+ * the kernel must discard its unsent data. Otherwise the request could reach AWS when a broken
+ * network recovers, and by then another node may have taken over.
  */
 static int
 on_write_socket(void *arg, curl_socket_t fd, curlsocktype purpose)
@@ -143,7 +143,10 @@ on_write_socket(void *arg, curl_socket_t fd, curlsocktype purpose)
     return set_reset_on_close(fd, true) == 0 ? CURL_SOCKOPT_OK : CURL_SOCKOPT_ERROR;
 }
 
-/* Every supported libcurl knows the options that are set here, so only a lack of memory fails. */
+/*
+ * Every supported libcurl knows the options that are set here, so setting an option can fail only
+ * for lack of memory.
+ */
 static void
 must_be_set(CURLcode c)
 {
@@ -154,7 +157,10 @@ must_be_set(CURLcode c)
 
 #define SET(option, value) must_be_set(curl_easy_setopt(t->easy, (option), (value)))
 
-/* Decide where a request may go, and whom it trusts: AWS and an HTTPS proxy alike. */
+/*
+ * Set the allowed protocols, the proxy and the trusted certificates of a request. The same TLS
+ * settings apply to AWS and to an HTTPS proxy.
+ */
 static void
 set_security(const struct transfer *t)
 {
@@ -170,7 +176,10 @@ set_security(const struct transfer *t)
     SET(CURLOPT_SSL_VERIFYHOST, 2L);
     SET(CURLOPT_SSLVERSION, (long)CURL_SSLVERSION_TLSv1_2);
     SET(CURLOPT_PROXY_SSLVERSION, (long)CURL_SSLVERSION_TLSv1_2);
-    /* Both replace the system's bundle: ca_file by itself, the hashed directory by NULL. */
+    /*
+     * Do not load the system's CA bundle: set CAINFO to ca_file, or to NULL when the hashed
+     * directory is used (see system_trust_is_hashed()).
+     */
     if (options->ca_file != NULL || t->hashed_trust) {
         SET(CURLOPT_CAINFO, options->ca_file);
         SET(CURLOPT_PROXY_CAINFO, options->ca_file);
@@ -284,7 +293,7 @@ code_of(CURLcode c, const struct transfer *t)
 
 /*
  * Copy "host:port" of a URL to `out`, and return `out`. Messages show only this part, because the
- * user and the query may contain secrets.
+ * user information and the query string of a URL may contain secrets.
  */
 static char *
 origin_of(const char *url, char out[HTTP_HOST_MAX])
@@ -410,7 +419,10 @@ read_result(const struct transfer *t, CURLcode c)
         explain(t, c);
         return;
     }
-    /* After an answer to a write there is no unsent data, so its socket closes like any other. */
+    /*
+     * The write has been answered, so its socket has no unsent data and can be closed without a
+     * reset.
+     */
     if (x->request.fresh && curl_easy_getinfo(t->easy, CURLINFO_ACTIVESOCKET, &fd) == CURLE_OK &&
         fd != CURL_SOCKET_BAD) {
         (void)set_reset_on_close(fd, false);
@@ -425,7 +437,7 @@ read_result(const struct transfer *t, CURLcode c)
     }
 }
 
-/* Handle the end of a transfer. Returns true when it has begun again. */
+/* Handle the end of a transfer. Returns true if the transfer was restarted. */
 static bool
 finish_or_repeat(struct transfer *t, CURLcode result, struct deadline d)
 {
@@ -437,7 +449,10 @@ finish_or_repeat(struct transfer *t, CURLcode result, struct deadline d)
         return true;
     }
     if (c != result) {
-        /* libcurl would say that the connection was reset. */
+        /*
+         * addresses_check() has aborted the connection attempt. Replace libcurl's message, which
+         * would say that the connection was reset.
+         */
         (void)snprintf(t->detail, sizeof(t->detail), "no address accepts a connection");
     }
     read_result(t, c);
@@ -446,8 +461,9 @@ finish_or_repeat(struct transfer *t, CURLcode result, struct deadline d)
         return false;
     }
     /*
-     * An administrator may have added a certificate only to the system's bundle, so use the bundle
-     * from now on. Repeating a write is safe, because no request was sent before the TLS error.
+     * TLS has failed with the hashed directory of CA certificates. An administrator may have added
+     * a certificate only to the system's bundle, so use the bundle from now on. Repeating a write
+     * is safe, because no request was sent before the TLS error.
      */
     t->h->hashed_trust = false;
     begin_transfer(t, t->h, t->x, d);
@@ -584,15 +600,16 @@ prepare_resolver(void)
         (void)pthread_attr_destroy(&attributes);
     }
     /*
-     * Read /etc/nsswitch.conf. Otherwise the first thread that resolves a name reads it, and glibc
-     * ends the process if there is no memory for that. The names of networks are only in a file, so
-     * this call cannot wait for a server.
+     * Make glibc read /etc/nsswitch.conf now. Otherwise the first resolver thread would read the
+     * file, and glibc ends the process if it has no memory for that. setnetent() is used because
+     * the database of network names is only a local file, so the call never waits for a server.
      */
     setnetent(0);
     endnetent();
     /*
-     * By default libc waits five seconds for a name server before it tries the next one. An attempt
-     * is shorter than that. Source: resolv.conf(5), "options" and RES_OPTIONS.
+     * By default libc waits five seconds for a name server before it tries the next server. An HTTP
+     * attempt would time out before then, so wait only one second. Source: resolv.conf(5),
+     * "options" and RES_OPTIONS.
      */
     if (setenv("RES_OPTIONS", "timeout:1 attempts:1", 0) < 0) {
         no_memory();

@@ -111,9 +111,9 @@ void http_exchange_done(struct http_exchange *x);
 /* The parts of a base URL. */
 struct http_url {
     char scheme[sizeof("https")];
-    char host[HTTP_HOST_MAX]; /* value of the Host header: "host", or "host:port" when the port is
-                                 not the default port */
-    char path[HTTP_URL_MAX];  /* without a trailing '/' */
+    /* Value of the Host header: "host", or "host:port" when the port is not the default port. */
+    char host[HTTP_HOST_MAX];
+    char path[HTTP_URL_MAX]; /* without a trailing '/' */
 };
 
 /*!

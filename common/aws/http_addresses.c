@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Limit the time for which libcurl tries an address of a host, and skip addresses that have not
- * answered.
+ * Limit the time that libcurl spends connecting to each IP address of a host, and skip "silent"
+ * addresses: those that did not answer an earlier connection request.
  */
 #include "aws/http_addresses.h"
 
@@ -12,20 +12,22 @@
 #include <sys/param.h>
 
 /*
- * Time for connecting to an address. A connection between two continents takes 0.3 s. If no address
- * answers, the time doubles: a connection request may have been lost, and the kernel repeats it
- * after a second.
+ * Timeout for connecting to one address. A connection between two continents takes 0.3 s. If no
+ * address answers, the timeout is doubled, because a SYN packet may have been lost and the kernel
+ * retransmits it only after one second.
  */
 #define PATIENCE_MS   1000
 #define DOUBLINGS_MAX 4
 /*
- * Connecting may take at most this part of the time left for an exchange, because TLS and the
- * answer take as long again. libcurl would take the next address after half of the time.
+ * Connecting to one address may take at most 1/PATIENCE_PART of the time left for an exchange,
+ * because the TLS handshake and the answer each take about as long as connecting. By itself,
+ * libcurl would try the next address only after half of the time.
  */
 #define PATIENCE_PART 3
 /*
- * When an address has failed, libcurl 7.88 notices it in one call and tries the next address in
- * another call, for which it would wait up to a second.
+ * How often curl_multi_perform() is called without waiting after an address has failed. libcurl
+ * 7.88 notices the failure in one call and tries the next address only in the following call. It
+ * would otherwise wait up to a second between the two calls.
  */
 #define CALLS 2
 
@@ -48,7 +50,10 @@ add_silent(struct addresses *all, const struct sockaddr_storage *address)
     }
 }
 
-/* Watch a new socket. If there are too many, libcurl alone decides when to give up. */
+/*
+ * Start the connect timeout of a new socket. If ADDRESSES_CONNECTING_MAX sockets are already being
+ * watched, only libcurl's own timeout applies to the new socket.
+ */
 static void
 watch(const struct address_use *use, int fd)
 {
@@ -82,8 +87,9 @@ addresses_open(void *arg, curlsocktype purpose, struct curl_sockaddr *address)
     }
     if (is_silent(use->all, &asked)) {
         /*
-         * On a Unix socket, connect() to an IP address fails at once, and libcurl takes the next
-         * address. Without any socket, libcurl 7.66 would wait for the timeout.
+         * Skip the address by giving libcurl a Unix socket: connect() to an IP address then fails
+         * at once, and libcurl tries the next address. If no socket were returned, libcurl 7.66
+         * would wait for the timeout.
          */
         use->skipped = true;
         use->all->calls = CALLS;
@@ -109,8 +115,9 @@ tcp_state(int fd)
 }
 
 /*
- * Add the addresses that have lost a race to the silent ones. libcurl also connects by IPv4 if IPv6
- * has not answered within 0.2 s, and since 8.17 to the next address of any family.
+ * When one socket of an exchange has connected, mark the addresses of its other sockets as silent.
+ * An exchange can have several sockets, because libcurl tries IPv4 in parallel if IPv6 has not
+ * answered within 0.2 s. Since 8.17, libcurl tries the next address of any family in this way.
  */
 static void
 add_losers(struct addresses *all)
@@ -167,7 +174,7 @@ addresses_learn(struct address_use *use, CURLcode *result)
 
     use->skipped = false;
     if (*result == CURLE_OPERATION_TIMEDOUT && tried) {
-        /* The next attempt then begins with another address. */
+        /* Mark the address as silent, so that the next attempt begins with another address. */
         add_silent(all, &use->last);
     } else if (*result != CURLE_OK) {
         if (*result == CURLE_COULDNT_CONNECT && tried && is_silent(all, &use->last)) {
@@ -175,7 +182,7 @@ addresses_learn(struct address_use *use, CURLcode *result)
             all->doublings = use->doublings < DOUBLINGS_MAX ? use->doublings + 1 : DOUBLINGS_MAX;
         }
         if (skipped) {
-            all->n_silent = 0; /* the others are no better */
+            all->n_silent = 0; /* no other address works either, so stop skipping */
         }
         return skipped && !tried;
     }

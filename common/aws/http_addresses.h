@@ -10,8 +10,8 @@
 /*
  * Keeps a dead address of a host, or of a proxy, from delaying each connection. libcurl tries the
  * addresses of a host one after the other and gives the first one half of the timeout, every time.
- * Here each address gets one second, and an address that has not answered is skipped by later
- * connections as long as another one answers.
+ * This module gives each address one second. Later connections skip an address that has not
+ * answered, as long as another address answers.
  */
 
 #define ADDRESSES_CONNECTING_MAX 64
@@ -25,13 +25,14 @@ struct connecting {
     struct sockaddr_storage address;
 };
 
-/* What all exchanges of a transport share. All 0 at first. */
+/* The state that all exchanges of a transport share. Initialize it with zeros. */
 struct addresses {
     struct connecting connecting[ADDRESSES_CONNECTING_MAX];
     size_t n_connecting;
     unsigned calls; /* how often to call libcurl again without waiting */
-    struct sockaddr_storage silent[ADDRESSES_SILENT_MAX]; /* did not answer; a ring */
-    size_t n_silent;    /* number of addresses that were put into the ring */
+    /* Ring buffer of the addresses that did not answer. */
+    struct sockaddr_storage silent[ADDRESSES_SILENT_MAX];
+    size_t n_silent;    /* number of addresses that were added to `silent` */
     unsigned doublings; /* how often the time for connecting to an address was doubled */
 };
 
@@ -40,7 +41,7 @@ struct address_use {
     struct addresses *all;
     uint64_t end_ms;              /* when the exchange times out */
     struct sockaddr_storage last; /* the address that was tried last; all 0: none */
-    unsigned doublings;           /* of `all`, when this address was tried */
+    unsigned doublings;           /* value of all->doublings when `last` was tried */
     bool skipped;                 /* at least one address was skipped */
 };
 
@@ -48,7 +49,7 @@ struct address_use {
 curl_socket_t addresses_open(void *arg, curlsocktype purpose, struct curl_sockaddr *address);
 
 /*!
- * \brief Give up addresses that have had their time; libcurl then tries the next address
+ * \brief Abort connection attempts that have timed out; libcurl then tries the next address
  *
  * Call this after each curl_multi_perform().
  *
@@ -57,13 +58,14 @@ curl_socket_t addresses_open(void *arg, curlsocktype purpose, struct curl_sockad
 int addresses_check(struct addresses *all, int max_ms);
 
 /*!
- * \brief Learn from the end of an exchange
+ * \brief Update the list of addresses that do not answer, after an exchange has ended
  *
- * \param[in,out] result  libcurl's result. If the last address did not answer, this becomes a
- *                        timeout, as with a host that has only one address
+ * \param[in,out] result  libcurl's result. If the last address did not answer, the result is
+ *                        changed to a timeout, which libcurl would also report for a host with only
+ *                        one address
  *
- * \return true when all addresses were skipped. The exchange must then be repeated, and will try
- *         them all.
+ * \return true when all addresses were skipped. The exchange must then be repeated, and will then
+ *         try every address.
  */
 bool addresses_learn(struct address_use *use, CURLcode *result);
 

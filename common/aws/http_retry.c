@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
  * Repeat HTTP requests that failed, until they succeed or their time is over. All requests to AWS
- * and to IMDS are made in this way. The class of the error decides:
+ * and to IMDS are made in this way. The class of the error decides whether and when a request is
+ * repeated:
  *
- *   1. THROTTLED and TRANSIENT: repeat after a random pause. Its upper bound begins at 500 ms
- *      (THROTTLED) or 200 ms (TRANSIENT), and doubles with each attempt up to 5 s.
+ *   1. THROTTLED and TRANSIENT: repeat after a random pause. The upper bound of the pause begins at
+ *      500 ms (THROTTLED) or 200 ms (TRANSIENT), and doubles with each attempt up to 5 s.
  *   2. AUTH: repeat once without a pause, after the caller has renewed the credentials.
  *   3. Any other class: do not repeat. After an UNCERTAIN write, for example, the agent must first
  *      read whether AWS has done the write.
@@ -95,7 +96,7 @@ plan_retry(const struct http_retry_ops *ops, struct http_job *job)
     return true;
 }
 
-/* Build the request of the next attempt. Returns false when there cannot be one. */
+/* Build the request of the next attempt. Returns false if no attempt can be made. */
 static bool
 begin_attempt(const struct http_retry_ops *ops, struct http_job *job)
 {

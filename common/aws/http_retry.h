@@ -4,17 +4,19 @@
 
 #include "aws/http.h"
 
-/* A request with all its attempts. The caller sets `item` and `timeout_ms`; the rest begins as 0.
+/*
+ * A request with all its attempts. The caller sets `item` and `timeout_ms`, and initializes the
+ * other members with zeros.
  */
 struct http_job {
-    void *item;          /* what the caller wants from this job, for its callbacks */
+    void *item;          /* the caller's data for this job, for use in the callbacks */
     uint64_t timeout_ms; /* limit for all attempts and pauses together; 0: only the deadline */
     /* Error of the last attempt; code 0: success. A job that begins with an error is not sent. */
     struct err error;
     struct http_exchange x;             /* the last attempt */
     char url[HTTP_URL_MAX];             /* memory for x.request.url */
     struct buf lines[HTTP_HEADERS_MAX]; /* memory for x.request.headers */
-    struct deadline deadline;           /* of this job; set by http_retry_all() */
+    struct deadline deadline;           /* this job's deadline; set by http_retry_all() */
 
     /* Only http_retry.c uses the following members. */
     uint64_t due_ms; /* when the next attempt may begin */
@@ -23,12 +25,17 @@ struct http_job {
     bool ended;
 };
 
-/* The caller's part of each attempt. Each function returns 0, or -ERR_x with job->error filled. */
+/* The callbacks for each attempt. Each callback returns 0, or -ERR_x with job->error filled. */
 struct http_retry_ops {
-    /*! Fill in job->x.request, which may need a new signature. NULL: the request is always ready.
+    /*!
+     * Build job->x.request before each attempt, for example to sign it again. May be NULL if the
+     * request never changes.
      */
     int (*prepare)(void *arg, struct http_job *job);
-    /*! Judge job->x.answer. job->error already has the error of an attempt without an answer. */
+    /*!
+     * Check job->x.answer, and set job->error if the answer is an error. If the attempt got no
+     * answer, job->error is already set.
+     */
     int (*classify)(void *arg, struct http_job *job);
     /*! Renew the credentials after an error of class AUTH. NULL: such an error ends the job. */
     int (*refresh)(void *arg, struct http_job *job);

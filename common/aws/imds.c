@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Read instance metadata with IMDSv2, and keep its session token on this node. instance.c knows
- * which values there are.
+ * Read instance metadata with IMDSv2, and cache the session token on this node. The callers, such
+ * as instance.c, choose the metadata paths to read.
  */
 #include "aws/imds.h"
 
@@ -115,7 +115,10 @@ is_plausible_token(const struct buf *b)
     return b->len > 0 && strlen(b->data) == b->len && text_is_word(b->data);
 }
 
-/* After a failure the old token stays. Without a token, libcurl would not send the header. */
+/*
+ * Fetch a new session token. If that fails, keep the old token: with an empty token, libcurl would
+ * omit the token header from later requests.
+ */
 static int
 fetch_token(struct imds *m, struct deadline d, struct err *e)
 {
@@ -138,7 +141,7 @@ fetch_token(struct imds *m, struct deadline d, struct err *e)
     return 0;
 }
 
-/* Several requests may be refused together. Only the first of them renews the token. */
+/* Several requests may be refused together. Only the first refused request renews the token. */
 static int
 refresh(void *arg, struct http_job *job)
 {

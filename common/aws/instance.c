@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
  * Find out from instance metadata which region, account and network interfaces this node has, and
- * cache what never changes.
+ * cache the values that never change.
  */
 #include "aws/instance.h"
 
@@ -97,7 +97,10 @@ nic_values_done(struct nic_values *v)
     imds_items_done(v->items, INSTANCE_LEAVES_MAX);
 }
 
-/* Fetch values of the interface with this MAC address, in one round trip. Errors as imds_get(). */
+/*
+ * Fetch metadata values of the interface with the MAC address `mac`, in one round trip. Errors as
+ * imds_get().
+ */
 static int
 fetch_nic_values(struct ec2_instance *n, const char *mac, const char *const *leaves,
                  size_t n_leaves, struct deadline d, struct nic_values *ret)

@@ -28,8 +28,8 @@ struct instance_nic {
 /*!
  * \brief Append this node's region to \p ret
  *
- * \return 0; -ERR_MALFORMED when IMDS sends an invalid region or no region, because every instance
- *         has a region; other errors as imds_get()
+ * \return 0; -ERR_MALFORMED when IMDS sends an invalid region, or no region although every instance
+ *         has one; other errors as imds_get()
  */
 int instance_region(struct ec2_instance *n, struct deadline d, struct buf *ret,
                     struct err *e) OCF_MUST_CHECK;

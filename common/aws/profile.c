@@ -16,10 +16,10 @@
 #include <stdio.h>
 #include <sys/stat.h>
 
-/* A line of a file. The head of a section counts as a setting whose key is "". */
+/* A line of a file. A section header counts as a setting whose key is "". */
 struct profile_setting {
-    const char *kind;    /* of a section [KIND NAME]: "profile" or "services"; "" for [NAME] */
-    const char *section; /* NAME; NULL: the line is in no section */
+    const char *kind;    /* KIND in [KIND NAME]: "profile" or "services"; "" for [NAME] */
+    const char *section; /* name of the section; NULL: the line is in no section */
     const char *key;
     const char *subkey; /* key of an indented line below the line with `key`; else NULL */
     const char *value;
@@ -38,7 +38,8 @@ aws_getenv(const char *name)
 /* The state of parsing a file. */
 struct parser {
     struct profile_setting last; /* the current section, and its last line that is not nested */
-    size_t indent;               /* number of blanks before this line; SIZE_MAX: there is none */
+    /* Indentation of `last`; SIZE_MAX: the section has no setting yet. */
+    size_t indent;
 };
 
 /* A '#' or ';' begins a comment only after a blank; otherwise it belongs to the value. */
@@ -54,7 +55,7 @@ without_comment(char *value)
     return text_trim(value);
 }
 
-/* Parse the text between the brackets of a section's head. */
+/* Parse the text between the brackets of a section header. */
 static struct profile_setting
 parse_head(char *text)
 {
@@ -78,7 +79,10 @@ parse_head(char *text)
     return head;
 }
 
-/* Describe a syntax error. A full-width sign, such as U+FF1D, which looks like "=", goes first. */
+/*
+ * Returns the description of a syntax error, normally `error`. If the line has a full-width
+ * character, such as U+FF1D, which looks like "=", that character is reported instead.
+ */
 static const char *
 describe_error(const char *text, const char *error)
 {
@@ -132,7 +136,7 @@ parse_line(struct parser *p, char *line, struct profile_setting *ret)
     return describe_error(text, ret->section == NULL ? "setting before the first [section]" : NULL);
 }
 
-/* Cut the text of a file into settings. Lines end as on Linux, Windows or old Macs. */
+/* Split the text of a file into settings. A line may end with LF, CR LF or CR. */
 static int
 parse_file(const char *path, struct profile_file *f, struct err *damage, struct err *e)
 {
@@ -158,7 +162,10 @@ parse_file(const char *path, struct profile_file *f, struct err *damage, struct 
 
 /* --- files ----------------------------------------------------------------------------------- */
 
-/* Read a text file. Other users may read it, unless it contains `sign_of_secret`. */
+/*
+ * Read a text file. Log a warning if other users can read the file and it contains the string
+ * `sign_of_secret`.
+ */
 static int
 read_text(const char *path, const char *sign_of_secret, struct buf *ret, struct err *e)
 {
@@ -253,7 +260,10 @@ profile_files_done(struct profile_files *f)
 
 /* --- values ---------------------------------------------------------------------------------- */
 
-/* Returns the value of the last setting with these names, which may be ""; NULL: there is none. */
+/*
+ * Returns the value of the last setting that matches all arguments, or NULL if no setting matches.
+ * The value may be "".
+ */
 static const char *
 find(const struct profile_file *f, const char *kind, const char *section, const char *key,
      const char *subkey)

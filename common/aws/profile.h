@@ -37,7 +37,7 @@ struct profile_files {
     struct err damage;
 };
 
-/*! \brief Read an environment variable; NULL when it is not set or empty, as the SDKs have it. */
+/*! \brief Read an environment variable; NULL if it is unset or, as in the SDKs, empty. */
 const char *aws_getenv(const char *name);
 
 /*!
@@ -64,7 +64,8 @@ bool profile_exists(const struct profile_files *f, const char *profile);
  * A value in the credentials file is preferred to a value in the config file. Within a file, a
  * value in [profile NAME] is preferred to a value in [NAME].
  *
- * \return memory of \p f; NULL when the profile does not have the key, or its value is empty
+ * \return a string that belongs to \p f; NULL when the profile does not have the key, or its value
+ *         is empty
  */
 const char *profile_value(const struct profile_files *f, const char *profile, const char *key);
 
@@ -76,7 +77,7 @@ const char *profile_value(const struct profile_files *f, const char *profile, co
  *
  * \param[in] service  name of the service in [services NAME], in upper or lower case: "route_53"
  *
- * \return memory of \p f; NULL when the profile sets no URL for the service
+ * \return a string that belongs to \p f; NULL when the profile sets no URL for the service
  *
  * Source: AWS SDKs and Tools Reference Guide, "Service-specific endpoints".
  */

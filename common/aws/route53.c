@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Read hosted zones and record sets, and change record sets. A change names the old record set, so
- * that it fails if somebody else has changed it.
+ * Read hosted zones and record sets, and change record sets. A change request includes the old
+ * record set, so the request fails if somebody else has changed that record set in the meantime.
  */
 #include "aws/route53.h"
 
@@ -81,7 +81,10 @@ struct listing {
     int (*add_item)(const struct xml_node *item, void *ret);
 };
 
-/* Add a parameter, unless its value is NULL. The signature needs them in the order of names. */
+/*
+ * Add a query parameter, unless its value is NULL or empty. Callers must add the parameters sorted
+ * by name, because the signature requires this order.
+ */
 static void
 add_parameter(struct buf *path, const char *name, const char *value)
 {
@@ -164,7 +167,7 @@ add_zones_query(struct buf *path, const char *name, const struct xml_node *last)
 
     add_parameter(path, "dnsname", name);
     add_parameter(path, "hostedzoneid", read_id(last, "NextHostedZoneId", id) ? id : NULL);
-    add_parameter(path, "maxitems", "100"); /* AWS sends no more */
+    add_parameter(path, "maxitems", "100"); /* the largest page that AWS sends */
 }
 
 int
@@ -224,7 +227,11 @@ copy_element(struct buf *out, const struct xml_node *n, unsigned depth)
     }
     buf_addf(out, "<%s>", xml_name(n));
     for (const char *c = xml_text(n, ""); *c != '\0'; c++) {
-        if (*c == '\r') { /* a parser would read it as '\n': XML 1.0, "End-of-Line Handling" */
+        /*
+         * Escape '\r', because an XML parser would read it as '\n'. Source: XML 1.0, "End-of-Line
+         * Handling".
+         */
+        if (*c == '\r') {
             buf_adds(out, "&#13;");
         } else {
             buf_add_xml(out, (char[]){*c, '\0'});
@@ -374,7 +381,7 @@ read_change_info(const struct aws_call *c, struct route53_change_info *ret, stru
     const struct xml_node *info = xml_find(xml_root(c->answer, NULL), "ChangeInfo");
 
     if (!read_id(info, "Id", ret->id)) {
-        /* Route 53 may have made the change of a write. */
+        /* If the call was a write, Route 53 may have made the change anyway. */
         return err_set(e, c->write ? ERR_UNCERTAIN : ERR_MALFORMED, "%s: answer has no ChangeInfo",
                        c->action);
     }

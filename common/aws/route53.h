@@ -43,7 +43,7 @@ void route53_zones_done(struct route53_zones *z);
  * \brief Find all hosted zones with exactly this name (ListHostedZonesByName)
  *
  * AWS lists zones in the order of their reversed labels ("com.example.db"), beginning with \p name.
- * Pages are read until another name follows.
+ * The function reads pages until the next page would begin with a different name.
  *
  * \param[out] ret  must be empty; free with route53_zones_done(), also after a failure
  *
@@ -72,10 +72,11 @@ struct route53_set {
     char *set_identifier; /* NULL for a simple record, which has no routing policy */
     bool has_values;      /* false: the set is an alias, or belongs to a traffic policy */
     uint64_t ttl_s;
-    struct addr_list values; /* the first values; family 0 for one that is not an IP address */
-    struct buf before;       /* XML elements that come before TTL and ResourceRecords */
-    struct buf data;         /* XML elements TTL and ResourceRecords */
-    struct buf after;        /* XML elements that come after TTL and ResourceRecords */
+    /* The first ADDR_LIST_MAX values; a value that is not an IP address has family 0. */
+    struct addr_list values;
+    struct buf before; /* XML elements that come before TTL and ResourceRecords */
+    struct buf data;   /* XML elements TTL and ResourceRecords */
+    struct buf after;  /* XML elements that come after TTL and ResourceRecords */
 };
 
 struct route53_sets {
@@ -115,7 +116,7 @@ struct route53_change {
 };
 
 /*!
- * \brief A change of the records of type "A" or "AAAA" that only shows the permission for it
+ * \brief Build a change that only tests the permission to change "A" or "AAAA" records
  *
  * Route 53 has no dry run. This change deletes a record that does not exist, and creates the same
  * record again, so Route 53 refuses it with -ERR_CONFLICT. If this record did exist, it would stay
@@ -153,7 +154,7 @@ struct route53_change_info {
 void route53_change_call(struct route53_batch *batch, struct aws_call *ret);
 
 /*!
- * \brief Read the answer to such a call, if it has one
+ * \brief Read the answer to a call from route53_change_call(), if the call has an answer
  *
  * If the answer cannot be understood, the error of the call becomes -ERR_UNCERTAIN.
  *

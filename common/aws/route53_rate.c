@@ -64,7 +64,8 @@ read_used(int fd, uint64_t now_ms)
 
 /*
  * Reserve the next time slot, and return how many ms to wait for it. A slot that begins after the
- * deadline is not reserved. A call may go out one slot early, so two calls in a row do not wait.
+ * deadline is not reserved. A call may be sent one slot early, so that two consecutive calls can be
+ * sent without waiting.
  */
 static uint64_t
 reserve(const struct cache *cache, struct deadline d)

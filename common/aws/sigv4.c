@@ -105,7 +105,10 @@ digest_request(const struct sigv4_request *r, const char *amz_date, const char *
 
     TRY(sha256_hex(r->body, r->body_len, body_digest));
     ADD(&text, r->method, "\n");
-    /* All services except S3 encode the path again, so '%' becomes "%25", and sign "//" as "/". */
+    /*
+     * For all services except S3, the canonical path is percent-encoded a second time, so '%'
+     * becomes "%25", and "//" is reduced to "/".
+     */
     for (const char *p = r->target; p < query; p++) {
         if (p[0] != '/' || p[1] != '/') {
             buf_add_uri(&text, (const char[]){*p, '\0'}, "/");

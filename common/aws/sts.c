@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* Assume an IAM role, and read the credentials that STS returns. credentials.c caches them. */
+/*
+ * Assume an IAM role, and read the credentials that STS returns. credentials.c caches the
+ * credentials.
+ */
 #include "aws/sts.h"
 
 #include <ctype.h>

@@ -13,8 +13,8 @@
 struct sts_role {
     const char *role_arn;
     /*
-     * Optional. The default is AWS_ROLE_SESSION_NAME, because the role's trust policy may require a
-     * certain name, or else a name that is made from the host name.
+     * Optional. The default is the value of AWS_ROLE_SESSION_NAME, because the role's trust policy
+     * may require a certain name. If that variable is not set, a name is made from the host name.
      */
     const char *session_name;
     const char *external_id; /* optional */
@@ -26,9 +26,10 @@ struct sts_role {
 /*!
  * \brief Get credentials of a role with AssumeRole or AssumeRoleWithWebIdentity
  *
- * \param[in]  s     region and endpoints; its credentials are not used
+ * \param[in]  s     session that provides the region and endpoints; its credentials are not used
  * \param[in]  base  credentials that sign the call; NULL when \p role has a web identity token
- * \param[out] ret   is replaced, and may be \p base itself; untouched on failure
+ * \param[out] ret   receives the role's credentials, and may be the same as \p base; untouched on
+ *                   failure
  *
  * Source: STS API Reference, AssumeRole and AssumeRoleWithWebIdentity.
  */
