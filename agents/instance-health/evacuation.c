@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Ask Pacemaker's scheduler whether the services would still run if they left this node. Give it a
- * copy of the CIB, so nothing in the cluster changes.
+ * Ask Pacemaker's scheduler whether the services would still run if they left this node. The
+ * scheduler works on a copy of the CIB, so nothing in the cluster changes.
  */
 #include "evacuation.h"
 
@@ -17,7 +17,8 @@
 
 /*
  * The names of node attributes as the CIB contains them. All have the same length, so an attribute
- * can be renamed in place. Quotes in values are escaped, so no value contains such a text.
+ * can be renamed in place. A text search for these strings cannot match inside an XML attribute
+ * value, because quotes in values are escaped.
  */
 #define HEALTH    " name=\"" HEALTH_ATTRIBUTE "\""
 #define ANNOUNCED " name=\"" ANNOUNCED_ATTRIBUTE "\""
@@ -67,7 +68,7 @@ find_node(char *cib, const char *text)
     return n;
 }
 
-/* Overwrite each text `from` between `begin` and `end` with the text `to` of the same length. */
+/* Replace each occurrence of `from` between `begin` and `end` with `to`, of the same length. */
 static void
 overwrite(char *begin, const char *end, const char *from, const char *to)
 {
@@ -100,11 +101,13 @@ is_configured(const char *cib, const char *id)
 }
 
 /*
- * Ban from a node the resources that it could not take over, see standby_readiness.h.
+ * Append a -INFINITY location constraint to `bans` for each resource that node `n` is not ready to
+ * take over, according to its attributes ready-RESOURCE (see standby_readiness.h).
  *
- * The scheduler refuses a constraint for a resource that does not exist any more. A reason that
- * begins with the name of a node, as in "n1 cannot be fenced", does not count: services can leave a
- * node that cannot be fenced, and Spot Instances often are such nodes.
+ * Skip a resource that is no longer configured, because the scheduler would refuse the constraint.
+ * Also skip an attribute whose reason begins with the name of a node, as in "n1 cannot be fenced".
+ * Services can move away from a node even if it cannot be fenced, which is often the case for Spot
+ * Instances.
  */
 static void
 add_bans(const struct node_text *n, char *cib, struct buf *bans)
@@ -126,7 +129,10 @@ add_bans(const struct node_text *n, char *cib, struct buf *bans)
     }
 }
 
-/* Write a CIB with further constraints to a file. Returns a negative number if that fails. */
+/*
+ * Write the CIB to a file, with the constraints in `bans` added. Returns a negative number if that
+ * fails.
+ */
 static int
 write_cib(int fd, const char *cib, const struct buf *bans)
 {
@@ -152,7 +158,7 @@ read_output(const char *const argv[], struct deadline d, struct buf *ret, struct
     return rc <= 0 ? rc : err_set(e, ERR_SYSTEM, "%s returned %d", argv[0], rc);
 }
 
-/* Read the CIB until it shows that this node has announced its health. */
+/* Read the CIB repeatedly until ANNOUNCED_ATTRIBUTE of this node has the value `announced`. */
 static int
 read_cib(const char *announced, struct deadline d, struct buf *ret, struct node_text *ret_own,
          struct err *e)
@@ -173,8 +179,8 @@ read_cib(const char *announced, struct deadline d, struct buf *ret, struct node_
 
 /*
  * Append "<ID>" for each running resource below an element, and "<ID promoted>" for each promoted
- * one. All instances of a clone have the same ID. Fence devices do not count, because each node may
- * run only those of the other nodes.
+ * one. All instances of a clone have the same ID. Fence devices are left out: a node may be allowed
+ * to run only the devices that fence other nodes, so some devices may have nowhere else to run.
  */
 static void
 list_running(const struct xml_node *parent, struct buf *ret)
@@ -210,7 +216,7 @@ simulate(const char *cib, const struct buf *bans, struct deadline d, struct buf 
     (void)snprintf(file, sizeof(file), "--xml-file=/proc/self/fd/%d", fd);
     TRY(read_output((const char *[]){"crm_simulate", file, "--simulate", "--output-as=xml", NULL},
                     d, &output, e));
-    text = strstr(buf_str(&output), "<pacemaker-result"); /* after warnings */
+    text = strstr(buf_str(&output), "<pacemaker-result"); /* skip any warnings before the XML */
     if (text == NULL) {
         return err_set(e, ERR_MALFORMED, "crm_simulate prints no result");
     }
@@ -230,15 +236,22 @@ evacuation_simulate(const char *announced, struct deadline d, bool *ret_has_left
     OCF_BUF struct buf cib = BUF_INIT(CIB_MAX);
     OCF_BUF struct buf bans = BUF_INIT(CIB_MAX);
     OCF_BUF struct buf with = BUF_INIT(CIB_MAX);    /* what runs if this node stays healthy */
-    OCF_BUF struct buf without = BUF_INIT(CIB_MAX); /* what runs if it does not */
+    OCF_BUF struct buf without = BUF_INIT(CIB_MAX); /* what runs if this node is unhealthy */
     struct node_text own = {0};
 
     TRY(read_cib(announced, d, &cib, &own, e));
-    /* An unmanaged resource stays where it is, but must not have to stop once it is managed. */
+    /*
+     * Disable is-managed in the copy. The scheduler would leave an unmanaged resource running here,
+     * and so hide that the resource would have to stop once it is managed again.
+     */
     overwrite(cib.data, cib.data + cib.len, " name=\"is-managed\"", " name=\"is-ignored\"");
     *ret_has_left = has_value(&own, HEALTH, announced);
     for (struct node_text n = next_node(cib.data); n.begin != NULL; n = next_node(n.end)) {
-        /* The announced health of other nodes counts only until the services have moved there. */
+        /*
+         * Make the scheduler use the announced health as the node's health. Always do so for this
+         * node. Do so for the other nodes only if the services have not left this node yet;
+         * afterwards, the actual health of the other nodes counts.
+         */
         if (n.begin == own.begin || !*ret_has_left) {
             overwrite(n.begin, n.end, HEALTH, IGNORED);
             overwrite(n.begin, n.end, ANNOUNCED, HEALTH);

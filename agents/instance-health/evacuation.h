@@ -6,14 +6,14 @@
 #include "base/error.h"
 
 /*
- * Whether the services can leave a node that AWS is about to stop. If no other node can run a
- * service, the service stays until AWS stops the instance. Pacemaker's own scheduler answers this,
- * for whatever node-health-strategy and constraints the cluster has.
+ * Finds out whether the services can leave a node that AWS is about to stop. If no other node can
+ * run a service, the service stays until AWS stops the instance. Pacemaker's own scheduler
+ * simulates the move, so the result holds for any node-health-strategy and any constraints.
  *
  * Each node has two attributes. ANNOUNCED_ATTRIBUTE is the health that follows from AWS's events;
- * the node sets it first. HEALTH_ATTRIBUTE is the health that the cluster uses. Before a node
- * leaves its services to the other nodes, it looks at their ANNOUNCED_ATTRIBUTE, so two nodes never
- * leave their services to each other.
+ * the node sets it first. HEALTH_ATTRIBUTE is the health that the cluster uses. Before a node sets
+ * HEALTH_ATTRIBUTE to move its services away, it checks ANNOUNCED_ATTRIBUTE of the other nodes. So
+ * two nodes that both have an event never try to move their services to each other.
  */
 #define HEALTH_ATTRIBUTE    "#health-aws"
 #define ANNOUNCED_ATTRIBUTE "#aws-health"
@@ -22,10 +22,11 @@
 #define EVACUATION_NAME_MAX 64
 
 /*!
- * \brief Ask Pacemaker's scheduler whether all services run without this node
+ * \brief Ask Pacemaker's scheduler whether all services would still run without this node
  *
- * \param[in]  announced     the value of ANNOUNCED_ATTRIBUTE; waits until the cluster has it
- * \param[out] ret_has_left  whether HEALTH_ATTRIBUTE of this node has this value already
+ * \param[in]  announced     the value that this node has set in ANNOUNCED_ATTRIBUTE; the function
+ *                           waits until the CIB shows the value
+ * \param[out] ret_has_left  whether HEALTH_ATTRIBUTE of this node already equals \p announced
  * \param[out] ret_name      a resource that no other node could run
  *
  * \return 1: all services run; 0: \p ret_name would not run; -ERR_x: not known

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
  * Read from the instance metadata which events AWS has announced to this instance, and find the
- * most urgent one. instance-health.c decides what follows from it.
+ * most urgent one. instance-health.c decides how to react to that event.
  */
 #include "events.h"
 
@@ -45,7 +45,7 @@ events_parse_kinds(const char *text, unsigned *ret, struct err *e)
     return 0;
 }
 
-/* Keep an event in `ret` if it is more urgent than the one that is there. */
+/* Store an event in `ret` if it is more urgent than the event that `ret` already holds. */
 static void OCF_PRINTF(3, 4)
     keep_if_urgent(struct event *ret, enum event_urgency urgency, const char *format, ...)
 {
@@ -59,7 +59,7 @@ static void OCF_PRINTF(3, 4)
     }
 }
 
-/* A time that cannot be parsed counts as now, because waiting could be too late. */
+/* If the time cannot be parsed, treat the event as due: a later move could come too late. */
 static enum event_urgency
 urgency_at(const char *time, const char *format, int64_t due_s)
 {
@@ -76,7 +76,7 @@ field(const struct json *j, const char *key, const char *otherwise)
     return text == NULL ? otherwise : text;
 }
 
-/* {"action": "terminate", "time": "2027-01-21T08:22:00Z"} */
+/* Parse a Spot interruption notice: {"action": "terminate", "time": "2027-01-21T08:22:00Z"} */
 static int
 read_spot(const struct buf *value, int64_t due_s, struct event *ret, struct err *e)
 {
@@ -91,6 +91,8 @@ read_spot(const struct buf *value, int64_t due_s, struct event *ret, struct err 
 }
 
 /*
+ * Parse the list of scheduled events:
+ *
  * [{"Code": "system-reboot", "NotBefore": "21 Jan 2027 09:00:43 GMT", "State": "active", ...}, ...]
  *
  * Completed and cancelled events stay in the list for some time.
@@ -113,11 +115,17 @@ read_maintenance(const struct buf *value, int64_t due_s, struct event *ret, stru
     return 0;
 }
 
-/* Read the metadata of a kind. An event is due if its time is not after `due_s`. */
+/*
+ * Parse the metadata value for one kind of event. An event is due if its time is `due_s` or
+ * earlier.
+ */
 static int
 read_event(size_t kind, const struct buf *value, int64_t due_s, struct event *ret, struct err *e)
 {
-    /* The states of Auto Scaling in which an instance stops. In Standby and Detached it runs on. */
+    /*
+     * The Auto Scaling lifecycle states in which an instance stops running. In the states Standby
+     * and Detached, the instance keeps running.
+     */
     static const char *const leaving[] = {"Terminated", "Warmed:Stopped", "Warmed:Hibernated",
                                           "Warmed:Terminated"};
 

@@ -24,7 +24,7 @@ enum event_kind {
 enum event_urgency {
     EVENT_NONE,
     EVENT_LATER,       /* announced, but not due yet */
-    EVENT_RECOMMENDED, /* AWS only recommends to leave this instance */
+    EVENT_RECOMMENDED, /* AWS only recommends leaving this instance */
     EVENT_DUE,         /* services have to leave this node now */
 };
 
@@ -34,9 +34,9 @@ struct event {
 };
 
 /*!
- * \brief Parse a list of kinds, separated by blanks or commas
+ * \brief Parse a list of event kinds such as "spot maintenance", separated by blanks or commas
  *
- * \param[out] ret  a bit for each kind: 1 << EVENT_SPOT
+ * \param[out] ret  a bit mask with one bit for each listed kind, for example 1 << EVENT_SPOT
  *
  * \return 0, or -ERR_PARAM with the unknown word and the allowed words
  */
@@ -45,12 +45,12 @@ int events_parse_kinds(const char *text, unsigned *ret, struct err *e) OCF_MUST_
 /*!
  * \brief Read the announced events
  *
- * \param[in]  kinds    the kinds that count
- * \param[in]  lead_ms  an event is due so long before the time that AWS has announced
+ * \param[in]  kinds    the kinds of events to read, as a bit mask from events_parse_kinds()
+ * \param[in]  lead_ms  an event becomes due this long before the time that AWS has announced
  * \param[out] ret      the most urgent event
  *
- * \return 0; an error of imds_get() if some kinds could not be read. \p ret then has the
- *         most urgent event of the others
+ * \return 0; an error of imds_get() if some kinds of events could not be read. \p ret then holds
+ *         the most urgent of the events that could be read
  */
 int events_read(struct ec2_instance *node, unsigned kinds, uint64_t lead_ms, struct deadline d,
                 struct event *ret, struct err *e) OCF_MUST_CHECK;

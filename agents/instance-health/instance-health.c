@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Tells the cluster how this node stands with AWS:
+ * Reports this node's health and readiness to the cluster. Three modules each answer a question:
  *
- *   events.c             Has AWS announced to stop the instance?
+ *   events.c             Has AWS announced that it will stop the instance?
  *   evacuation.c         If so, would the services still run if they left this node?
  *   standby_readiness.c  Could this node take over the AWS resources of the cluster?
  */
@@ -16,7 +16,7 @@
 #include <stdio.h>
 
 #define DAY_MS 86400000
-/* The metadata service answers within milliseconds. Do not spend a whole monitor on waiting. */
+/* The metadata service answers within milliseconds. Do not wait for the whole monitor timeout. */
 #define METADATA_MS 5000
 #define SIMULATE_MS 10000
 #define DEPTH_READY 10
@@ -28,8 +28,8 @@
 #define EVENT_KEY  "event-since"
 #define RETURN_KEY "services-returned"
 /*
- * If no other node could run the services that have left this one, they come back. Each attempt
- * interrupts them, so the next one is made only after this time.
+ * Services that have left this node come back if it turns out that no other node can run them. Each
+ * move interrupts the services, so wait for this time before moving them away again.
  */
 #define RETURN_MS 600000
 
@@ -78,7 +78,7 @@ check(struct ocf_ctx *ctx, struct err *e)
 
 /*
  * Find out whether the services can leave this node. If not, the reason is added to `text`. Returns
- * 1, 0, or -ERR_x if that is not known.
+ * 1 if they can leave, 0 if they must stay, or -ERR_x if the answer is not known.
  */
 static int
 can_leave(const struct ocf_ctx *ctx, const char *announced, struct buf *text, struct err *e)
@@ -102,7 +102,10 @@ can_leave(const struct ocf_ctx *ctx, const char *announced, struct buf *text, st
     return rc;
 }
 
-/* Set the attributes for an event. If the scheduler does not answer, the health stays as it is. */
+/*
+ * Set the node attributes for an announced event. If can_leave() cannot find out whether the
+ * services can leave, HEALTH_ATTRIBUTE keeps its value.
+ */
 static void
 announce(const struct ocf_ctx *ctx, const struct event *event)
 {
@@ -119,7 +122,7 @@ announce(const struct ocf_ctx *ctx, const struct event *event)
         rc = can_leave(ctx, health, &text, &e);
         health = rc == 0 ? HEALTHY : health;
     }
-    if (event->urgency == EVENT_DUE) { /* other events may be announced for days */
+    if (event->urgency == EVENT_DUE) { /* other events would fill the log for days */
         log_notice("AWS has announced: %s", buf_str(&text));
     }
     node_attribute_try(EVENT_ATTRIBUTE, buf_str(&text));
@@ -130,7 +133,10 @@ announce(const struct ocf_ctx *ctx, const struct event *event)
     node_attribute_try(HEALTH_ATTRIBUTE, health);
 }
 
-/* Say that no event is announced. Attributes are only deleted if an event may have set them. */
+/*
+ * Set the health to green, because no event is announced, and delete the attributes that describe
+ * an event. A monitor deletes them only if announce() has recorded an event.
+ */
 static void
 withdraw(const struct ocf_ctx *ctx)
 {
@@ -158,8 +164,9 @@ read_events(struct ocf_ctx *ctx, struct deadline d, struct event *ret, struct er
 }
 
 /*
- * Read the announced events, and set the attributes of this node. If the metadata service does not
- * answer, the attributes are not changed, except for an event that is due.
+ * Read the announced events, and set the attributes of this node. If some events cannot be read
+ * from the metadata service, leave the attributes unchanged, unless an event that could be read is
+ * due.
  */
 static int
 update_health(struct ocf_ctx *ctx, struct err *e)
@@ -208,9 +215,9 @@ acquire(struct ocf_ctx *ctx, bool rewrite, struct err *e)
 }
 
 /*
- * The health attribute stays. Without allow-unhealthy-nodes=true, the cluster stops this resource
- * on a node whose health is red. If the stop reset the health, the resource would start again, and
- * all services would move back and forth.
+ * A stop leaves the health attribute unchanged. Without allow-unhealthy-nodes=true, the cluster
+ * stops this resource on a node whose health is red. If the stop reset the health, the resource
+ * would start again, and all services would move back and forth.
  */
 static int
 release_local(struct ocf_ctx *ctx, struct err *e)

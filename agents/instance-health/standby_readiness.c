@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
  * Find out whether this node, as a standby, could take over the AWS resources of the cluster. Run
- * their own checks here, and show the results in the node attributes ready-RESOURCE.
+ * the validate-all action of each resource on this node, and show the results in the node
+ * attributes ready-RESOURCE.
  */
 #include "standby_readiness.h"
 
@@ -17,30 +18,34 @@
 #define OUTPUT_MAX 65536
 /*
  * Time limit for the checks of all resources together. It is short, because no monitor looks for
- * events meanwhile, and AWS announces a Spot interruption only two minutes before.
+ * events while the checks run, and AWS announces a Spot interruption only two minutes in advance.
  */
 #define CHECK_MS 30000
 /* Time limit for deleting the attributes. A stop of this resource must never time out. */
 #define FORGET_MS 5000
-/* Limit for one resource. A node that cannot ask AWS in this time is not ready. */
+/* Time limit for one resource. A node that gets no answer from AWS in this time is not ready. */
 #define RESOURCE_TIMEOUT "--timeout=10s"
 /*
- * The resources to check: all resources of this provider except those that no node takes over. A
- * resource that is made from a template has its provider in the template.
+ * The resources to check: all resources of the provider "aws", except instance-health and
+ * ipsec-tunnel, which run as clones and never fail over. For a resource that uses a template, the
+ * provider is found in the template.
  */
 #define OWN_TYPES "@type!='instance-health' and @type!='ipsec-tunnel'"
 #define RESOURCES                                                                                  \
     "//primitive[@provider='aws' and " OWN_TYPES "] | "                                            \
     "//primitive[@template=//template[@provider='aws' and " OWN_TYPES "]/@id]"
-/* The attributes that readiness_check() has set on any node. */
+/* XPath for the attributes ready-RESOURCE that readiness_check() has set on any node. */
 #define ATTRIBUTES                                                                                 \
     "//transient_attributes//nvpair[starts-with(@name,'ready-') and "                              \
     "(@value='1' or starts-with(@value,'0: '))]"
 #define NOTHING_FOUND 105 /* exit code of cibadmin */
-/* crm_resource returns the agent's exit code, or an exit code of its own from this number on. */
+/* Exit codes from this number up come from crm_resource itself; lower ones come from the agent. */
 #define OWN_EXIT_CODES 64
 
-/* Query the CIB. Returns false if it cannot be read; if nothing is found, the result is empty. */
+/*
+ * Query the CIB. Returns false if the CIB cannot be read. If nothing matches, returns true and
+ * leaves `ret` empty.
+ */
 static bool
 query_cib(const char *xpath, const char *option, struct deadline d, struct buf *ret)
 {
@@ -135,7 +140,10 @@ check_resource(const char *resource, struct deadline d, struct err *why)
     return err_set(why, ERR_CONFLICT, "%s: %s", resource, reason);
 }
 
-/* Delete the attributes of the resources that are not among `paths`. */
+/*
+ * Delete the attribute ready-RESOURCE of each resource that is not listed in `paths`, the output of
+ * `cibadmin --node-path`.
+ */
 static void
 forget_others(const char *paths, struct deadline d)
 {

@@ -5,10 +5,10 @@
 #include "ocf/agent.h"
 
 /*
- * Whether this node could take over the cluster's AWS resources. For each of them, this node runs
- * validate-all with OCF_CHECK_LEVEL=10, which asks AWS for permissions, routes and the like, but
- * changes nothing. This also keeps the cached credentials of this node fresh, so that a start or a
- * fencing in a disaster needs no answer of the metadata service.
+ * Finds out whether this node could take over the cluster's AWS resources. For each resource, this
+ * node runs validate-all with OCF_CHECK_LEVEL=10, which checks permissions, routes and the like at
+ * AWS, but changes nothing. The checks also refresh the cached credentials of this node, so that
+ * during an outage a start or a fencing action does not depend on the metadata service.
  */
 
 /*!

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Keeps an IPsec tunnel up on a gateway, and tells the cluster whether it works. Routes that are
- * resources of the cluster can then follow the gateway whose tunnel works.
+ * Keeps an IPsec tunnel up on a gateway, and tells the cluster whether it works. The cluster can
+ * then move the routes that it manages to a gateway whose tunnel works.
  */
 #include "base/log.h"
 #include "base/program.h"
@@ -12,8 +12,8 @@
 #include <stdio.h>
 
 #define DAY_MS  86400000
-#define LOOK_MS 5000  /* limit for a question to the daemon, and for a ping */
-#define UP_MS   10000 /* limit for the initiation of the connection */
+#define LOOK_MS 5000  /* time limit for a query to the IPsec daemon, and for a ping */
+#define UP_MS   10000 /* time limit for initiating or terminating the connection */
 
 /* Names of entries in the node's state directory. Never change them, see base/state.h. */
 #define DOWN_SINCE  "tunnel-down"
@@ -115,8 +115,8 @@ find_connection(const struct ocf_ctx *ctx, struct connection *ret, struct err *e
 }
 
 /*
- * Find the connection, and check that it has the configured child. Monitors do not insist on the
- * child: they supervise the first child instead.
+ * Find the connection, and check that it has the configured child. Only start and validate-all make
+ * this check. If the child is missing, a monitor supervises the connection's first child instead.
  */
 static int
 find_child(const struct ocf_ctx *ctx, struct connection *ret, struct err *e)
@@ -184,8 +184,8 @@ check_tunnel(const struct ocf_ctx *ctx, const struct connection *c, struct err *
 }
 
 /*
- * Initiate the connection again, and return whether the tunnel works now. An IPsec SA that exists
- * but does not carry the ping is deleted first.
+ * Initiate the connection again, and return whether the tunnel works now. If the IPsec SAs exist,
+ * it was the ping that failed, so first delete the SAs that should have carried the ping.
  */
 static bool
 repair(const struct ocf_ctx *ctx, const struct connection *c)
@@ -208,12 +208,14 @@ repair(const struct ocf_ctx *ctx, const struct connection *c)
  * Keep the tunnel up, and set the node attribute:
  *
  *   1          the tunnel works
- *   repairing  it has not worked for less than `repair_time_ms`, or works again since this monitor
- *   0          it has not worked for longer
+ *   repairing  the tunnel has been down for less than `repair_time_ms`; or it was down for
+ *              longer, and this monitor is the first to find it working again
+ *   0          the tunnel has been down for `repair_time_ms` or longer
  *
- * Both gateways may lose their tunnels and get them back, but they do not notice it at the same
- * time. A gateway that is repairing its tunnel neither loses the routes nor attracts them, so the
- * routes stay.
+ * The tunnels of two gateways in the cluster may fail and recover together, but the monitors on the
+ * two gateways notice each change at different times. The value "repairing" keeps the routes from
+ * moving in between: a gateway with this value keeps the routes if it has them, but does not
+ * attract them.
  */
 static enum ocf_state
 supervise(const struct ocf_ctx *ctx, uint64_t repair_time_ms, struct err *why)
@@ -294,7 +296,7 @@ release_local(struct ocf_ctx *ctx, struct err *e)
     ocf_entry_drop(ctx, DOWN_SINCE);
     ocf_entry_drop(ctx, PING_WORKED);
     active_marker_remove(ctx);
-    if (p->connection == NULL) { /* a stop also runs with wrong parameters */
+    if (p->connection == NULL) { /* a stop runs even if the parameters are invalid */
         return 0;
     }
     set_attribute(p, NULL);

@@ -13,7 +13,10 @@
 #define OUTPUT_MAX 262144
 #define PART_MAX   160
 
-/* Find the line that says what failed: the first one with such a word, else the last line. */
+/*
+ * Find the line of the output that says what failed: the first line that contains "failed: ",
+ * otherwise the first line that contains "Error", otherwise the last line.
+ */
 static const char *
 find_reason(const char *output)
 {
@@ -48,7 +51,7 @@ run_command(const char *const argv[], struct deadline d, struct buf *output, str
  *
  *   list-conn event {NAME {version=IKEv2 children {one {mode=TUNNEL} two {mode=TUNNEL}}}}
  *
- * The first child takes the place of one that is missing.
+ * If the connection has no child named c->child, set c->child to the connection's first child.
  */
 static bool
 strongswan_knows(const char *connections, struct connection *c)
@@ -64,14 +67,14 @@ strongswan_knows(const char *connections, struct connection *c)
     }
     line = must_have(strndup(found, strcspn(found, "\n")));
     found = strstr(line, "children {");
-    (void)snprintf(text, sizeof(text), " %s {mode=", c->child); /* any child but the first one */
+    (void)snprintf(text, sizeof(text), " %s {mode=", c->child); /* does not match the first child */
     if (found != NULL && strstr(found, text) == NULL) {
         (void)!sscanf(found, "children {%128[^ }]", c->child);
     }
     return true;
 }
 
-/* The numbers of a connection's IPsec SAs that carry packets. */
+/* How many IPsec SAs of a connection can carry packets (state INSTALLED or REKEYING). */
 struct sa_counts {
     unsigned own; /* of the supervised child */
     unsigned others;
@@ -136,8 +139,9 @@ strongswan_up(const struct connection *c, struct deadline d, struct err *e)
 }
 
 /*
- * Delete the IKE SA, too, unless other children use it: an old IKE SA would prevent a new one.
- * Delete it by force, because the other gateway may not answer.
+ * Delete the IPsec SA of the child. Unless other children use the IKE SA, delete the IKE SA too,
+ * because a stale IKE SA would prevent a new one from being established. Delete the IKE SA by
+ * force, because the other gateway may not answer.
  */
 static int
 strongswan_down(const struct connection *c, const struct addr *target, struct deadline d,
@@ -160,7 +164,10 @@ const struct ipsec_daemon ipsec_strongswan = {
 
 /* --- Libreswan -------------------------------------------------------------------------------- */
 
-/* Run `ipsec whack` with a command, for one part of a connection or, with NULL, for all. */
+/*
+ * Run an `ipsec whack` command for one part of a connection (see next_part()). If `part` is NULL,
+ * the command applies to all connections.
+ */
 static int
 whack(const char *command, const char *part, struct deadline d, struct buf *ret, struct err *e)
 {
@@ -171,7 +178,10 @@ whack(const char *command, const char *part, struct deadline d, struct buf *ret,
     return run_command(argv, d, ret, e);
 }
 
-/* Whether the subnet after "===" contains the address; true if it cannot be read. */
+/*
+ * Return whether the remote subnet contains `target`. `side` is the remote half of a status line
+ * (see next_part()), where the subnet follows "===". Returns true if the subnet cannot be parsed.
+ */
 static bool
 leads_to(const char *side, const struct addr *target)
 {
@@ -184,13 +194,14 @@ leads_to(const char *side, const struct addr *target)
 }
 
 /*
- * Take the name of the connection's next part from the lines of `whack --status`. Each combination
- * of subnets is a part, which begins with a line like
+ * Take the name of the connection's next part from the lines of `whack --status`. Libreswan splits
+ * a connection into parts, one for each pair of a local and a remote subnet. The status of a part
+ * begins with a line like
  *
  *   000 "NAME/1x1": 10.0.0.0/16===203.0.113.1...203.0.113.2===10.2.0.0/16; unrouted
  *
- * A connection with one subnet on each side has one part, NAME. With `target`, only parts that lead
- * to this address are read. Returns whether there is one.
+ * A connection with one subnet on each side has one part, NAME. If `target` is not NULL, skip the
+ * parts whose remote subnet does not contain `target`. Returns false if no part is left.
  */
 static bool
 next_part(char **lines, const char *name, const struct addr *target, char ret[PART_MAX])
@@ -240,8 +251,8 @@ libreswan_check(const struct connection *c, struct deadline d, struct err *e)
 }
 
 /*
- * Initiate or terminate a part. The exit code of whack is the number of its last message, which may
- * not be 0 after a success, so the SA decides.
+ * Initiate or terminate a part. The exit code of whack is the number of its last message, and can
+ * be nonzero even after a success. So judge the result by whether the IPsec SA exists afterwards.
  */
 static int
 change_part(const char *part, bool up, struct deadline d, struct err *e)

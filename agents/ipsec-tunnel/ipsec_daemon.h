@@ -9,9 +9,9 @@
 #define CONNECTION_NAME_MAX 129
 
 /*
- * The part of a connection that a resource supervises. With strongSwan, this is one child. With
- * Libreswan, it is all combinations of the subnets of the connection; the daemon has a connection
- * NAME/1x1 for each.
+ * The IPsec connection that a resource supervises. With strongSwan, the resource supervises one
+ * child (CHILD_SA) of the connection. With Libreswan, it supervises every pair of a local and a
+ * remote subnet; Libreswan names these parts of the connection NAME/1x1, NAME/1x2 and so on.
  */
 struct connection {
     const struct ipsec_daemon *daemon; /* set by ipsec_find_connection() */
@@ -20,22 +20,22 @@ struct connection {
 };
 
 /*
- * The commands that control an IPsec daemon. They touch neither other connections and children nor
- * the configuration of the daemon.
+ * The commands that control an IPsec daemon. They do not affect other connections, other children,
+ * or the configuration of the daemon.
  */
 struct ipsec_daemon {
     /*!
-     * Check that the connection has all its IPsec SAs. Returns 0, or an error that names a missing
-     * one.
+     * Check that the connection has all its IPsec SAs. Returns 0, or an error that names the child
+     * or part whose SA is missing.
      */
     int (*check)(const struct connection *c, struct deadline d, struct err *e);
 
-    /*! Initiate each part that has no IPsec SA, and wait for it. Returns 0 or an error. */
+    /*! Initiate the missing IPsec SAs, and wait for the result. Returns 0 or an error. */
     int (*up)(const struct connection *c, struct deadline d, struct err *e);
 
     /*!
-     * Delete the IPsec SAs; with \p target, only those that lead to this address. Returns 0 or an
-     * error.
+     * Delete the IPsec SAs. If \p target is not NULL, Libreswan deletes only the SAs that carry
+     * traffic to that address. Returns 0 or an error.
      */
     int (*down)(const struct connection *c, const struct addr *target, struct deadline d,
                 struct err *e);
@@ -47,8 +47,8 @@ extern const struct ipsec_daemon ipsec_libreswan;
 /*!
  * \brief Find the daemon that runs on this node, and the connection in it
  *
- * \param[in,out] c  the function sets the daemon. If the connection does not have the child, its
- *                   first child replaces it
+ * \param[in,out] c  the function sets c->daemon. If a strongSwan connection has no child named
+ *                   c->child, the function sets c->child to the connection's first child
  *
  * \return 0; -ERR_PARAM_LOCAL if the daemon does not know the connection; -ERR_CONFLICT if no
  *         daemon answers; -ERR_CANCELLED

@@ -13,7 +13,7 @@
 #include <sys/stat.h>
 #include <sys/un.h>
 
-/* Make the address of a socket, and return its length. */
+/* Build the unix socket address for `name`, and return the length of the address. */
 static socklen_t
 address_of(const char *name, struct sockaddr_un *ret)
 {

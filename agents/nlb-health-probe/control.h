@@ -11,8 +11,9 @@
  * The control protocol between the agent and its listener. Each connection to the listener's unix
  * socket (SOCK_SEQPACKET) carries one request and one answer.
  *
- * The name of the socket is in the abstract namespace, where every user of the host can connect to
- * it, and can take a name that is free. So each side checks the user of the other side.
+ * The name of the socket is in the abstract namespace, which has no permissions: any user of the
+ * host can connect to the socket, or bind the name while it is unused. So the agent and the
+ * listener each check the uid of their peer.
  *
  * The IPC of libqb is not used. Its server allocates files and buffers before it checks the client,
  * and the client sets the size of the buffers.
@@ -21,8 +22,8 @@
  */
 
 /*
- * The listener may have been started by another version of the agent. So the request must never
- * change, and the answer has a version number.
+ * The listener may have been started by another version of the agent. So the format of the request
+ * must never change, and the answer has a version number.
  */
 #define CONTROL_MAGIC 0x70726231U /* first field of each request */
 
@@ -31,7 +32,10 @@
 
 #define CONTROL_NAME_MAX 108 /* size of sun_path in struct sockaddr_un */
 
-/* Mode of the socket. It grants nothing, but it tells a control socket from all other sockets. */
+/*
+ * File mode of the control socket. The mode does not control access. The agent uses it to recognize
+ * a control socket when it searches /proc for the listener.
+ */
 #define CONTROL_MODE 0600
 
 enum control_command { CONTROL_STATUS = 1, CONTROL_DRAIN };
@@ -51,16 +55,16 @@ struct control_status {
     uint64_t accepted; /* number of all connections */
     uint64_t own;      /* number of connections from this host */
     uint64_t checks;   /* number of successful health checks */
-    uint64_t refused;  /* number of requests answered with another status than 200 */
+    uint64_t refused;  /* number of requests answered with a status other than 200 */
     uint64_t dropped;  /* number of connections closed without an answer */
     uint64_t open;     /* number of connections that are open now */
     /* Time since the last health check, or since the listener's start if there was none. */
     uint64_t since_last_check_ms;
-    uint64_t draining_ms; /* time since the request to refuse health checks; 0: none */
+    uint64_t draining_ms; /* time since draining began; 0: not draining */
 };
 
 /*!
- * \brief Open a control socket and take its name. The listener calls listen()
+ * \brief Open a control socket and bind it to \p name. The listener process calls listen() later
  *
  * \param[in] name  a path, or '@' and a name in the abstract namespace
  *
@@ -69,7 +73,7 @@ struct control_status {
 int control_bind(const char *name, int *ret_fd, struct err *e) OCF_MUST_CHECK;
 
 /*!
- * \brief Connect to a control socket of this user, without waiting
+ * \brief Connect to a control socket that belongs to the calling user, without blocking
  *
  * \return the descriptor; -1 if nobody listens, another user listens, or the queue is full
  */
@@ -78,7 +82,7 @@ int control_connect(const char *name);
 /*!
  * \brief Send a command to the listener, which answers with its counters
  *
- * \param[in]  fd   a result of control_connect(), which can be used only once
+ * \param[in]  fd   a connection from control_connect(); each connection carries only one command
  * \param[out] ret  all 0 if the answer has another version; the command was executed anyway
  *
  * \return 0; -ERR_CONNECT; -ERR_TIMEOUT; -ERR_CANCELLED; -ERR_SYSTEM
@@ -86,7 +90,7 @@ int control_connect(const char *name);
 int control_ask(int fd, enum control_command command, struct deadline d, struct control_status *ret,
                 struct err *e) OCF_MUST_CHECK;
 
-/*! \brief The process at the other end of a connection; its uid is -1 if it is not known. */
+/*! \brief Return the credentials of a connection's peer. The uid is -1 if they are unknown. */
 struct ucred control_peer(int fd);
 
 /*! \brief In the listener: read the command of a request. Returns 0 if the request is invalid. */

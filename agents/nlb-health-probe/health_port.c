@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
  * Start, check and stop the listener for the agent. The listener itself is in listener.c, and
- * listener_process.c lets it survive the agent.
+ * listener_process.c keeps the listener running after the agent has exited.
  */
 #include "health_port.h"
 
@@ -155,7 +155,10 @@ check_ports(const struct health_port_params *p, struct deadline d, struct err *e
     return 0;
 }
 
-/* A listener whose control socket cannot be reached still works if its ports answer. */
+/*
+ * Check that the listener answers and is not draining. If the control socket cannot be reached, the
+ * listener still counts as working as long as its ports answer.
+ */
 static int
 check_listener(const struct health_port_params *p, const struct listener_process *listener,
                struct deadline d, struct control_status *ret, struct err *e)
@@ -237,8 +240,9 @@ drain(const struct ocf_ctx *ctx, uint64_t drain_ms, const struct listener_proces
 }
 
 /*
- * End all listeners of this resource, and drain the first one. Several may run, because the first
- * release started another listener if the files of the running one had been removed.
+ * End all listeners of this resource, and drain the first one. Several listeners may be running:
+ * the first release of this agent started a second listener if the state files of the running
+ * listener had been removed.
  */
 static int
 end_listeners(const struct ocf_ctx *ctx, uint64_t drain_ms, struct err *e)
@@ -314,7 +318,7 @@ health_port_start(struct ocf_ctx *ctx, const struct health_port_params *p, struc
 {
     OCF_LISTENER_PROCESS struct listener_process listener = LISTENER_PROCESS_INIT;
 
-    /* An old listener may run without answering. */
+    /* End any old listener first: it may still be running although it no longer answers. */
     TRY(end_listeners(ctx, 0, e));
     TRY(spawn_on_ports(ctx, p, &listener, e));
     if (to_system_error(check_ports(p, deadline_cap(ctx->deadline, START_MS), e), e) < 0) {

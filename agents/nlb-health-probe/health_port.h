@@ -55,7 +55,7 @@ enum ocf_state health_port_state(struct ocf_ctx *ctx, const struct health_port_p
 /*!
  * \brief Start the listener, and check that it answers
  *
- * An old listener is ended first, because it may run without answering.
+ * An old listener is ended first, because it may still be running although it no longer answers.
  *
  * \return 0; -ERR_PARAM_LOCAL if an address in the parameter `bind` is not on this node;
  *         -ERR_SYSTEM, for example if another process uses the port, or the new listener does not

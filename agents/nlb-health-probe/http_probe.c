@@ -19,7 +19,7 @@ static const struct answer {
     const char *reason;
 } answers[] = {{503, "Service Unavailable"}, {200, "OK"}, {400, "Bad Request"}, {404, "Not Found"}};
 
-/* Whether a text begins with a prefix, or may do so when more bytes have arrived. */
+/* Return whether `text` begins with `prefix`, or still could once more bytes have arrived. */
 static bool
 may_begin_with(const char *text, size_t len, const char *prefix, size_t prefix_len)
 {

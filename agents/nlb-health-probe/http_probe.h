@@ -27,8 +27,8 @@
  * \param[out] ret_head_only  true if the method is HEAD, so that the answer must have no body; not
  *                            valid if the function returns 0
  *
- * \return 0 if the request is not complete yet; 200; 404 for another path; 400 for all that is no
- *         GET or HEAD of HTTP/1, or is too long
+ * \return 0 if the request is not complete yet; 200; 404 for another path; 400 if the request is
+ *         too long, or is not an HTTP/1.0 or HTTP/1.1 GET or HEAD request
  *
  * Source: RFC 9112, sections 2.2, 3 and 3.2; the proxy protocol, section 2.2.
  */

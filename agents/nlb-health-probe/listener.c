@@ -7,8 +7,9 @@
  * privileges, has no secrets, and writes no files.
  *
  * Untrusted clients can connect, so there are limits for the number of connections, the size of a
- * request and the time for a request. A connection is closed when CONNECTIONS_MAX newer ones have
- * arrived. So a new health check is always accepted, and is answered before it is that old.
+ * request and the time for a request. A connection is closed when CONNECTIONS_MAX newer connections
+ * have arrived. So slow clients cannot lock out the load balancer: a new health check is always
+ * accepted, and is answered before that many further connections arrive.
  */
 #include "listener.h"
 
@@ -26,14 +27,14 @@
 
 #define CONNECTIONS_MAX 512 /* maximum number of open connections */
 #define ACCEPT_BATCH    64  /* number of connections to accept before open connections are served */
-#define PAUSE_MS        100 /* time without accept4() when the host has no free descriptors */
+#define PAUSE_MS        100 /* pause after accept4() ran out of descriptors or memory */
 #define CLIENTS_MAX     8   /* maximum number of open connections to the control socket */
 #define NS_PER_MS       1000000ULL
 #define NOBODY          65534 /* the kernel's overflow uid and gid, which own nothing */
 
 /* Time in which a client must send its whole request. */
 #ifdef FUZZING_BUILD_MODE_UNSAFE_FOR_PRODUCTION
-#define REQUEST_TIMEOUT_MS 3600000 /* for fuzzing: a pause of the machine must cause no timeout */
+#define REQUEST_TIMEOUT_MS 3600000 /* a stalled fuzzing machine must not cause a timeout */
 #else
 #define REQUEST_TIMEOUT_MS 5000
 #endif
@@ -51,11 +52,11 @@ struct connection {
 static struct {
     qb_loop_t *loop;
     const char *path; /* path of HTTP health checks; NULL: TCP health checks */
-    uid_t agent_uid;  /* the listener answers control requests only of this user */
+    uid_t agent_uid;  /* only this user may send control requests */
     unsigned n_clients;
     int n_ports;
     struct connection ring[CONNECTIONS_MAX];
-    size_t next; /* place in the ring for the next connection; the older ones follow it */
+    size_t next; /* ring slot for the next connection; the oldest connections follow this slot */
     uint64_t last_check_ms;
     uint64_t draining_since_ms;
     struct control_status counts;
@@ -165,7 +166,10 @@ open_connection(int fd, bool own)
         drop_connection(c);
         return;
     }
-    /* Most requests arrive together with the connection. They do not wait for slow clients. */
+    /*
+     * Most requests arrive together with the connection. Read at once, so that such a request does
+     * not have to wait behind slow clients.
+     */
     (void)on_readable(fd, POLLIN, c);
 }
 
@@ -189,8 +193,9 @@ expire_connections(void *data)
 /* --- ports ------------------------------------------------------------------------------------ */
 
 /*
- * Accept a connection. Returns -1 if that fails; the loop then reports the socket again. If
- * descriptors or memory are short, the oldest connection makes room for the next attempt.
+ * Accept a connection. Returns -1 if that fails; the loop then reports the socket again. If the
+ * process is out of descriptors or memory, close the oldest connection so that the next attempt can
+ * succeed.
  */
 static int
 accept_connection(int fd, struct sockaddr_in6 *ret_peer)
@@ -210,7 +215,7 @@ accept_connection(int fd, struct sockaddr_in6 *ret_peer)
     return new_fd;
 }
 
-/* Whether a connection comes from this host: then both ends have the same address. */
+/* Return whether a connection comes from this host, that is, both ends have the same address. */
 static bool
 is_own(int fd, const struct sockaddr_in6 *peer)
 {
@@ -220,7 +225,7 @@ is_own(int fd, const struct sockaddr_in6 *peer)
     if (getsockname(fd, (struct sockaddr *)&local, &len) < 0) {
         return false;
     }
-    local.sin6_port = peer->sin6_port; /* IPv4 has the port at the same place */
+    local.sin6_port = peer->sin6_port; /* sockaddr_in has the port at the same offset */
     return memcmp(&local, peer, len) == 0;
 }
 

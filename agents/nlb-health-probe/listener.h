@@ -6,12 +6,15 @@
 
 #define LISTENER_NAME "probe-listener" /* argv[0] of the listener */
 
-/* The descriptors that the listener inherits. Those below the control socket are /dev/null. */
+/* The descriptors that the listener inherits. Descriptors 0 to 3 are /dev/null. */
 #define LISTENER_FD_CONTROL 4
-#define LISTENER_FD_PORTS   5 /* the sockets of the ports have this and the following numbers */
+#define LISTENER_FD_PORTS   5 /* socket of the first port; the other ports follow consecutively */
 #define LISTENER_PORTS_MAX  39
 
-/*! \brief The user of a listener that this process starts: nobody, if this process is root. */
+/*!
+ * \brief Return the uid that the listener runs as: "nobody" if the caller is root, otherwise the
+ *        caller's own uid.
+ */
 uid_t listener_user(void);
 
 /*! \brief Whether listener_spawn() has started this process as the listener. */

@@ -3,13 +3,14 @@
  * Start the listener so that it survives the agent, find it again in later actions, and end it.
  *
  * 1. A start forks, and executes the agent's program again in a new session.
- * 2. The child process itself calls listen() on the control socket. The name of this socket follows
- *    from the resource, and is in the abstract namespace. The kernel refuses a second socket of the
- *    name, and nobody can remove the name while the listener runs.
+ * 2. The child process itself calls listen() on the control socket. The name of this socket is
+ *    derived from the resource name, and is in the abstract namespace. The kernel refuses to bind a
+ *    second socket to the same name, and nobody can remove the name while the listener runs.
  * 3. A later action connects to the name, and the kernel tells it the pid of the listener.
- * 4. If that fails, the action searches /proc before it believes that no listener runs. Other users
- *    can fill the queue of the socket. And the listeners of early releases do not have the name:
- *    their socket is a file in the state directory, which may have been removed.
+ * 4. If the connection fails, the action searches /proc before it concludes that no listener runs.
+ *    The connection can fail although a listener runs, for two reasons. Other users can fill the
+ *    backlog of the socket. And a listener that an early release started has no abstract socket:
+ *    its socket is a file in the state directory, which may have been removed.
  *
  * An upgrade leaves the listener running. So never change the name of the socket, the first two
  * arguments of the process, its user, or the descriptor and the mode of its control socket.
@@ -38,7 +39,7 @@
 
 struct socket_names {
     char abstract[CONTROL_NAME_MAX];
-    char file[CONTROL_NAME_MAX]; /* of early releases */
+    char file[CONTROL_NAME_MAX]; /* socket file that early releases use */
 };
 
 static int
@@ -57,7 +58,10 @@ name_sockets(const char *instance, int state_dir_fd, struct socket_names *ret, s
     return 0;
 }
 
-/* Returns false, with errno, if this fails. glibc has pidfd_open() only since version 2.36. */
+/*
+ * Open a pidfd for a process. On failure, return false and set errno. syscall() is used because
+ * glibc has pidfd_open() only since version 2.36.
+ */
 static bool
 open_process(pid_t pid, struct listener_process *ret)
 {
@@ -77,8 +81,8 @@ listener_process_done(struct listener_process *p)
 /* --- start ------------------------------------------------------------------------------------ */
 
 /*
- * Listen on the control socket, which makes this process known to later actions. If the agent is
- * killed earlier, this process ends with it, because no stop would find it.
+ * Listen on the control socket, so that later actions can find this process. If the agent is killed
+ * before listen() is done, this process must end too, because no stop action could find it.
  */
 static bool
 listen_or_end(int control_fd, pid_t agent)
@@ -163,15 +167,19 @@ find_by_socket(const char *name, struct listener_process *ret)
     struct pollfd closed = {.fd = control_connect(name), .events = POLLIN};
 
     ret->control_fd = closed.fd;
-    /* If the connection is still open, the pidfd does not refer to a later process of this pid. */
+    /*
+     * Check that the connection is still open after the pidfd was opened. That proves that the
+     * listener still runs, so its pid cannot have been reused by another process.
+     */
     return closed.fd >= 0 && open_process(control_peer(closed.fd).pid, ret) &&
            poll(&closed, 1, 0) == 0;
 }
 
 /*
- * Check that the process of a directory /proc/PID has a control socket from this user. No other
- * user can make one. Without CAP_SYS_PTRACE, as in a container, the process is trusted.
- * Returns 1, 0, or -1 with errno.
+ * Check that a process has a control socket that the agent's user owns. No other user can create
+ * such a socket. `dir_fd` is the directory /proc/PID of the process. Without CAP_SYS_PTRACE, as in
+ * a container, the agent cannot inspect the descriptor, and assumes that it is a control socket.
+ * Returns 1 for yes, 0 for no, or -1 with errno set.
  */
 static int
 has_control_socket(int dir_fd)
@@ -187,7 +195,10 @@ has_control_socket(int dir_fd)
            (st.st_mode & ACCESSPERMS) == CONTROL_MODE;
 }
 
-/* Open an entry of /proc if it is a listener of the resource. Returns 1, 0, or -1 with errno. */
+/*
+ * If the entry `name` of /proc is a listener of the resource, open a pidfd for it and return 1.
+ * Otherwise return 0, or -1 with errno set.
+ */
 static int
 open_if_listener(int proc_fd, const char *name, const char *instance, struct listener_process *ret)
 {
@@ -198,7 +209,10 @@ open_if_listener(int proc_fd, const char *name, const char *instance, struct lis
     struct stat own_net;
     struct stat st;
 
-    /* Other entries must not make a stop fail. In a container, they may be broken FUSE mounts. */
+    /*
+     * Skip entries that are not pids. In a container, they may be broken FUSE mounts, and an error
+     * from opening them would make a stop fail.
+     */
     if (!parse_number(name, &pid)) {
         return 0;
     }
@@ -218,9 +232,10 @@ open_if_listener(int proc_fd, const char *name, const char *instance, struct lis
         return 0;
     }
     /*
-     * A container may have a resource of the same name. Each network namespace has a file net/unix
-     * of its own, which can be inspected without CAP_SYS_PTRACE. While this file is found, the
-     * process still runs, so the pidfd does not refer to a later process of this pid.
+     * A container may run a resource with the same name, so accept only a process in the agent's
+     * network namespace. Compare the inodes of net/unix: each namespace has its own, and no
+     * CAP_SYS_PTRACE is needed. If net/unix still exists after the pidfd was opened, the process
+     * still runs, so its pid cannot have been reused by another process.
      */
     listener_process_done(ret);
     if (!open_process((pid_t)pid, ret) || fstatat(dir_fd, "net/unix", &st, 0) < 0 ||

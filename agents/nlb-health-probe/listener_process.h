@@ -5,7 +5,7 @@
 #include "base/deadline.h"
 #include "base/error.h"
 
-/* A running listener. The head of listener_process.c explains how it survives its agent. */
+/* A running listener. The top of listener_process.c explains how it outlives the agent. */
 struct listener_process {
     pid_t pid;
     int pidfd;      /* unlike the pid, it never refers to another process */
@@ -22,11 +22,11 @@ void listener_process_done(struct listener_process *p);
 /*!
  * \brief Start the listener of a resource
  *
- * The listener can be found as soon as it has answered a health check.
+ * Once the listener has answered a health check, listener_find() is sure to find it.
  *
  * \param[in]  path      path of HTTP health checks; NULL: TCP health checks
  * \param[in]  port_fds  at most LISTENER_PORTS_MAX listening sockets; the caller closes them
- * \param[out] ret       the child process, without a connection
+ * \param[out] ret       the child process; control_fd is not connected
  *
  * \return 0; -ERR_SYSTEM, for example if the resource has a listener already
  */
@@ -36,8 +36,9 @@ int listener_spawn(const char *instance, const char *path, const int *port_fds, 
 /*!
  * \brief Find a listener of a resource, without waiting
  *
- * \param[in]     state_dir_fd  the node's state directory; -1: it cannot be used
- * \param[in,out] ret           LISTENER_PROCESS_INIT or an earlier result, which is closed
+ * \param[in]     state_dir_fd  the node's state directory, or -1 if that is unavailable
+ * \param[in,out] ret           the listener that was found. Pass LISTENER_PROCESS_INIT or an
+ *                              earlier result, whose descriptors are closed first
  *
  * \return 1 if a listener runs; 0 if none runs; -ERR_SYSTEM
  */

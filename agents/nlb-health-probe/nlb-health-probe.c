@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Answers the health checks of a load balancer, but only on the active node. A start leaves a
- * process behind for this, the listener: see listener_process.c. This file has the callbacks of the
- * agent, and the checks of the target group at AWS.
+ * Answers the health checks of a load balancer, but only on the active node. The start action
+ * launches a background process, the listener, which sends the answers (see listener_process.c).
+ * This file has the callbacks of the agent, and the checks of the target group at AWS.
  */
 #include "aws/elbv2.h"
 #include "base/log.h"
@@ -91,7 +91,7 @@ explain_target(const struct elbv2_target *t, struct err *why)
     const char *reason = t->reason[0] == '\0' ? t->state : t->reason;
 
     if (is_wrong_status) {
-        reason = t->description; /* it has the HTTP status, which says more than the code */
+        reason = t->description; /* unlike the reason code, it includes the HTTP status */
     } else if (strcmp(t->reason, "Target.FailedHealthChecks") == 0) {
         reason = "its health checks fail";
     } else if (strcmp(t->reason, "Target.Timeout") == 0) {
@@ -149,7 +149,7 @@ check_target_health(struct ocf_ctx *ctx, struct err *why)
 
 /*
  * Check the listener. A monitor also checks whether the load balancer reaches this node. A start
- * does not check this, because a start cannot make the load balancer reach this node.
+ * skips that second check, because a start could not repair such a fault.
  */
 static void
 probe(struct ocf_ctx *ctx, struct ocf_probe *ret)
@@ -225,7 +225,7 @@ preflight(struct ocf_ctx *ctx)
 
     health_port_preflight(ctx, &p->listen);
     if (p->target_group_arn != NULL) {
-        /* An unhealthy target is no configuration error, because the resource may be stopped. */
+        /* An unhealthy target is not a configuration error: the resource may be stopped. */
         if (check_target_health(ctx, &e) == OCF_DEGRADED && e.code == -ERR_CONFLICT) {
             e = (struct err){0};
         }

@@ -42,7 +42,7 @@ tcp_port_text(const struct tcp_port *t, char out[TCP_PORT_TEXT_MAX])
 
 /* --- listen ----------------------------------------------------------------------------------- */
 
-/* Say which process uses a port. ss prints it as users:(("nginx",pid=12,fd=3)). */
+/* Report which process uses a port. ss prints the process as users:(("nginx",pid=12,fd=3)). */
 static int
 report_in_use(const struct tcp_port *t, struct err *e)
 {
@@ -85,7 +85,10 @@ new_socket(int family)
 int
 tcp_port_listen(const struct tcp_port *t, int *ret_fd, struct err *e)
 {
-    /* Without an address, one IPv6 socket serves IPv4, too. "::" leaves IPv4 to "0.0.0.0". */
+    /*
+     * If no address is given, one IPv6 socket accepts both IPv6 and IPv4. An explicit "::" accepts
+     * only IPv6, so that "0.0.0.0" can be bound as well.
+     */
     const int one_family = t->address.family != 0;
     struct addr a = one_family ? t->address : (struct addr){.family = AF_INET6};
     OCF_CLOSE int fd = new_socket(a.family);
@@ -154,7 +157,10 @@ tcp_port_check(const struct tcp_port *t, const char *path, struct deadline d, st
             return report_no_answer(t, ERR_CONNECT, strerror(errno), e);
         }
     }
-    /* The listener sends its whole answer at once. For a TCP health check, it only closes. */
+    /*
+     * The listener sends its whole answer at once, so one recv() is enough. For a TCP health check,
+     * the listener sends nothing and closes the connection.
+     */
     TRY(wait_for(t, d, fd, POLLIN, e));
     if (recv(fd, answer, sizeof(answer) - 1, 0) < 0) {
         return report_no_answer(t, ERR_CONNECT, strerror(errno), e);

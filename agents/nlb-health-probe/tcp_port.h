@@ -19,7 +19,7 @@ struct tcp_port {
 /*! \brief Write "10.0.2.10:5432", "[2001:db8::1]:5432" or "*:5432" into \p out. Returns \p out. */
 const char *tcp_port_text(const struct tcp_port *t, char out[TCP_PORT_TEXT_MAX]);
 
-/* The same text in memory that lasts until the end of the enclosing block. */
+/* Call tcp_port_text() with a buffer that lasts until the end of the enclosing block. */
 #define TCP_PORT_TEXT(t) tcp_port_text((t), (char[TCP_PORT_TEXT_MAX]){""})
 
 /*!
@@ -40,7 +40,7 @@ int tcp_port_listen(const struct tcp_port *t, int *ret_fd, struct err *e) OCF_MU
  *
  * \param[in] path  path of an HTTP health check, which must return 200; NULL: a TCP health check
  *
- * \return 0; -ERR_CONNECT; -ERR_TIMEOUT; -ERR_CANCELLED; -ERR_SERVICE for another HTTP status than
+ * \return 0; -ERR_CONNECT; -ERR_TIMEOUT; -ERR_CANCELLED; -ERR_SERVICE for an HTTP status other than
  *         200; -ERR_SYSTEM
  */
 int tcp_port_check(const struct tcp_port *t, const char *path, struct deadline d,
