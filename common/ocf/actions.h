@@ -14,17 +14,18 @@ int ocf_stop(struct ocf_ctx *ctx);
 int ocf_validate(struct ocf_ctx *ctx);
 
 /*
- * The parameters with which the resource runs. If somebody changes a running resource to a wrong
- * value, the agent goes on with these parameters until the value is corrected.
+ * The agent stores the parameters with which the resource runs. If somebody changes a parameter of
+ * a running resource to a wrong value, the agent continues to use the earlier parameters until the
+ * value is corrected.
  */
 
-/*! \brief Keep the parameters of the environment, which must be valid. A failure is ignored. */
+/*! \brief Store the current parameters, which must be valid. A failure is ignored. */
 void ocf_keep_params(const struct ocf_ctx *ctx);
 
 /*!
- * \brief Put the kept parameters into the environment, in place of those that it has
+ * \brief Replace the parameters in the environment with the stored parameters
  *
- * \return false: there are none, and the environment is unchanged
+ * \return false if no parameters are stored; then the environment is unchanged
  */
 bool ocf_restore_params(const struct ocf_ctx *ctx);
 
@@ -32,28 +33,29 @@ bool ocf_restore_params(const struct ocf_ctx *ctx);
 void ocf_forget_params(const struct ocf_ctx *ctx);
 
 /*
- * A fault that lasts is printed and logged when it begins, changes and ends, not by each monitor:
- * Pacemaker writes the output of each monitor into its log. It keeps the exit reason as long as the
- * exit code stays the same.
+ * A lasting fault is printed and logged only when it begins, changes and ends, because Pacemaker
+ * writes the output of every monitor into its log. Pacemaker keeps showing the exit reason as long
+ * as the exit code stays the same.
  */
 
-/*! \brief Before a monitor: keep its output back if the last monitor had a fault. */
+/*! \brief Before a monitor: start to buffer the output if the last monitor reported a fault. */
 void ocf_hold_repeated_warning(const struct ocf_ctx *ctx);
 
-/*! \brief After an action: drop the output if the last monitor said the same, else print it. */
+/*! \brief After an action: print the buffered output, unless it equals that of the last monitor. */
 void ocf_end_repeated_warning(const struct ocf_ctx *ctx, int exit_code);
 
 /*!
- * \brief After an action, let Pacemaker forget a degraded result whose cause has ended
+ * \brief After an action, remove a degraded result from Pacemaker's failed actions if the fault has
+ *        ended
  *
- * \param[in] exit_code  of the action
+ * \param[in] exit_code  the exit code of the action
  */
 void ocf_end_past_warning(const struct ocf_ctx *ctx, int exit_code);
 
 /*!
  * \brief Print which settings of the cluster are missing, and the command that sets each
  *
- * They change nothing about what this node can do, so they are warnings.
+ * Missing settings are only warnings, because this node can run the resource without them.
  */
 void ocf_check_cluster(struct ocf_ctx *ctx);
 
@@ -72,7 +74,7 @@ void ocf_probe(struct ocf_ctx *ctx, struct ocf_probe *ret);
  */
 bool ocf_is_cut_short(const struct ocf_ctx *ctx, const struct err *e);
 
-/*! \brief Forget since when the state has been unknown. See the parameter unknown_limit. */
+/*! \brief Reset the timer of the parameter unknown_limit. */
 void ocf_forget_unknown(const struct ocf_ctx *ctx);
 
 /*! \brief The name of an operation, such as "start". */
@@ -87,16 +89,16 @@ const char *ocf_operation_name(enum ocf_operation operation);
 /*! \brief Print a text to stderr as one line of printable ASCII. */
 void ocf_print_line(const char *format, ...) OCF_PRINTF(1, 2);
 
-/*! \brief Keep what is printed from now on until ocf_release_output(). */
+/*! \brief Buffer all further output until ocf_release_output(). */
 void ocf_hold_output(void);
 
-/*! \brief All lines that were printed or kept since the last ocf_release_output(). */
+/*! \brief All lines that were printed or buffered since the last ocf_release_output(). */
 const char *ocf_output(void);
 
-/*! \brief Print the kept lines, or drop them, and print at once again. */
+/*! \brief Print or discard the buffered lines, and stop buffering. */
 void ocf_release_output(bool print);
 
-/*! \brief Print an exit reason. One that is too long is first printed in full. */
+/*! \brief Print an exit reason. If the reason is too long, print its full text first. */
 void ocf_print_reason(const char *what, const char *advice);
 
 /*! \brief Log an error and print it as the exit reason. */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Remember on this node that a resource was started here, for agents that leave no other trace of
- * it.
+ * Remember on this node that a resource was started here, for agents whose start changes nothing
+ * else on the node.
  */
 #include "ocf/active_marker.h"
 

@@ -42,8 +42,8 @@ static int (*const actions[])(struct ocf_ctx *ctx) = {
     [OCF_OP_PROBE] = ocf_monitor, [OCF_OP_RELOAD] = ocf_reload, [OCF_OP_VALIDATE] = ocf_validate};
 
 /*
- * Remove wrong values of parameters that only tune, so that these get their defaults. When a node
- * has failed, a spelling error in one of them must not keep the service down.
+ * Remove invalid values of tuning parameters (PARAM_TUNING) from the environment, so that the
+ * defaults apply. A spelling error in a tuning parameter must not prevent a failover.
  */
 static void
 remove_wrong_tuning(const struct ocf_ctx *ctx)
@@ -61,10 +61,11 @@ remove_wrong_tuning(const struct ocf_ctx *ctx)
 }
 
 /*
- * Read and check the parameters. A stop must work even if the parameters do not fit together, so it
- * does not check this.
+ * Read and check the parameters. A stop skips the agent's check(), because a stop must work even if
+ * the parameters contradict each other.
  *
- * Sets *ret_usable if each value was understood, also if the values do not fit together.
+ * Sets *ret_usable to true if every value could be parsed, even if the values contradict each
+ * other.
  */
 static int
 load_params(struct ocf_ctx *ctx, bool *ret_usable, struct err *e)
@@ -89,8 +90,8 @@ load_params(struct ocf_ctx *ctx, bool *ret_usable, struct err *e)
 
 /*
  * Monitor a resource whose parameters are wrong. Pacemaker would stop the resource, also on other
- * nodes, if the exit code said that a parameter is wrong. So the resource is judged by the
- * parameters with which it runs, and the exit reason names the wrong parameter.
+ * nodes, if the exit code said that a parameter is wrong. So the monitor uses the stored parameters
+ * with which the resource runs, and the exit reason names the wrong parameter.
  */
 static int
 monitor_with_wrong_params(struct ocf_ctx *ctx, const struct err *wrong)
@@ -195,7 +196,7 @@ action_deadline(const struct ocf_agent *agent, const char *action, int cancel_fd
 /*
  * The name of the resource in the cluster. For an instance of an anonymous clone, Pacemaker's
  * executor sets "probe", and crm_resource sets "probe:0". Both mean the resource "probe", so this
- * function cuts the number off. The result is `out` or a string of the environment.
+ * function cuts the number off. The result points to `out`, into the environment, or to a constant.
  */
 static const char *
 instance_name(char *out, size_t size)
@@ -213,9 +214,9 @@ instance_name(char *out, size_t size)
 }
 
 /*
- * The exit code of an action that runs out of memory. Any other code than these would make
- * Pacemaker restart a healthy service. A probe and a stop choose again when they know
- * the state of this node.
+ * The exit code of an action that runs out of memory. A recurring monitor and a reload must not
+ * report a failure, because Pacemaker would restart a healthy service. A probe and a stop set
+ * another code later, when they know the state of the resource on this node.
  */
 static int
 exit_code_without_memory(const struct ocf_ctx *ctx)

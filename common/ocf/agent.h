@@ -28,7 +28,8 @@ struct ocf_agent {
 
     /*!
      * Check that the parameters fit together, and call ocf_check_interface() for the network
-     * interface. Each action but stop calls it. Must not send requests. May be NULL.
+     * interface. Every action except stop calls this function. It must not send requests. May be
+     * NULL.
      */
     int (*check)(struct ocf_ctx *ctx, struct err *e);
 
@@ -41,7 +42,7 @@ struct ocf_agent {
     void (*probe)(struct ocf_ctx *ctx, struct ocf_probe *ret);
 
     /*!
-     * Write what the last probe found missing.
+     * Make the changes that the last probe found necessary to activate the resource on this node.
      *
      * \param[in]  rewrite  true: also write what AWS already shows, see rule 5 in link.c
      * \param[out] e        the error, if a write failed or had no answer
@@ -49,8 +50,8 @@ struct ocf_agent {
     enum ocf_acquired (*acquire)(struct ocf_ctx *ctx, bool rewrite, struct err *e);
 
     /*!
-     * Release the resource on this host, without the help of AWS. It is no error if the resource is
-     * released already.
+     * Release the resource on this host, without the help of AWS. It is not an error if the
+     * resource is already released.
      */
     int (*release_local)(struct ocf_ctx *ctx, struct err *e);
 
@@ -61,8 +62,8 @@ struct ocf_agent {
     int (*release_remote)(struct ocf_ctx *ctx, struct err *e);
 
     /*!
-     * Write what an earlier start could not write, and update the result of the probe. Only a
-     * recurring monitor of the active node calls this function. May be NULL.
+     * Make the changes at AWS that an earlier start could not make, and update the result of the
+     * probe. Only a recurring monitor of the active node calls this function. May be NULL.
      */
     void (*write_deferred)(struct ocf_ctx *ctx, struct ocf_probe *p);
 
@@ -121,10 +122,10 @@ bool ocf_is_role_stopped(const struct ocf_ctx *ctx);
 bool ocf_is_active_monitor(const struct ocf_ctx *ctx);
 
 /*!
- * \brief Whether a probe must ask AWS even if this node already shows where the resource is active
+ * \brief Whether probe() must ask AWS even if this node already shows where the resource is active
  *
- * A start needs to know what to write. A monitor of role Stopped keeps the caches of a standby node
- * fresh, so that a start on the standby node needs fewer requests.
+ * A start must ask AWS to find out which changes are needed. A monitor of role Stopped asks AWS to
+ * refresh the caches of a standby node, so that a start on the standby node needs fewer requests.
  */
 bool ocf_must_query_aws(const struct ocf_ctx *ctx);
 
@@ -160,16 +161,20 @@ void ocf_finding_of(struct ocf_ctx *ctx, const char *what, const struct err *e);
 
 /* --- the node's state directory --------------------------------------------------------------- */
 
-/*! \brief The key of this resource's entry \p what in the state directory. The caller frees it. */
+/*! \brief Return the key of this resource's entry \p what. The caller frees the key. */
 char *ocf_key(const struct ocf_ctx *ctx, const char *what);
 
-/*! \brief Append the content of this resource's entry \p what to \p ret; false: there is none. */
+/*!
+ * \brief Append the content of this resource's entry \p what to \p ret. Returns false if the entry
+ *        does not exist.
+ */
 bool ocf_entry_get(const struct ocf_ctx *ctx, const char *what, struct buf *ret);
 
 /*!
  * \brief Write this resource's entry \p what. A failure is ignored
  *
- * If \p text has overflowed, the entry is removed: a part of it could look complete.
+ * If \p text has overflowed, the entry is removed, because a truncated text could be mistaken for a
+ * complete text.
  */
 void ocf_entry_put(const struct ocf_ctx *ctx, const char *what, const struct buf *text);
 

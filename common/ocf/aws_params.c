@@ -7,7 +7,7 @@
 
 #define DAY_MS 86400000
 
-/* This parameter is in two tables. */
+/* A macro defines metadata_url, because two tables contain this parameter. */
 #define METADATA_URL_ROW                                                                                         \
     {                                                                                                            \
         .name = "metadata_url", .type = PARAM_URL, .flags = PARAM_RELOADABLE,                                    \

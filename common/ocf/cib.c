@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* Ask the programs of the cluster, read its configuration (CIB), and find settings in it. */
+/*
+ * Run the cluster's command-line tools, read the configuration (CIB), and find settings in the CIB.
+ */
 #include "ocf/cib.h"
 
 #include "base/program.h"

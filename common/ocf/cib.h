@@ -17,14 +17,14 @@
  *
  * \param[in]     argv    the program and its arguments; ends with NULL
  * \param[in]     d       must use clock_system
- * \param[in,out] output  what the program prints is appended, also if it fails
+ * \param[in,out] output  the program's output is appended, even if the program fails
  *
  * \return 0; -ERR_SYSTEM if the exit code is not 0; other errors as program_run()
  */
 int cib_ask(const char *const argv[], struct deadline d, struct buf *output,
             struct err *e) OCF_MUST_CHECK;
 
-/*! \brief The same for a program that prints XML. Free \p ret with xml_free(). */
+/*! \brief Like cib_ask(), but parse the output as XML. Free \p ret with xml_free(). */
 int cib_ask_xml(const char *const argv[], struct deadline d, struct xml_document **ret,
                 struct err *e) OCF_MUST_CHECK;
 
@@ -58,11 +58,11 @@ const char *cib_attribute(const struct xml_node *n, const char *name);
 bool cib_is(const struct xml_node *n, const char *name, const char *value);
 
 /*!
- * \brief Find a setting in the sets below an element
+ * \brief Find the value of an <nvpair> in the attribute sets of an element
  *
  * \param[in] n          an element such as <primitive>; NULL: nothing is set
  * \param[in] set_name   name of the sets, such as "meta_attributes"
- * \param[in] otherwise  what is returned if it is not set; may be NULL
+ * \param[in] otherwise  the result if the setting does not exist; may be NULL
  */
 const char *cib_setting(const struct xml_node *n, const char *set_name, const char *name,
                         const char *otherwise);
@@ -87,7 +87,7 @@ void resource_settings_check(const struct ocf_ctx *ctx, struct cib *c);
 /*!
  * \brief Check whether the cluster can fence its nodes. See fencing_settings.c
  *
- * \param[in] has_two_nodes  Corosync lets each of two nodes have quorum alone
+ * \param[in] has_two_nodes  Corosync runs with two_node, so that a single node has quorum
  */
 void fencing_settings_check(struct ocf_ctx *ctx, struct cib *c, bool has_two_nodes);
 

@@ -59,7 +59,11 @@ struct ocf_remote {
     struct ocf_remote *next;
     char region[AWS_REGION_MAX];
     struct aws_session session;
-    struct credential_chain credentials; /* only names the role if another session has it, too */
+    /*
+     * If an earlier session has the same role, that session's credentials are used, and this member
+     * only records the role.
+     */
+    struct credential_chain credentials;
 };
 
 static void
@@ -129,7 +133,10 @@ has_role(const struct credential_chain *c, const char *role_arn)
     return own == role_arn || (own != NULL && role_arn != NULL && strcmp(own, role_arn) == 0);
 }
 
-/* Find a session with a role, in a region or, if this is NULL, anywhere. NULL: there is none. */
+/*
+ * Find the session with the given role and region. If `region` is NULL, any region matches. Returns
+ * NULL if there is no such session.
+ */
 static struct aws_session *
 find_session(struct ocf_client *c, const char *region, const char *role_arn)
 {

@@ -38,9 +38,9 @@ int ocf_nic(struct ocf_ctx *ctx, const char *interface, struct instance_nic *ret
 /*!
  * \brief Check that this host has the interface that a parameter names
  *
- * An agent's check() calls this function. Only start and reload-agent look at the host, and
- * validate-all with OCF_CHECK_LEVEL=10 or higher, because pcs runs it on the host where the user
- * enters the command.
+ * An agent's check() calls this function. The interface is checked only in start, in reload-agent,
+ * and in validate-all with OCF_CHECK_LEVEL=10 or higher. A plain validate-all skips the check,
+ * because pcs runs that action on the host where the user enters the command.
  * Source: OCF Resource Agent API 1.1, "validate-all".
  *
  * \param[in] interface  name; NULL: the primary interface, which every host has
@@ -62,7 +62,7 @@ int ocf_aws(struct ocf_ctx *ctx, struct aws_session **ret, struct err *e) OCF_MU
 /*!
  * \brief The session for API calls in any region, with the role that role_arn names for this region
  *
- * Sessions with the same role share its credentials. A role is always assumed at the STS endpoint
+ * Sessions with the same role share their credentials. A role is always assumed at the STS endpoint
  * in this node's region, because the region \p region may be down.
  *
  * \param[in]  region  name of the region; copied

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
  * Find out which nodes the cluster has, and which address and EC2 instance each of them has,
- * without asking AWS. node_search.c asks EC2 for their instances.
+ * without asking AWS. The search for instances with the EC2 API is in node_search.c.
  */
 #include "ocf/cluster_nodes.h"
 
@@ -33,14 +33,17 @@ cmap_value(const struct buf *cmap, const char *list, uint64_t n, const char *key
     return ret;
 }
 
-/* Find the address of the i-th node in corosync.conf, which may have a host name instead. */
+/*
+ * Find the address of the i-th node in corosync.conf, where a host name may be given instead of an
+ * address.
+ */
 static void
 find_address(const struct buf *cmap, unsigned i, struct deadline d, struct cluster_node *node)
 {
     char host[CLUSTER_NODE_NAME_MAX];
     char seen[CLUSTER_NODE_NAME_MAX];
     char first[CLUSTER_NODE_NAME_MAX];
-    /* getaddrinfo() has no timeout. */
+    /* Resolve the name with getent, because getaddrinfo() has no timeout. */
     const char *const getent[] = {"getent", "ahosts", host, NULL};
     OCF_BUF struct buf resolved = BUF_INIT(CIB_OUTPUT_MAX);
     struct err e = {0};
@@ -59,7 +62,10 @@ find_address(const struct buf *cmap, unsigned i, struct deadline d, struct clust
     }
 }
 
-/* Read the nodes in corosync.conf. A node has no name there if Pacemaker takes its host name. */
+/*
+ * Read the nodes in corosync.conf. The file need not name a node; Pacemaker then uses the node's
+ * host name.
+ */
 static int
 read_members(struct deadline d, struct cluster_nodes *ret, struct err *e)
 {

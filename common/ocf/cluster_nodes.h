@@ -8,8 +8,8 @@
 #include "base/error.h"
 
 /*
- * The nodes of this cluster, and which EC2 instance each of them is. Nothing here asks AWS, so it
- * also works in an emergency.
+ * The nodes of this cluster, and which EC2 instance each of them is. These functions do not call
+ * AWS, so they also work during an outage of AWS.
  */
 
 #define CLUSTER_NODE_NAME_MAX 256
@@ -39,7 +39,7 @@ struct cluster_nodes {
  * \brief Read the nodes from Corosync and from the configuration of the cluster
  *
  * \param[in]  d    must use clock_system
- * \param[out] ret  must be empty, and stays so on failure; free with cluster_nodes_done()
+ * \param[out] ret  must be empty, and stays empty on failure; free with cluster_nodes_done()
  *
  * \return 0; a negative code if this host runs no cluster
  */
@@ -50,7 +50,7 @@ void cluster_nodes_done(struct cluster_nodes *c);
 /*! \brief Find a node by its name; NULL: the cluster has no such node. */
 const struct cluster_node *cluster_nodes_find(const struct cluster_nodes *c, const char *name);
 
-/*! \brief Find the node that is an instance; NULL: no node is known to be this instance. */
+/*! \brief Find a node by its instance id; NULL: no node is known to have this id. */
 const struct cluster_node *cluster_nodes_find_instance(const struct cluster_nodes *c,
                                                        const char *instance);
 

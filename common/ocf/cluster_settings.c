@@ -7,7 +7,7 @@
 #include "ocf/actions.h"
 #include "ocf/cib.h"
 
-/* `quorum` is the output of corosync-quorumtool; "": there is none. */
+/* Check the quorum settings. `quorum` is the output of corosync-quorumtool, and may be empty. */
 static void
 check_quorum(struct cib *c, const char *quorum)
 {
@@ -34,12 +34,12 @@ ocf_check_cluster(struct ocf_ctx *ctx)
     OCF_CLEANUP(cib_done) struct cib c;
     struct err e = {0};
 
-    /* An agent that is called by hand may have no cluster around it. */
+    /* If the agent is run by hand, this host may not be running a cluster. */
     if (cib_read(ctx->deadline, &c, &e) < 0) {
         log_info("validate-all: settings of the cluster are not checked: %s", e.text);
         return;
     }
-    /* The program also fails on a node without quorum, but then prints the state. */
+    /* On a node without quorum, corosync-quorumtool fails but still prints the state. */
     if (cib_ask(quorumtool, ctx->deadline, &quorum, &e) < 0 && quorum.len == 0) {
         log_info("quorum is not known: %s", e.text);
     }

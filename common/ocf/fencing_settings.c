@@ -14,7 +14,10 @@
 /* XPath of the devices that can fence. fence_kdump only reports that a node has crashed. */
 #define DEVICES ".//*[@class='stonith'][not(@type='fence_kdump')]"
 
-/* The name of a property that Pacemaker 3.0.2 has renamed. If both are set, the new one counts. */
+/*
+ * Return the name that this cluster uses for a property that Pacemaker 3.0.2 has renamed. If the
+ * property is set under both names, the new name takes precedence.
+ */
 static const char *
 name_in_use(const struct cib *c, const char *new_name, const char *old_name)
 {
@@ -38,7 +41,10 @@ check_time(struct cib *c, const struct xml_node *device)
     }
 }
 
-/* Of two nodes that lose each other, one must be fenced later than the other one. */
+/*
+ * Check that a two-node cluster has a fencing delay. Without a delay, two nodes that lose contact
+ * may fence each other at the same time.
+ */
 static void
 check_delay(struct cib *c, const struct xml_node *const *devices)
 {
@@ -50,7 +56,7 @@ check_delay(struct cib *c, const struct xml_node *const *devices)
     for (; devices[n] != NULL; n++) {
         const char *base = cib_setting(devices[n], "instance_attributes", "pcmk_delay_base", "0");
 
-        /* A value for each node has the form "n1:0;n2:5s". */
+        /* A value with a separate delay for each node has the form "n1:0;n2:5s". */
         if (strcmp(first, base) != 0 || strchr(base, ':') != NULL ||
             cib_parameter(devices[n], "pcmk_delay_max") != NULL) {
             return;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Find out before an emergency whether each node can be fenced: its fence device must name its
- * instance, and EC2 must be willing to stop it. No instance is stopped.
+ * Find out before an emergency whether each node can be fenced: the fence device must identify the
+ * node's instance, and EC2 must allow the instance to be stopped. No instance is stopped.
  */
 #include "ocf/fencing_trial.h"
 
@@ -24,7 +24,7 @@
 /* Pacemaker separates the entries of pcmk_host_map and pcmk_host_list by any of these. */
 #define SEPARATORS "; ,\t\n"
 
-/* The first character of a problem. */
+/* The text of each problem begins with one of these characters, which gives its severity. */
 #define SERIOUS  "!" /* the node cannot be fenced */
 #define HARMLESS "?" /* a setting is wrong, but fence_ec2_instance finds the right instance */
 
@@ -35,8 +35,10 @@ struct trial {
     struct deadline deadline;
     int compared; /* 0: EC2 has shown the instances of the nodes; else the error */
     /*
-     * A line for each node: empty, or SERIOUS or HARMLESS and then the problem with its remedy. A
-     * tab precedes a command of the AWS CLI, which an exit reason must not have in part.
+     * One line for each node. The line is empty if the node has no problem. Otherwise it has
+     * SERIOUS or HARMLESS, the problem, and the remedy. If the remedy is an AWS CLI command, a tab
+     * precedes it, so that the command can be left out of an exit reason instead of being
+     * truncated.
      */
     struct buf problems;
 };
@@ -76,8 +78,8 @@ find_entry(const char *list, const char *node, struct entry *ret)
 }
 
 /*
- * Whether a device fences a node. ret->id is the instance that its options name for the node; "":
- * the device has to find the instance itself.
+ * Whether a device fences a node. Sets ret->id to the instance id that the device's parameters give
+ * for the node, or to "" if the device has to find the instance itself.
  */
 static bool
 fences_node(const struct xml_node *device, const char *node, struct entry *ret)
@@ -111,9 +113,9 @@ has_device(const struct trial *t, const char *node)
 /* --- the problem of a node ------------------------------------------------------------------ */
 
 /*
- * Append the remedy for a wrong pcmk_host_map: one with the instances that the nodes really are. A
- * device with a map is only for the nodes in it, so the map has all nodes that the device is for,
- * and those without a device.
+ * Append the remedy for a wrong pcmk_host_map: a command that sets a map with the actual instance
+ * ids. A device fences only the nodes in its map. So the new map lists all nodes that the device
+ * fences now, and all nodes that have no device.
  */
 static void
 add_correct_map(struct trial *t, const struct xml_node *device)
@@ -143,7 +145,7 @@ add_correct_map(struct trial *t, const struct xml_node *device)
 static void
 add_missing_device(struct trial *t, const struct cluster_node *node)
 {
-    /* The name "fence" may be used by a device for other nodes. */
+    /* The remedy suggests the id "fence", but a device for other nodes may already have this id. */
     bool is_taken = xml_select(t->cib->resources, ".//*[@id='fence']") != NULL;
 
     for (size_t i = 0; t->cib->devices[i] != NULL; i++) {
@@ -167,8 +169,8 @@ add_missing_device(struct trial *t, const struct cluster_node *node)
 }
 
 /*
- * Open a session like the one in which the device would stop an instance. Returns NULL if that is
- * not possible; the stop is then not tried.
+ * Open an AWS session with the region and the credentials that the fence device would use. Returns
+ * NULL if that is not possible; the caller then skips its check.
  */
 static struct aws_session *
 session_of(const struct trial *t, const struct xml_node *device)
@@ -181,7 +183,7 @@ session_of(const struct trial *t, const struct xml_node *device)
     struct aws_session *session = NULL;
     struct err e = {0};
 
-    /* Only the device itself has these credentials. */
+    /* Give up if the device has an access key or a profile that this agent does not use. */
     if ((key != NULL && (own_key == NULL || strcmp(key, own_key) != 0)) ||
         (profile != NULL && (own_profile == NULL || strcmp(profile, own_profile) != 0))) {
         return NULL;
@@ -254,8 +256,8 @@ is_tag_ambiguous(struct trial *t, const struct cluster_node *node, const struct 
 }
 
 /*
- * Try a device for EC2 with the instance `id` that its options name for the node. Returns false if
- * the device has no way to find the instance.
+ * Check whether an EC2 fence device could fence the node. `id` is the instance id that the device's
+ * parameters give for the node, or "". Returns false if the device has no way to find the instance.
  */
 static bool
 try_device(struct trial *t, const struct cluster_node *node, const struct xml_node *device,
@@ -298,7 +300,7 @@ check_node(struct trial *t, const struct cluster_node *node)
         if (!cib_is_for_ec2(device)) {
             has_other_kind = true;
         } else if (try_device(t, node, device, entry.id)) {
-            return; /* one device of several is enough to know what EC2 says */
+            return; /* EC2's answer for one device is enough */
         } else {
             unable = device; /* another device may have the node in its map */
         }
@@ -313,7 +315,7 @@ check_node(struct trial *t, const struct cluster_node *node)
 
 /* --- nodes and their instances -------------------------------------------------------------- */
 
-/* Read the nodes. Some remote nodes are only in the list of resources. */
+/* Read the nodes. Some Pacemaker Remote nodes appear only in the <resources> section of the CIB. */
 static int
 read_nodes(struct trial *t, struct err *e)
 {
@@ -363,7 +365,10 @@ find_instances(struct trial *t, struct err *e)
 
 /* --- the result ----------------------------------------------------------------------------- */
 
-/* Compute a digest of the fence devices and the nodes, for which alone a result is valid. */
+/*
+ * Compute a digest of the fence devices and the nodes. A stored result is valid only while this
+ * digest stays the same.
+ */
 static bool
 digest_of(const struct trial *t, char ret[SHA256_HEX_SIZE])
 {
@@ -396,7 +401,10 @@ read_result(struct trial *t, const char *digest)
            buf_adds(&t->problems, rest) == 0;
 }
 
-/* Check all nodes, and store the result. One without an answer of EC2 is valid only for an hour. */
+/*
+ * Check all nodes, and store the result. The result is valid for a day, or only for an hour if EC2
+ * did not answer.
+ */
 static void
 make_result(struct trial *t, const char *digest)
 {
@@ -419,8 +427,8 @@ make_result(struct trial *t, const char *digest)
 }
 
 /*
- * Print the problem of a node. It is an error if this node could not take over from that one, and
- * else a warning.
+ * Print the problem of a node. The problem is an error if it prevents the fencing of another node,
+ * because this node could then not take over. All other problems are warnings.
  */
 static void
 print_problem(struct trial *t, const char *node, const char *problem, const char *command)
@@ -440,7 +448,10 @@ print_problem(struct trial *t, const char *node, const char *problem, const char
     t->cib->missing++;
 }
 
-/* Show a node's line of the result: in its attribute if the result is new, and in a validation. */
+/*
+ * Show a node's line of the result. If the result is new, update the node's attribute. In
+ * validate-all, print the problem.
+ */
 static void
 show_problem(struct trial *t, const char *node, char *line, bool is_new, bool is_validation)
 {

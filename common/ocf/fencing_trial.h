@@ -6,14 +6,14 @@
 
 /*
  * Finds out whether the cluster can fence its nodes: each node needs a device of fence_ec2_instance
- * or fence_aws that names its instance, and EC2 must be willing to stop this instance. Otherwise a
- * fault would be noticed only in an emergency.
+ * or fence_aws that identifies the node's instance, and EC2 must allow this instance to be stopped.
+ * Otherwise a fault would be noticed only in an emergency.
  */
 
 /*!
  * \brief Check all nodes, and show the problem of each node in its attribute `fencing-problem`
  *
- * Audit logs have an entry for each refused call, so EC2 is asked seldom: once a day, after a
+ * Each refused call adds an entry to the audit logs, so EC2 is rarely asked: once a day, after a
  * change of the devices or the nodes, and in each validation by an operator.
  *
  * \param[in] is_validation  true: also print the problems, as findings of validate-all

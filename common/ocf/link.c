@@ -1,35 +1,39 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Read, take, release and try the links of a resource, see link.h.
+ * Read the links of a resource (see link.h), point them to this node, release them, and test the
+ * permissions for these changes with dry runs.
  *
  * Reads of EC2 may lag behind a write by up to OCF_READ_LAG_MS, IMDS lags too, and the answer to a
- * write may be lost. These are all the rules that follow, with the function that applies each.
+ * write may be lost. The rules below deal with these facts. Each rule ends with the functions that
+ * apply it.
  *
  * When a read is trusted:
- *   1. A resource that this node does not have is not running here, whatever AWS shows: most links
- *      stay after a stop. link_probe(), ocf_monitor()
+ *   1. If the node's own state shows the resource as inactive, the resource is not running here,
+ *      whatever AWS shows, because most links remain after a stop. link_probe(), ocf_monitor()
  *   2. If the node's own state is not known, links that lead here prove nothing, unless a stop
  *      would have released them. link_probe()
- *   3. IMDS is enough to show that all is right, but not that something is missing. read_state()
+ *   3. If IMDS shows all links on this node, a monitor need not ask the API. If IMDS lacks a link,
+ *      the API must confirm that the link is missing. read_state()
  *   4. An object that AWS does not show may have been created moments ago. A start reads it
  *      OCF_CONFIRM_TIMES more times before it fails. act_on() in start.c
  *
  * When a write is repeated:
- *   5. A start on a node that did not have the resource also writes the links that are shown as
- *      right: the read may be older than the last takeover. This is a rewrite. Indirect links
- *      need none: they are the same for all nodes of a VPC. Nor do records, because reads of
- *      Route 53 do not lag. send_changes()
+ *   5. A start on a node where the resource was inactive also writes the links that already seem to
+ *      lead here, because the read may show the state before the last takeover. Such a write is
+ *      called a rewrite. Indirect links need no rewrite, because they are the same for all nodes of
+ *      a VPC. DNS records need no rewrite either, because reads of Route 53 do not lag.
+ *      send_changes()
  *   6. A write that AWS has accepted is repeated only if reads do not show it after
  *      OCF_READ_LAG_MS. acquire_if_due() in start.c
  *   7. After a write without an answer, the next read decides whether to repeat it. result_of()
- *   8. A read cannot confirm a rewrite. One without an answer is repeated until a read that began
- *      OCF_READ_LAG_MS after the start shows all links right. One that AWS refuses is only a
- *      warning. result_of(), is_done() in start.c
+ *   8. A read cannot confirm a rewrite. A rewrite that had no answer is repeated until a read shows
+ *      all links right; this read must begin at least OCF_READ_LAG_MS after the start began. If AWS
+ *      refuses a rewrite, the start only prints a warning. result_of(), is_done() in start.c
  *
  * When a loss counts:
  *   9. A resource is lost only if no link leads here. Otherwise it is degraded. link_state()
- *  10. A loss counts after OCF_CONFIRM_TIMES more reads, or after one more if the time ends then.
- *      confirm_loss() in monitor.c
+ *  10. A loss counts when OCF_CONFIRM_TIMES more reads have confirmed it. If the action runs out of
+ *      time, one more read is enough. confirm_loss() in monitor.c
  *  11. "AWS does not answer" is never a loss. report_unknown() in monitor.c
  *  12. A monitor repairs a degraded resource only, so it never takes back a resource whose links
  *      have all moved to another node. ocf_monitor()
@@ -144,7 +148,10 @@ link_ask_imds(struct ocf_ctx *ctx, uint64_t max_ms)
     return shown;
 }
 
-/* The state that AWS shows. A monitor that finds all in IMDS needs no API and no credentials. */
+/*
+ * Return the state that AWS shows. If IMDS shows all links on this node, a monitor needs no API
+ * call and no credentials.
+ */
 static enum ocf_state
 read_state(struct ocf_ctx *ctx, struct ocf_probe *p)
 {
@@ -153,7 +160,7 @@ read_state(struct ocf_ctx *ctx, struct ocf_probe *p)
     int shown = -ERR_NOT_FOUND;
 
     if (ops->shown_by_imds != NULL && !ocf_must_query_aws(ctx) && ctx->depth < 10) {
-        /* A silent IMDS must leave time for the API. */
+        /* Give IMDS only half of the time, so that the API can be asked if IMDS does not answer. */
         shown = link_ask_imds(ctx, deadline_left_ms(ctx->deadline) / 2);
     }
     if (shown == 1) {
@@ -216,7 +223,10 @@ batch_done(struct batch *b)
 
 #define OCF_BATCH OCF_CLEANUP(batch_done)
 
-/* Whether a change concerns a link. `all`: also if the link seems to need no change. */
+/*
+ * Whether a change must be applied to a link. With `all`, a link is taken or released even if it
+ * seems to need no change.
+ */
 static bool
 is_due(const struct link *l, enum link_change change, bool all)
 {
@@ -231,7 +241,10 @@ is_due(const struct link *l, enum link_change change, bool all)
     return l->evict_first;
 }
 
-/* Correct the error of a call, first in the ways that hold for all agents, and log it. */
+/*
+ * Clear the error of a call if the error is harmless, let the agent's settle() adjust the error,
+ * and log the result of a write.
+ */
 static void
 settle(struct ocf_ctx *ctx, const struct link *l, enum link_change change, struct aws_call *c)
 {
@@ -251,7 +264,7 @@ settle(struct ocf_ctx *ctx, const struct link *l, enum link_change change, struc
     }
 }
 
-/* Make the calls for the links that are due. link_read() has set up the session. */
+/* Send a call for each link that is_due() selects. link_read() has set up the session. */
 static struct batch
 send_changes(struct ocf_ctx *ctx, enum link_change change, bool all, bool dry_run)
 {
@@ -314,7 +327,10 @@ result_of(const struct link *l, int code)
                : OCF_ACQUIRE_NOTHING;
 }
 
-/* The error of calls[i], with its place, and with how many calls of its action have failed. */
+/*
+ * Return the error of calls[i]. Add the route table or hosted zone to the text, and the number of
+ * failed calls of the same API action.
+ */
 static struct err
 error_of(const struct ocf_ctx *ctx, const struct batch *b, size_t i)
 {
@@ -337,7 +353,7 @@ error_of(const struct ocf_ctx *ctx, const struct batch *b, size_t i)
         return e;
     }
     if (n_failed < n && e.code == -ERR_DENIED) {
-        /* The exit code does not say "denied" then, so the text must. */
+        /* The error code becomes ERR_REJECTED below, so the text must name the IAM denial. */
         (void)snprintf(e.text, sizeof(e.text), "IAM denies %s on %s (%zu of %zu %s)", e.action,
                        container, n_failed, n, ctx->agent->links->plural);
         (void)err_advise(&e, "%s", result_advice(&e));
@@ -442,7 +458,7 @@ link_try(struct ocf_ctx *ctx, enum link_change change)
     for (size_t i = 0; i < b.n; i++) {
         size_t n = count_alike(&b, i, 0);
 
-        if (count_alike(&b, i, i) == n) { /* the first of its kind */
+        if (count_alike(&b, i, i) == n) { /* report only the first of equal results */
             report_dry_run(ctx, b.links[i], &b.calls[i], n);
         }
         is_allowed = is_allowed && b.calls[i].error.code == 0;

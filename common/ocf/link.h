@@ -9,15 +9,16 @@
 
 /*
  * A link is one thing at AWS that leads clients to a node: a route, a record, the association of an
- * address. An agent lists the links of its resource, and names the call that changes each. State,
- * exit reason, start, repair, stop and dry runs follow from this list, by the rules in link.c.
+ * address. An agent lists the links of its resource, and sets up the API call that changes each
+ * link. From this list, link.c derives the state and the exit reason, and makes the calls for a
+ * start, a repair, a stop and dry runs.
  */
 
 struct ocf_ctx;
 
 enum link_fit {
     LINK_RIGHT,     /* leads to this node */
-    LINK_DRIFTED,   /* leads to this node, but not as it should */
+    LINK_DRIFTED,   /* leads to this node, but something else about the link is wrong */
     LINK_ELSEWHERE, /* leads to another node */
     LINK_MISSING,   /* leads nowhere, or does not exist */
 };
@@ -25,14 +26,14 @@ enum link_fit {
 struct link {
     enum link_fit fit;
     char *text;         /* what AWS shows; NULL if the link is right. link_add() sets it */
-    const char *advice; /* what the operator can do about it; static storage; NULL: nothing */
+    const char *advice; /* how the operator can correct the link; static storage; may be NULL */
     char *remedy;       /* advice that names objects, if `advice` is NULL; link_clear() frees it */
-    bool manual;        /* no call changes it: that is up to the operator */
-    bool evict_first;   /* AWS does not move it by one call: the other node must lose it first */
-    bool indirect;      /* leads to a VPC, so it does not show which node there is active */
-    bool deferrable;    /* in another region: a write has one attempt, and fails no start */
+    bool manual;        /* only the operator changes the link; the agent makes no call */
+    bool evict_first;   /* the link must be removed from the other node before it is taken */
+    bool indirect;      /* leads to a VPC, so it does not show which node is active */
+    bool deferrable;    /* in another region: one attempt; a failure does not fail the start */
 
-    /* For messages, and for the agent's call(). Each may be empty. */
+    /* The following members are used in messages and by the agent's call(). Each may be empty. */
     const char *region;          /* only if the links are in several regions */
     char container[AWS_ID_MAX];  /* the route table or hosted zone that has the link */
     struct addr address;         /* the destination of a route */
@@ -48,9 +49,9 @@ struct links {
 };
 
 enum link_change {
-    LINK_TAKE,    /* lead it to this node */
-    LINK_RELEASE, /* lead it away from this node */
-    LINK_EVICT,   /* lead it away from another node, see `evict_first` */
+    LINK_TAKE,    /* point the link to this node */
+    LINK_RELEASE, /* remove the link from this node */
+    LINK_EVICT,   /* remove the link from another node, see `evict_first` */
 };
 
 struct link_ops {
@@ -66,8 +67,9 @@ struct link_ops {
                  struct aws_call *ret);
 
     /*!
-     * Look at the answer to a call, and correct its error: 0 if there was nothing to do, and
-     * -ERR_UNCERTAIN if a new read must decide. `c->write` is false in a dry run. May be NULL.
+     * Look at the answer to a call, and adjust c->error: set the code to 0 if there was nothing to
+     * do, and to -ERR_UNCERTAIN if only a new read can show whether the call worked. `c->write` is
+     * false in a dry run. May be NULL.
      */
     void (*settle)(struct ocf_ctx *ctx, const struct link *l, enum link_change change,
                    struct aws_call *c);
@@ -83,11 +85,10 @@ struct link_ops {
 
     const char *plural; /* for "1 of 3 routes" */
     const char *effect; /* what clients notice if only some links are right; may be NULL */
-    const char *instead_of_dry_run; /* what is asked if the API has no dry run; else NULL */
+    const char *instead_of_dry_run; /* describes the call that replaces a dry run, or NULL */
 };
 
-/* --- for read() --------------------------------------------------------------------------------
- */
+/* --- for read() ------------------------------------------------------------------------------- */
 
 /*! \brief Add a copy of a link. The text says what AWS shows, and is ignored for a right link. */
 void link_add(struct ocf_ctx *ctx, const struct link *l, const char *format, ...) OCF_PRINTF(3, 4);
@@ -95,10 +96,9 @@ void link_add(struct ocf_ctx *ctx, const struct link *l, const char *format, ...
 /*! \brief Forget all links, and free their memory. */
 void link_clear(struct ocf_ctx *ctx);
 
-/* --- for the callbacks of struct ocf_agent -----------------------------------------------------
- */
+/* --- for the callbacks of struct ocf_agent ---------------------------------------------------- */
 
-/*! \brief Replace the links by those that AWS shows now. After an error there are none. */
+/*! \brief Read the links from AWS into ctx->links. After an error, the list is empty. */
 int link_read(struct ocf_ctx *ctx, struct err *e) OCF_MUST_CHECK;
 
 /*! \brief Call shown_by_imds() of struct link_ops, and wait for IMDS no longer than \p max_ms. */
@@ -109,8 +109,8 @@ int link_ask_imds(struct ocf_ctx *ctx, uint64_t max_ms);
  *
  * \param[out] why  unless the result is ACTIVE: the first link that is not right
  *
- * \return ACTIVE: all are right; DEGRADED: some lead to this node; else ELSEWHERE if one leads to
- *         another node; else INACTIVE
+ * \return ACTIVE if all links are right; else DEGRADED if a link leads to this node; else ELSEWHERE
+ *         if a link leads to another node; else INACTIVE
  */
 enum ocf_state link_state(const struct ocf_ctx *ctx, struct err *why);
 
@@ -119,7 +119,7 @@ enum ocf_state link_state(const struct ocf_ctx *ctx, struct err *why);
  *
  * \param[in]     stop_releases  a stop releases all links, and leaves nothing else on the node. The
  *                               links then decide if the node's own state is not known
- * \param[in,out] p              has `local`, and in `why` the reason unless that is ACTIVE
+ * \param[in,out] p              the caller sets `local`, and sets `why` unless `local` is ACTIVE
  */
 void link_probe(struct ocf_ctx *ctx, bool stop_releases, struct ocf_probe *p);
 
@@ -138,7 +138,7 @@ enum ocf_acquired link_take(struct ocf_ctx *ctx, bool rewrite, struct err *e);
 int link_release(struct ocf_ctx *ctx, struct err *e) OCF_MUST_CHECK;
 
 /*!
- * \brief For preflight(): try a change of all links of the last read by dry runs
+ * \brief For preflight(): test with dry runs whether all links of the last read may be changed
  *
  * Links that lead to this node are tried, too: the next failover may need the permission. Calls
  * with the same result share one finding.

@@ -3,8 +3,8 @@
 #include "ocf/metadata.h"
 
 /*
- * Append an element with a text. A text that is missing (NULL) must not crash the agent, so its
- * element is left out; a unit test fails if a parameter has no text.
+ * Append an element with a text. If the text is NULL, the element is left out, so that the agent
+ * does not crash; a unit test fails if a parameter has no text.
  *
  * A longdesc ends with the default value, because pcs shows the default value only there.
  */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
  * The actions monitor and probe: decide whether the resource works on this node, and return its
- * exit code. link.c has the rules for when a loss counts.
+ * exit code. The rules in link.c say when a resource counts as lost.
  */
 #include "base/log.h"
 #include "ocf/actions.h"
@@ -109,7 +109,7 @@ confirm_loss(struct ocf_ctx *ctx, struct ocf_probe *p)
         ocf_probe(ctx, p);
         if (i > 0 && p->state == OCF_UNKNOWN && ocf_is_cut_short(ctx, &p->why)) {
             before.local = p->local;
-            *p = before; /* the time has ended, and two reads have agreed (rule 10) */
+            *p = before; /* out of time, but two reads have agreed (rule 10 in link.c) */
         }
     }
 }
@@ -136,7 +136,10 @@ repair(struct ocf_ctx *ctx, struct ocf_probe *p)
     confirm_loss(ctx, p);
 }
 
-/* Whether the cluster recovers the resource after a failed monitor. Another on-fail may be set. */
+/*
+ * Whether the cluster recovers the resource after a failed monitor. The user may have set on-fail
+ * to something other than restart.
+ */
 static bool
 is_recovered(void)
 {
@@ -164,7 +167,7 @@ report_state(const struct ocf_ctx *ctx, const struct ocf_probe *p)
                        p->why.text);
     } else if (ocf_is_active_monitor(ctx)) {
         (void)snprintf(what, sizeof(what), "not serving: %s", p->why.text);
-        /* Say that the operator need not act, unless this would cost a part of the reason. */
+        /* Say that the operator need not act, unless the exit reason would become too long. */
         if (advice[0] == '\0' && is_recovered() &&
             strlen(what) + strlen("; ") + strlen(recovered) <= RESULT_REASON_MAX) {
             advice = recovered;
@@ -185,7 +188,7 @@ ocf_monitor(struct ocf_ctx *ctx)
 
     ocf_probe(ctx, &p);
     if (p.local == OCF_INACTIVE && p.state != OCF_INACTIVE) {
-        /* What this node shows counts more than what AWS shows. */
+        /* The local state of this node takes precedence over the state that AWS shows. */
         log_debug("monitor: not active here; %s", p.why.text);
         (void)err_set(&p.why, ERR_NOT_FOUND, "inactive on this node");
         p.state = OCF_INACTIVE;

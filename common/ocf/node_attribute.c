@@ -48,7 +48,7 @@ node_attribute_set(const char *name, const char *value, struct err *e)
     bool is_absent = false;
     int rc = 0;
 
-    /* The scheduler and crm_mon use the value in the CIB. */
+    /* Skip the update if the CIB has the value. The scheduler and crm_mon read only the CIB. */
     if (value != NULL) {
         is_absent = program_run(query, NULL, deadline_cap(c.deadline, QUERY_MS), &shown, NULL) != 0;
         if (!is_absent && strcspn(buf_str(&shown), "\n") == strlen(c.value) &&
@@ -59,7 +59,8 @@ node_attribute_set(const char *name, const char *value, struct err *e)
     rc = program_run(update, NULL, c.deadline, NULL, e);
     /*
      * When pacemaker-controld crashes, the attributes of the node are removed from the CIB, but
-     * pacemaker-attrd still has them. It would ignore an update with the value that it has.
+     * pacemaker-attrd still has them. pacemaker-attrd ignores an update that does not change the
+     * value, so ask it to write the attributes to the CIB again.
      */
     if (rc == 0 && is_absent) {
         rc = program_run(refresh, NULL, c.deadline, NULL, e);

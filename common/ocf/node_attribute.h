@@ -9,7 +9,7 @@
 #define NODE_ATTRIBUTE_MAX 512 /* size of a name and of a value */
 
 /*!
- * \brief Set an attribute of this node, unless the cluster shows it with this value
+ * \brief Set an attribute of this node, unless the attribute already has this value in the CIB
  *
  * The attribute lasts until the node leaves the cluster.
  *
@@ -27,7 +27,8 @@ void node_attribute_try(const char *name, const char *value);
 void node_attribute_delete(const char *node, const char *name);
 
 /*!
- * \brief Set an attribute of any node that outlives the node and Pacemaker's daemons
+ * \brief Set a permanent attribute of any node. The attribute survives restarts of the node and of
+ *        Pacemaker
  *
  * \param[in] value  see node_attribute_set()
  */

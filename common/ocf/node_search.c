@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* Ask EC2 which instances the nodes of the cluster are, by their addresses or by a tag. */
+/* Find the EC2 instances of the cluster's nodes, by the nodes' addresses or by a tag. */
 #include "ocf/node_search.h"
 
 #include <stdio.h>

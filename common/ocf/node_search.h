@@ -24,8 +24,8 @@ void node_search_done(struct node_search *s);
 /*!
  * \brief Add a node to search for
  *
- * A search by address leaves out a node without an address, or with one of another family than the
- * first node.
+ * A search by address skips a node that has no address, or whose address family differs from that
+ * of the first node.
  */
 void node_search_add(struct node_search *s, const struct cluster_node *node);
 
@@ -33,10 +33,10 @@ void node_search_add(struct node_search *s, const struct cluster_node *node);
 int node_search_run(struct node_search *s, struct aws_session *session, struct deadline d,
                     struct err *e) OCF_MUST_CHECK;
 
-/* The instances that fit a node. They are valid until node_search_done(). */
+/* The instances that match a node. The pointers are valid until node_search_done(). */
 struct node_match {
     const struct ec2_listed_instance *first;  /* NULL: there is none */
-    const struct ec2_listed_instance *second; /* not NULL: nobody knows which of them is the node */
+    const struct ec2_listed_instance *second; /* not NULL: the match is ambiguous */
 };
 
 /*!

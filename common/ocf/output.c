@@ -90,7 +90,7 @@ ocf_report(const struct ocf_ctx *ctx, int priority, const char *prefix, const st
     char reason[RESULT_REASON_MAX + 1];
 
     if (strlen(prefix) + strlen(": ") + strlen(whole) > RESULT_REASON_MAX) {
-        ocf_print_line("%s: %s", prefix, whole); /* it may have a command that the user needs */
+        ocf_print_line("%s: %s", prefix, whole); /* the user may need a command in the text */
     }
     result_reason(prefix, e, reason);
     ocf_print_line(OCF_REASON_PREFIX "%s", reason);
@@ -107,7 +107,10 @@ ocf_warn(const struct ocf_ctx *ctx, const char *prefix, const struct err *e)
     log_details(ctx, LOG_WARNING, prefix, e);
 }
 
-/* Print a finding. Returns whether it is the worst so far; the caller then sets the exit reason. */
+/*
+ * Print a finding. Returns true if this finding is the worst so far; the caller then sets the exit
+ * reason.
+ */
 static bool
 print_finding(struct ocf_ctx *ctx, int code, const char *text)
 {

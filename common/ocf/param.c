@@ -33,7 +33,7 @@ param_next(struct param_walk *w)
 
 /* --- the types -------------------------------------------------------------------------------- */
 
-/* A value on its way into the agent's struct. */
+/* The value of a parameter, and the member of the agent's struct in which to store the value. */
 struct setting {
     const struct param *p;
     const char *value;
@@ -179,11 +179,12 @@ set_port(struct setting s)
 }
 
 /*
- * Refuse an address that other hosts cannot reach. The caller stores it all the same, because a
- * stop must remove it.
+ * Refuse an address that other hosts cannot reach. The caller still stores the address, because a
+ * stop must be able to remove it.
  *
- * Most of 169.254.0.0/16 is only doubtful: hosts may not send packets there, but a route table
- * accepts such a route, and a resource of the first release may run with such an address.
+ * For most of 169.254.0.0/16, the error is only ERR_PARAM_DOUBTFUL. Hosts might not send packets to
+ * such an address, but a route table accepts a route to it, and a resource that was created with
+ * the first release may be using it.
  */
 static int
 check_reachable(struct setting s, const struct addr *a)
@@ -426,7 +427,7 @@ param_set(const struct param *p, const char *value, void *base, struct err *e)
         (struct setting){p, value, (char *)base + p->offset, e != NULL ? e : &ignored});
 }
 
-/* `value` is NULL if the parameter is not set. */
+/* Store the value or the default of one parameter. `value` is NULL if the parameter is not set. */
 static int
 load_one(const struct param *p, const char *value, void *base, struct err *e)
 {

@@ -121,9 +121,9 @@ bool param_next(struct param_walk *w);
  * \param[out] ret     the agent's struct, which the caller has filled with zeros
  * \param[out] e       must not be NULL
  *
- * \return 0; -ERR_PARAM, with the first invalid parameter, its value and the allowed values in \p
- *         e; -ERR_PARAM_DOUBTFUL, with the same: all parameters are set, but hosts may not be able
- *         to reach an address
+ * \return 0; -ERR_PARAM if a value is invalid; -ERR_PARAM_DOUBTFUL if all parameters are set, but
+ *         hosts may not be able to reach an address. In both cases, \p e names the first such
+ *         parameter, its value and the allowed values
  */
 int param_load(const struct param_table *tables, void *ret, struct err *e) OCF_MUST_CHECK;
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Remove the degraded result of a monitor from the failed actions of Pacemaker when its cause has
+ * Remove the degraded result of a monitor from the failed actions of Pacemaker when the fault has
  * ended.
  */
 #include "base/log.h"
@@ -16,20 +16,24 @@
 #define NO_MATCH 105        /* CRM_EX_NOSUCH */
 
 /*
- * Remove the degraded result of a monitor from the failed actions of Pacemaker. Otherwise it would
- * stay there until a cleanup, and a cleanup would also probe the resource.
+ * Remove the degraded result of a monitor from the failed actions of Pacemaker. Otherwise the
+ * result would stay there until a cleanup, and a cleanup would also probe the resource.
  *
- * Pacemaker drops the failure of an operation whose parameters have changed since. To make it drop
- * this one, change the entry of the failure in the CIB:
+ * Pacemaker drops the failure of an operation if the parameters of the operation have changed since
+ * the failure. To make Pacemaker drop the degraded result, change these attributes of its entry in
+ * the CIB:
  *
  *   op-digest       a wrong digest, which says that the parameters have changed
- *   call-id         1, from before the start. Pacemaker would otherwise schedule the monitor again
- *   last-rc-change  the present time. Pacemaker would keep a failure older than failure-timeout
+ *   call-id         1, which is older than the start. Otherwise Pacemaker would schedule the
+ *                   monitor again
+ *   last-rc-change  the current time, because Pacemaker would keep a failure that is older than
+ *                   failure-timeout
  *
  * Pacemaker would then also forget failures that count towards migration-threshold. So nothing is
- * changed while there are any. These failures expire by failure-timeout, and so does this one.
+ * changed while the resource has a fail count on this node. Such failures expire after
+ * failure-timeout, and the degraded result expires, too.
  *
- * Returns whether there is nothing to remove.
+ * Returns true if there was nothing to remove.
  */
 static bool
 remove_failure(const struct ocf_ctx *ctx, const char *interval)
@@ -86,8 +90,8 @@ ocf_end_past_warning(const struct ocf_ctx *ctx, int exit_code)
     } else if (exit_code == PCMK_OCF_OK && state_has(&ctx->cache, of_this_monitor, NULL) > 0 &&
                remove_failure(ctx, interval)) {
         /*
-         * Keep the entry while there was something to remove: Pacemaker may record the last
-         * degraded result only now, and the next monitor then removes it.
+         * Drop the state file only when a monitor has found nothing to remove. Pacemaker may record
+         * the last degraded result late, and the next monitor must then remove that result.
          */
         cache_drop(&ctx->cache, of_this_monitor);
     }

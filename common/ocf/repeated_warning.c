@@ -5,8 +5,9 @@
 #include "ocf/actions.h"
 
 /*
- * Name of the entry of the last monitor that had a fault: a line "TIME INTERVAL CODE", with both
- * times in ms, and the output of this monitor. Never change this name, see base/state.h.
+ * Name of the entry in the state directory that describes the last monitor with a fault. The entry
+ * has a line "TIME INTERVAL CODE", with TIME and INTERVAL in ms, and then the monitor's output.
+ * Never change this name, see base/state.h.
  */
 #define KEY "said"
 
@@ -35,8 +36,8 @@ add_comparable(struct buf *ret, const char *text)
 }
 
 /*
- * Read the entry of the last monitor. Returns how many ms ago this monitor ended; 0: it had no
- * fault or another interval, or another action has run since.
+ * Read the entry of the last monitor. Returns how many ms ago that monitor ended. Returns 0 if that
+ * monitor had no fault, if it had a different interval, or if another action has run since.
  */
 static uint64_t
 read_last(const struct ocf_ctx *ctx, const char *interval, struct buf *ret)
@@ -68,8 +69,9 @@ ocf_hold_repeated_warning(const struct ocf_ctx *ctx)
     uint64_t interval_ms = 0;
 
     /*
-     * If a monitor comes out of turn, Pacemaker has scheduled it anew and needs the exit reason, or
-     * somebody runs it by hand.
+     * Buffer the output only if this monitor runs about one interval after the last monitor. At any
+     * other time, either Pacemaker has rescheduled the monitor and needs the exit reason, or
+     * somebody is running the monitor by hand.
      */
     if (ago_ms > 0 && parse_number(interval, &interval_ms) && ago_ms >= interval_ms * 9 / 10 &&
         ago_ms < interval_ms * 2) {
@@ -96,7 +98,7 @@ ocf_end_repeated_warning(const struct ocf_ctx *ctx, int exit_code)
                  interval, exit_code);
         add_comparable(&said, ocf_output());
         ocf_entry_put(ctx, KEY, &said);
-        /* The comparison begins behind the time. */
+        /* Compare the two entries without their first field, the time. */
         is_same = had_warning && !said.overflowed &&
                   strcmp(strchrnul(said.data, ' '), strchrnul(last.data, ' ')) == 0;
     } else if (had_warning) {

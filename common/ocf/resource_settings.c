@@ -22,8 +22,8 @@ template_of(const struct cib *c, const struct xml_node *resource)
 }
 
 /*
- * Find a meta attribute. The resource itself comes first, then its template, then the groups and
- * clones around it, then the defaults. Returns NULL if it is not set.
+ * Find a meta attribute. Search the resource, then its template, then the enclosing groups and
+ * clones, and then the resource defaults. Returns NULL if the attribute is not set.
  */
 static const char *
 meta_attribute(const struct cib *c, const struct xml_node *resource, const char *name)
@@ -64,8 +64,8 @@ has_operation(const struct xml_node *resource, const struct metadata_action *a)
 }
 
 /*
- * Report a missing monitor, and a start without a timeout. pcs sets both by itself, but other tools
- * may not.
+ * Report a missing monitor, and a start without a timeout. pcs adds the monitor and the timeout
+ * automatically, but other tools may not.
  */
 static void
 check_operation(struct cib *c, const struct xml_node *resource, const struct metadata_action *a)
@@ -117,7 +117,7 @@ score_of(const char *text)
     return parse_number(text, &score) ? MIN(score, INFINITE) : 0;
 }
 
-/* The sum for all resources of the service. */
+/* Return the total resource-stickiness of all resources of the service. */
 static uint64_t
 stickiness_of(const struct service *s)
 {
@@ -132,7 +132,7 @@ stickiness_of(const struct service *s)
     return sum;
 }
 
-/* The sum of the preferences for a node. */
+/* Return the sum of the positive scores of the service's location constraints for a node. */
 static uint64_t
 preference_for(const struct service *s, const char *node)
 {
@@ -154,7 +154,7 @@ is_permanent(const struct xml_node *rule)
                             "[not(@attribute = //node/instance_attributes/nvpair/@name)]") == NULL;
 }
 
-/* Whether a constraint moves the service when it runs on another node. */
+/* Whether a constraint would move the running service from another node to the preferred node. */
 static bool
 outweighs_stickiness(const struct service *s, const struct xml_node *location)
 {
@@ -178,9 +178,10 @@ outweighs_stickiness(const struct service *s, const struct xml_node *location)
 }
 
 /*
- * After a failed start, Pacemaker stops the service where it runs to try a preferred node again,
- * once in each failure-timeout, if the preference is stronger than the stickiness. A rule may ask
- * for an attribute such as ready-vip, which is 1 only while the node could run the service.
+ * Report a leftover ban, and a preference for a node that is stronger than the stickiness. If the
+ * start fails on such a node, Pacemaker tries the node again after each failure-timeout, and each
+ * time stops the service where it is running. To avoid these stops, a rule can require an attribute
+ * such as ready-vip, which is 1 only while the node could run the service.
  */
 static void
 check_location(const struct service *s, const struct xml_node *location)
@@ -191,7 +192,7 @@ check_location(const struct service *s, const struct xml_node *location)
     const char *part = cib_attribute(location, "rsc");
     const char *node = xml_attribute(location, "node");
 
-    /* "crm_resource --ban" and "--move" leave such constraints behind. */
+    /* "crm_resource --ban" and "--move" create constraints named cli-ban-* and cli-prefer-*. */
     if (strncmp(id, "cli-ban-", strlen("cli-ban-")) == 0 && node != NULL) {
         cib_missing(s->cib, "%s cannot take over %s because of %s: pcs resource clear %s", node,
                     part, id, part);

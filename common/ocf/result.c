@@ -102,7 +102,7 @@ drop_cut_details(char *what, size_t room)
     }
 }
 
-#define ID_MAX 40 /* no id of AWS in a message is longer */
+#define ID_MAX 40 /* maximum length of an AWS id in a message */
 
 /*
  * Cut a text that is longer than `room` between two words, so that no id is cut: a part of an id
@@ -120,7 +120,7 @@ cut_between_words(char *text, size_t room)
         len--;
     }
     if (text[len] != ' ') {
-        text[room] = '\0'; /* a word of this length is no id */
+        text[room] = '\0'; /* such a long word is not an id */
         return;
     }
     while (len > 0 && strchr(" :,(", text[len - 1]) != NULL) {
@@ -158,7 +158,8 @@ result_shorten(const char *what, const char *advice, char *out, size_t size)
         advice = "command in the log"; /* a part of a command could look complete */
     }
     if (strlen(advice) + strlen("; ") > room / 2) {
-        advice = ""; /* it would leave no room for the fault, so it is cut with the text */
+        /* Long advice would leave no room for the fault, so cut the joined text at its end. */
+        advice = "";
     } else if (advice[0] != '\0') {
         text[strnlen(what, sizeof(text) - 1)] = '\0';
         room -= strlen(advice) + strlen("; ");
@@ -182,7 +183,10 @@ result_line(const char *prefix, const struct err *e, char *out, size_t size)
     } else {
         (void)snprintf(what, sizeof(what), "%s: %s", prefix, e->text);
     }
-    /* Without advice, the message after AWS's code stays: it may name the wrong value. */
+    /*
+     * To make room for the advice, drop the message that follows AWS's error code. If there is no
+     * advice, keep the message, because it may name the wrong value.
+     */
     aws_code = e->aws_code[0] == '\0' || advice_len == 0 ? NULL : strstr(what, e->aws_code);
     if (aws_code != NULL && strlen(what) + advice_len >= size) {
         aws_code[strlen(e->aws_code)] = '\0';

@@ -50,8 +50,8 @@ enum ocf_operation {
  * \brief The exit code of a monitor or probe; a pure function
  *
  * If AWS does not answer, a recurring monitor returns what \p on_unknown asks for, and a probe
- * relies on what a start leaves on this node. An error would stop a healthy service because of an
- * API outage. That does more harm than an unverified state.
+ * relies on the local state of this node. An error code would make Pacemaker stop a healthy service
+ * because of an API outage, which does more harm than an unverified state.
  *
  * \param[in] local       state that this node shows without AWS: ACTIVE, INACTIVE or UNKNOWN
  * \param[in] on_unknown  value of the parameter on_unknown
@@ -84,7 +84,7 @@ const char *result_join(const char *what, const char *advice, char *out, size_t 
     result_join((e)->text, (e)->advice, (char[RESULT_TEXT_MAX]){""}, RESULT_TEXT_MAX)
 
 /*!
- * \brief The same as result_join(), but a text that is too long loses the end of \p what
+ * \brief The same as result_join(), but cut the end of \p what if the text is too long
  *
  * A command that does not fit is replaced by a reference to the log.
  */
@@ -99,7 +99,7 @@ void result_shorten(const char *what, const char *advice, char *out, size_t size
  */
 void result_line(const char *prefix, const struct err *e, char *out, size_t size);
 
-/*! \brief The same as result_line(), in the length of an exit reason. */
+/*! \brief The same as result_line(), but limited to the length of an exit reason. */
 void result_reason(const char *prefix, const struct err *e, char out[RESULT_REASON_MAX + 1]);
 
 #endif

@@ -6,8 +6,9 @@
 #include "ocf/actions.h"
 
 /*
- * Name of the entry. It has "NAME=VALUE" and a NUL for each variable, because a value may contain
- * line breaks. Never change this name, see base/state.h.
+ * Name of the entry in the state directory. The entry has "NAME=VALUE" for each variable. A NUL
+ * ends each variable, because a value may contain line breaks. Never change this name, see
+ * base/state.h.
  */
 #define KEY "parameters"
 

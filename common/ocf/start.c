@@ -3,14 +3,14 @@
  * The actions start and reload-agent: let the agent write what its probe finds missing, and wait
  * until the resource is active. link.c has the numbered rules. start_until_active() repeats this:
  *
- *   state of the probe   last write         next step
- *   ------------------   ----------------   ---------------------------------------------------
- *   ACTIVE               any but the next   done: is_done()
- *   ACTIVE               rewrite lost       write again, until a late read is ACTIVE (rule 8)
- *   PROPAGATING          any                wait; at the deadline: done, with a warning
- *   UNKNOWN              any                wait, unless that cannot help: is_final() (rule 4)
- *   any other            accepted lately    wait (rule 6)
- *   any other            any other          write: acquire_if_due() (rules 5 and 7)
+ *   state of the probe   last write           next step
+ *   ------------------   ------------------   ---------------------------------------------------
+ *   ACTIVE               unanswered rewrite   write again, until reads can be trusted (rule 8)
+ *   ACTIVE               any other            done: is_done()
+ *   PROPAGATING          any                  wait; at the deadline: done, with a warning
+ *   UNKNOWN              any                  wait, unless that cannot help: is_final() (rule 4)
+ *   any other            recently accepted    wait (rule 6)
+ *   any other            any other            write: acquire_if_due() (rules 5 and 7)
  */
 #include "base/log.h"
 #include "ocf/actions.h"
@@ -36,7 +36,10 @@ struct start {
     unsigned n_confirmed; /* number of repeated reads because of err.may_be_stale */
 };
 
-/* Whether waiting cannot solve an error. The start then ends at once, and the operator sees it. */
+/*
+ * Whether an error is permanent, so that waiting would not help. The start then fails at once, and
+ * the operator sees the error.
+ */
 static bool
 is_final(int code)
 {
@@ -109,9 +112,9 @@ end_waiting(const struct ocf_ctx *ctx, const struct start *s, int rc, struct err
 }
 
 /*
- * Whether the start is complete. If AWS did not answer a repeated write, the resource counts as
- * active only OCF_READ_LAG_MS after the beginning of the start. Earlier reads may show the state
- * before the start.
+ * Whether the start is complete. If AWS did not answer a rewrite (rule 8 in link.c), the resource
+ * counts as active only OCF_READ_LAG_MS after the beginning of the start. Earlier reads may show
+ * the state before the start.
  */
 static bool
 is_done(const struct ocf_ctx *ctx, const struct start *s, const struct ocf_probe *p,
@@ -129,8 +132,8 @@ is_done(const struct ocf_ctx *ctx, const struct start *s, const struct ocf_probe
 
 /*
  * Act on the result of a probe. If AWS does not list an object, the object may have been created
- * moments ago. So it is read again first, because the exit code for a missing object bans the
- * resource from all nodes.
+ * moments ago. So the object is read again before the start fails, because the exit code for a
+ * missing object bans the resource from all nodes.
  *
  * Returns 0 to continue the start, else the error that ends the start.
  */
@@ -170,7 +173,7 @@ start_until_active(struct ocf_ctx *ctx, struct err *why)
         if (is_done(ctx, &s, &p, read_ms)) {
             return 0;
         }
-        /* An earlier error explains more than the end of the time. */
+        /* If the probe only ran out of time, keep the earlier error, which explains more. */
         if (why->code == 0 || !ocf_is_cut_short(ctx, &p.why)) {
             *why = p.why;
         }
@@ -215,7 +218,7 @@ ocf_start(struct ocf_ctx *ctx)
  * stop it on all nodes. The next monitor reports the problem.
  *
  * Pacemaker recovers nothing while a reload runs. So the reload does not use its whole timeout to
- * ask an AWS that does not answer, as after a typing error in region or endpoint_url.
+ * wait for AWS if AWS does not answer, for example after a typing error in region or endpoint_url.
  */
 int
 ocf_reload(struct ocf_ctx *ctx)
@@ -231,7 +234,7 @@ ocf_reload(struct ocf_ctx *ctx)
         return PCMK_OCF_NOT_RUNNING;
     }
     if (p.state == OCF_UNKNOWN) {
-        why = p.why; /* this probe may have used up the time, so that no other finds the cause */
+        why = p.why; /* keep this error: later probes may have no time left to find the cause. */
     } else {
         ctx->deadline = whole;
     }
