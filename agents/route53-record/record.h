@@ -145,8 +145,9 @@ enum ocf_state insync_wait(struct ocf_ctx *ctx, struct err *why);
  * \param[out] ret     the addresses, also if the name is a CNAME; empty if the name does not exist
  *                     or has no address of this family
  *
- * \return 0; -ERR_TIMEOUT; -ERR_SERVICE for SERVFAIL or REFUSED; -ERR_MALFORMED; -ERR_TOO_BIG for a
- *         truncated answer; -ERR_DEADLINE; -ERR_SYSTEM
+ * \return 0; -ERR_TIMEOUT for no answer or SERVFAIL; -ERR_SERVICE for an error that libc reports as
+ *         permanent; -ERR_MALFORMED; -ERR_TOO_BIG for a truncated answer; -ERR_DEADLINE;
+ *         -ERR_SYSTEM
  *
  * Source: resolver(3); RFC 1035.
  */
