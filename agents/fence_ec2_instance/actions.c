@@ -13,8 +13,9 @@
 
 /*
  * Pacemaker repeats a failed attempt at once. If EC2 refuses the stop for good, that would be
- * hundreds of refused calls a minute, which fill logs and audit logs. Therefore a repeated attempt
- * waits a tenth of the time since the first one, with this limit.
+ * hundreds of refused calls a minute, which fill logs and audit logs. Therefore a failed attempt
+ * pauses before it exits. The pause is a tenth of the time since the first attempt, and at most
+ * PAUSE_MAX_MS.
  */
 #define PAUSE_MAX_MS 10000
 #define PAUSE_MS     500
@@ -63,8 +64,10 @@ run_off_or_reboot(struct fence *f, struct err *e)
     operator_begin_attempt(f);
     if (fence_stop_and_wait(f, e) < 0) {
         (void)fail(f, e);
-        /* Nobody need confirm if this node is being stopped, or if the cluster has ended the
-         * action. */
+        /*
+         * Do not ask the operator to confirm if this node is itself being stopped, or if the
+         * cluster has cancelled the action.
+         */
         if (e->code != -ERR_CONFLICT && e->code != -ERR_CANCELLED) {
             prepare_next_attempt(f, e);
         }
@@ -98,8 +101,9 @@ run_on(struct fence *f, struct err *e)
 /* --- actions that only read ----------------------------------------------------------------- */
 
 /*
- * Whether the device could find the instance of a node. Pacemaker asks this by `status` or `list`
- * before each fencing. EC2 may not answer in an emergency, so it is not asked.
+ * Whether the fence device has the information to find the instance of a node. Pacemaker asks this
+ * question with the action `status` or `list` before it fences a node. The function does not call
+ * EC2, because EC2 may not answer during an outage.
  */
 static bool
 can_fence(const struct fence *f, const struct cluster_node *node)
@@ -134,7 +138,10 @@ list_nodes(const struct fence *f)
         if (can_fence(f, node)) {
             (void)printf("%s\n", node->name);
         }
-        /* With pcmk_host_map and pcmk_host_check=dynamic-list, Pacemaker looks for the id. */
+        /*
+         * With pcmk_host_map and pcmk_host_check=dynamic-list, Pacemaker looks for the instance id
+         * in this list.
+         */
         if (node->instance[0] != '\0') {
             (void)printf("%s\n", node->instance);
         }
@@ -185,7 +192,7 @@ run_monitor(struct fence *f, struct err *e)
     if (!f->options->by_pacemaker) {
         return FENCE_EXIT_OK;
     }
-    /* The device itself works, so further problems are only shown in attributes. */
+    /* The fence device works, so the monitor succeeds. Node attributes show other problems. */
     operator_tidy(f->deadline);
     if (cib_read(f->deadline, &c, e) < 0) {
         log_info("fencing is not tried: %s", e->text);
@@ -197,8 +204,8 @@ run_monitor(struct fence *f, struct err *e)
 
 /*
  * Find out which node the options name. Pacemaker sets `nodename` to the name of the node, and
- * `plug` to its value in pcmk_host_map, if there is one. A user may set `plug` to a name or to an
- * instance id.
+ * `plug` to the node's value in pcmk_host_map, if the map has an entry for the node. A user may set
+ * `plug` to a name or to an instance id.
  */
 static void
 name_target(struct fence *f)
@@ -241,7 +248,7 @@ fence_run(struct fence *f)
         return f->options->by_pacemaker ? list_nodes(f) : list_instances(f, &e);
     case FENCE_VALIDATE:
     case FENCE_METADATA:
-        break; /* main() does all their work */
+        break; /* main() handles these two actions */
     }
     return FENCE_EXIT_FAILED;
 }

@@ -10,10 +10,12 @@
 #define REPORT_AGAIN_MS 30000
 
 /*
- * Time from one DescribeInstances to the next: a tenth of the time that the action has taken,
- * within these limits. A quick stop is noticed at once, and a slow one costs few requests. EC2
- * allows an account 20 of them a second in a region, for all its clusters; if a zone fails, many
- * wait. Source: EC2 Developer Guide, "Request throttling for the Amazon EC2 API".
+ * The interval between two DescribeInstances calls is a tenth of the time that the action has taken
+ * so far, within the limits below. The agent thus notices a quick stop at once, and sends few
+ * requests during a slow stop. EC2 allows 20 such requests a second per account and region. All
+ * clusters of the account share that limit, and many of them poll at the same time when an
+ * Availability Zone fails. Source: EC2 Developer Guide, "Request throttling for the Amazon EC2
+ * API".
  */
 #define POLL_MIN_MS 200
 #define POLL_MAX_MS 3000
@@ -22,8 +24,9 @@ struct deadline
 fence_limit_request(struct fence *f)
 {
     /*
-     * An action that waits repeats each request itself. Between two requests it reports problems,
-     * and notices that an operator has confirmed that the node is down.
+     * The actions off, reboot and on retry in their own loops, so each request gets only
+     * api_timeout. Between two requests, the action can then report problems and notice that an
+     * operator has confirmed that the node is down.
      */
     f->ctx.deadline = f->options->waits
                           ? deadline_cap(f->deadline, f->ctx.aws_params->api_timeout_ms)

@@ -12,7 +12,7 @@
 enum fence_exit {
     FENCE_EXIT_OK = 0,
     FENCE_EXIT_FAILED = 1,
-    FENCE_EXIT_OFF = 2, /* only of the action status: the instance is off */
+    FENCE_EXIT_OFF = 2, /* the instance is off; only the action status returns this code */
 };
 
 /* The instance to fence. */
@@ -21,7 +21,7 @@ struct fence_target {
     char id[AWS_ID_MAX];           /* "": not known yet */
     bool is_found;                 /* fence_find_target() has succeeded */
     bool is_certain;               /* the instance is known to be the node */
-    enum ec2_instance_state state; /* of the last fence_read_state() that has succeeded */
+    enum ec2_instance_state state; /* set by the last successful fence_read_state() */
     char label[CLUSTER_NODE_NAME_MAX + AWS_ID_MAX]; /* for messages: "i-..." or "n1 (i-...)" */
 };
 
@@ -29,16 +29,16 @@ struct fence_target {
 struct fence {
     const struct fence_options *options;
     struct ocf_ctx ctx;         /* credentials, caches and AWS sessions */
-    struct deadline deadline;   /* of the whole action; ctx.deadline limits one request */
+    struct deadline deadline;   /* limits the whole action; ctx.deadline limits one request */
     struct cluster_nodes nodes; /* empty: there is no cluster */
     /* fence_run() sets the members from here on. */
     struct fence_target target;
-    uint64_t begun_ms;    /* when this action has begun */
-    int64_t begun_s;      /* the same in seconds since 1970 */
-    uint64_t earlier_ms;  /* time from the first attempt to fence the node until then */
+    uint64_t begun_ms;    /* when this action began, on the monotonic clock */
+    int64_t begun_s;      /* when this action began, in seconds since 1970 */
+    uint64_t earlier_ms;  /* time from the first attempt to fence the node until begun_ms */
     uint64_t asked_ms;    /* when operator_has_confirmed() has last asked Pacemaker */
     uint64_t reported_ms; /* when fence_report_waiting() has last printed something */
-    int reported_code;    /* the error that it has printed */
+    int reported_code;    /* the error code that fence_report_waiting() last printed */
 };
 
 /* --- actions.c ------------------------------------------------------------------------------ */
@@ -67,9 +67,9 @@ int fence_start_after_stop(struct fence *f, struct err *e) OCF_MUST_CHECK;
 /*!
  * \brief Find the instance to fence, and check that this node may stop it
  *
- * One DescribeInstances shows both this node's own instance and the other one if they are in the
- * same region and account. A node whose own instance is not running must not stop another one,
- * unless skip_race_check is set. After a success f->target.id is set.
+ * If this node's own instance and the target are in the same region and account, one
+ * DescribeInstances call returns both instances. A node whose own instance is not running must not
+ * stop another instance, unless skip_race_check is set. On success, f->target.id is set.
  *
  * \return 0; -ERR_CONFLICT when this node's own instance is being stopped; -ERR_SERVICE when it is
  *         still `pending`; -ERR_NOT_FOUND; -ERR_PARAM when the name of another node leads to this
@@ -77,14 +77,14 @@ int fence_start_after_stop(struct fence *f, struct err *e) OCF_MUST_CHECK;
  */
 int fence_find_target(struct fence *f, struct err *e) OCF_MUST_CHECK;
 
-/*! \brief Read f->target.state, and first find the instance if that was not done. */
+/*! \brief Read f->target.state, after finding the instance if its id is not known yet. */
 int fence_read_state(struct fence *f, struct err *e) OCF_MUST_CHECK;
 
 /*!
- * \brief Check that an instance that is off is the instance of the node
+ * \brief Check that the target instance, which is off, really belongs to the node to fence
  *
- * Asks EC2 only if that is not known yet. pcmk_host_map may name an old instance, while the node
- * runs on another one.
+ * The check is needed because pcmk_host_map may name an old instance while the node runs on a new
+ * instance. EC2 is asked only if f->target.is_certain is false.
  *
  * \return 0; -ERR_PARAM when another instance has the address of the node; other errors as
  *         ec2_describe_instances()
@@ -92,9 +92,10 @@ int fence_read_state(struct fence *f, struct err *e) OCF_MUST_CHECK;
 int fence_prove_target(struct fence *f, struct err *e) OCF_MUST_CHECK;
 
 /*!
- * \brief Check the access to EC2, and record which instances the nodes are
+ * \brief Check the access to EC2, and record the instance id of each node
  *
- * Asks EC2 once, and once more if the device has a region or a role of its own.
+ * Sends one request to EC2. If the fence device sets another region or role_arn, a second request
+ * reads this node's own instance.
  */
 int fence_look_at_nodes(struct fence *f, struct err *e) OCF_MUST_CHECK;
 
@@ -110,26 +111,39 @@ void operator_begin_attempt(struct fence *f);
 /*!
  * \brief Print the command that tells the cluster that the node is down, and show it in crm_mon
  *
- * \param[in] problem      why the agent cannot tell
- * \param[in] patience_ms  crm_mon shows nothing until this time after the first attempt
+ * \param[in] problem      why the agent cannot tell whether the node is down
+ * \param[in] patience_ms  how long after the first attempt crm_mon begins to show the command
  */
 void operator_ask_to_confirm(struct fence *f, const char *problem, uint64_t patience_ms);
 
-/*! \brief End the attempts to fence a node that is down, and take the request out of crm_mon. */
+/*!
+ * \brief Clean up once the node is known to be down
+ *
+ * Forget the time of the first attempt, and delete the node attribute that asks the operator to
+ * confirm.
+ */
 void operator_end_attempts(struct fence *f);
 
 /*!
- * \brief Whether an operator has confirmed that the node is down; that ends the attempts
+ * \brief Whether an operator has confirmed that the node is down
  *
- * Asks Pacemaker at most every two seconds.
+ * Asks Pacemaker at most every two seconds. After a confirmation, calls operator_end_attempts().
  */
 bool operator_has_confirmed(struct fence *f);
 
-/*! \brief Show that a node does not start. \p reason is the error, or the code of EC2's reason. */
+/*!
+ * \brief Show in crm_mon that a node's instance does not start
+ *
+ * \p reason is the text of the error, or the instance's state reason code from EC2.
+ */
 void operator_show_stopped(const struct fence *f, const char *node, const char *instance,
                            const char *reason);
 
-/*! \brief Delete the attributes of all nodes whose cause has ended. Errors are only logged. */
+/*!
+ * \brief Delete the attributes fencing-NODE and restart-NODE that no longer apply
+ *
+ * The attributes are deleted on all nodes. Errors are only logged.
+ */
 void operator_tidy(struct deadline d);
 
 /* --- fence.c -------------------------------------------------------------------------------- */
@@ -148,7 +162,8 @@ bool fence_is_off(enum ec2_instance_state state);
 /*!
  * \brief Whether an error needs the help of an administrator, so that the action fails at once
  *
- * All other errors may pass: AWS does not answer, throttles, or refuses expired credentials.
+ * All other errors may be temporary, for example when AWS does not answer, throttles, or refuses
+ * expired credentials.
  */
 bool fence_is_final(int code);
 
@@ -173,7 +188,7 @@ bool fence_report_waiting(struct fence *f, const struct err *e);
  * \param[in]     has_failed  whether that read has failed
  * \param[in,out] e           the present problem, as for fence_report_waiting()
  *
- * \return 0; at the deadline the code of the problem, or else -ERR_DEADLINE; -ERR_CANCELLED
+ * \return 0; -ERR_CANCELLED; at the deadline, e->code if it is set, and otherwise -ERR_DEADLINE
  */
 int fence_pause(const struct fence *f, uint64_t read_ms, bool has_failed,
                 struct err *e) OCF_MUST_CHECK;

@@ -19,7 +19,10 @@
 
 #define TEXT_MAX 262144
 
-/* Time limit for an action without power_timeout. Pacemaker normally ends the agent before. */
+/*
+ * Time limit for an action without power_timeout. Pacemaker normally kills the agent before this
+ * time is over.
+ */
 #define UNLIMITED_MS 3600000
 /* Time limit for actions that only read. Pacemaker's default for a monitor is 20 s. */
 #define READ_MS 15000
@@ -72,7 +75,7 @@ main(int argc, char **argv)
     struct err e = {0};
     int rc = 0;
 
-    no_memory_exits_with(FENCE_EXIT_FAILED); /* a success would say that the node is off */
+    no_memory_exits_with(FENCE_EXIT_FAILED); /* exit code 0 would mean that the node is off */
     rc = fence_options_read(argc, argv, STDIN_FILENO, &o, &e);
     if (rc == 0 && o.help) {
         return print(fence_metadata_usage);

@@ -11,8 +11,11 @@
 #define STOP_AGAIN_MS 1000
 
 /*
- * Times after which crm_mon asks the operator to confirm. Each change of a node attribute starts
- * the scheduler again, which delays the recovery by a second. A stop may take more than a minute.
+ * How long the agent waits before it asks the operator in crm_mon to confirm that the node is down.
+ * PATIENCE_TROUBLE_MS applies after an error. PATIENCE_STOPPING_MS applies while EC2 is still
+ * stopping the instance, which may take more than a minute. The agent does not ask at once, because
+ * each change of a node attribute restarts Pacemaker's scheduler, which delays the recovery by a
+ * second.
  */
 #define PATIENCE_TROUBLE_MS  30000
 #define PATIENCE_STOPPING_MS 120000
@@ -33,8 +36,9 @@ is_going_off(const struct fence *f)
 }
 
 /*
- * While the instance is stopping, StopInstances is not repeated after EC2 has accepted it or IAM
- * has denied it. It is repeated if the instance runs again, because somebody may have started it.
+ * Whether to send StopInstances now. While the instance is stopping, a request that EC2 has
+ * accepted or IAM has denied is not repeated. The request is repeated if the instance is running
+ * again, because somebody may have started the instance.
  */
 static bool
 is_stop_due(const struct fence *f, const struct stop *s)
@@ -56,8 +60,9 @@ send_stop(struct fence *f, struct stop *s, struct err *e)
         return 0;
     }
     /*
-     * Endpoints that are compatible with EC2 may not know SkipOsShutdown, and a policy may forbid
-     * it. Without it the stop takes longer, but a slow stop is better than none.
+     * Endpoints that are compatible with EC2 may not know SkipOsShutdown, and an IAM policy may
+     * forbid that parameter. Without SkipOsShutdown the stop takes longer, but a slow stop is
+     * better than none.
      */
     if (!s->skip_os_shutdown ||
         (err_class(e->code) != ERR_CLASS_DENIED && strstr(e->aws_code, "Parameter") == NULL)) {
@@ -74,8 +79,8 @@ send_stop(struct fence *f, struct stop *s, struct err *e)
 }
 
 /*
- * Ask EC2 to stop the instance, and store the result in `s`. This also makes sense if somebody else
- * is stopping the instance already: with SkipOsShutdown, EC2 no longer waits for its operating
+ * Ask EC2 to stop the instance, and store the result in `s`. The request is useful even if somebody
+ * else is stopping the instance already: with SkipOsShutdown, EC2 no longer waits for its operating
  * system. Fails only if this node must not stop the instance.
  */
 static int
@@ -96,7 +101,10 @@ request_stop(struct fence *f, struct stop *s, struct err *e)
         s->accepted = true;
         (void)!deadline_sleep(f->deadline, f->options->power_wait_ms);
     }
-    /* An instance that is starting or terminated is no error: the next read tells which it is. */
+    /*
+     * IncorrectInstanceState is not an error here. It means that the instance is starting or
+     * terminated, and the next DescribeInstances shows the actual state.
+     */
     if (rc < 0 && strcmp(e->aws_code, "IncorrectInstanceState") != 0) {
         s->error = *e;
     }
@@ -104,8 +112,9 @@ request_stop(struct fence *f, struct stop *s, struct err *e)
 }
 
 /*
- * Read the state of the instance, even if EC2 has refused the stop: somebody may have stopped it by
- * hand. Returns 1 if the node is off; 0 if not yet, with the error of the stop in `e`; or an error.
+ * Read the state of the instance, even if EC2 has refused the stop: somebody may have stopped the
+ * instance by hand. Returns 1 if the node is off, and a negative code on failure. Returns 0 if the
+ * node is not off yet; `e` then holds the error of the last stop request, if any.
  */
 static int
 read_whether_stopped(struct fence *f, const struct stop *s, struct err *e)
@@ -149,7 +158,10 @@ fence_stop_and_wait(struct fence *f, struct err *e)
         if (is_stop_due(f, &s)) {
             TRY(request_stop(f, &s, e));
         }
-        /* The cluster recovers the resources of the node only when the agent has ended. */
+        /*
+         * Exit after an operator's confirmation, because the cluster does not recover the node's
+         * resources while the agent is still running.
+         */
         if (operator_has_confirmed(f)) {
             return err_set(e, ERR_CANCELLED, "the cluster already knows that %s is down",
                            f->options->nodename);

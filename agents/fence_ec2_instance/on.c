@@ -3,8 +3,8 @@
 #include "fence.h"
 
 /*
- * Time limit for the start after a stop. The cluster recovers the resources of the fenced node only
- * when the agent has ended.
+ * Time limit for the start after a stop. The limit is short, because the cluster does not recover
+ * the fenced node's resources until the agent has exited.
  */
 #define START_MS 10000
 
@@ -55,7 +55,7 @@ fence_start_and_wait(struct fence *f, struct err *e)
                 return rc;
             }
         }
-        e->code = rc; /* an error of an earlier round has passed */
+        e->code = rc; /* clear any error from an earlier iteration */
         (void)fence_report_waiting(f, e);
         TRY(fence_pause(f, read_ms, rc < 0, e));
     }

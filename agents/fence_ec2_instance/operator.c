@@ -3,9 +3,11 @@
  * Call for the help of an operator. Pacemaker shows no messages of fence agents, so this node gets
  * attributes, which `crm_mon -A` shows:
  *
- *   fencing-NODE  EC2 does not say that the node is off; an operator can do so with `pcs stonith
- *                 confirm`. Deleted when the cluster knows that the node is down, or it is back
- *   restart-NODE  the fenced node does not start. Deleted when the node is back
+ *   fencing-NODE  EC2 does not report NODE as off. An operator can declare NODE down with
+ *                 `pcs stonith confirm`. The attribute is deleted when the cluster knows that NODE
+ *                 is down, or when NODE has rejoined the cluster.
+ *   restart-NODE  NODE was fenced and does not start. The attribute is deleted when NODE has
+ *                 rejoined the cluster.
  */
 #include "fence.h"
 
@@ -16,17 +18,22 @@
 #include <sys/param.h>
 #include <time.h>
 
-#define REQUEST                                                                                    \
-    "fencing-" /* an entry of the same name in the state directory says that it is set */
+/*
+ * REQUEST and RESTART are the prefixes of the two attribute names. When the agent sets
+ * fencing-NODE, it notes that in an entry of the same name in the state directory.
+ */
+#define REQUEST "fencing-"
 #define RESTART "restart-"
-#define FIRST   "first attempt to fence " /* the entry with the time of this attempt */
+/* The prefix of the state entry that holds the time of the first attempt to fence a node. */
+#define FIRST "first attempt to fence "
 
-/* Attempts to fence a node count as one fencing if the first began at most this long ago. */
+/* An attempt to fence a node counts as a retry if the first attempt began at most this long ago. */
 #define ATTEMPTS_MS  600000
 #define ASK_EVERY_MS 2000
 /*
- * A confirmation counts if it came at most this many seconds before the action. The operator may
- * have confirmed during the fencing delay, and Pacemaker runs a failed agent a second time.
+ * An operator's confirmation is accepted even if it came up to this many seconds before the action
+ * began. The operator may have confirmed during the fencing delay, or during a failed run of the
+ * agent, which Pacemaker then repeats.
  */
 #define BEFORE_S 60
 
@@ -115,7 +122,7 @@ time_of(const char *text)
     if (rest == NULL || strptime(rest + strspn(rest, ".0123456789"), " %z", &tm) == NULL) {
         return 0;
     }
-    east_s = tm.tm_gmtoff; /* timegm() clears it */
+    east_s = tm.tm_gmtoff; /* timegm() clears tm_gmtoff */
     return timegm(&tm) - east_s;
 }
 
@@ -162,7 +169,10 @@ void
 operator_show_stopped(const struct fence *f, const char *node, const char *instance,
                       const char *reason)
 {
-    /* If the role may not use the key of the volumes, EC2 accepts a start and then stops again. */
+    /*
+     * If the IAM role may not use the KMS key of the instance's EBS volumes, EC2 accepts
+     * StartInstances, but then stops the instance again with this state reason.
+     */
     bool is_key = strcmp(reason, "Client.InternalError") == 0;
     char value[NODE_ATTRIBUTE_MAX];
 
@@ -183,7 +193,7 @@ operator_show_stopped(const struct fence *f, const char *node, const char *insta
 #define IS_BACK "(@join = 'member' and (@in_ccm = 'true' or @in_ccm > 0))"
 #define IS_DOWN "@expected = 'down'"
 
-/* Delete the attributes PREFIX-NODE of all nodes, for each NODE that meets a condition. */
+/* For each NODE that meets `condition`, delete the attribute `prefix` + NODE on all nodes. */
 static void
 delete_if(const struct xml_node *status, const char *prefix, const char *condition)
 {

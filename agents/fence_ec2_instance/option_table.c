@@ -18,7 +18,10 @@ const char *const fence_action_names[] = {
     NULL,
 };
 
-/* An option of a type: its name, and the member of struct fence_options that gets its value. */
+/*
+ * Each macro defines an option of one type. The arguments are the name of the option, and the
+ * member of struct fence_options that receives the value.
+ */
 #define AT(name_, member_)     .name = (name_), .offset = offsetof(struct fence_options, member_)
 #define STRING(name_, member_) AT(name_, member_), .type = PARAM_STRING
 #define FLAG(name_, member_)   AT(name_, member_), .type = PARAM_BOOLEAN
@@ -30,7 +33,10 @@ const char *const fence_action_names[] = {
 #define NO_EFFECT_EN "Without effect. Accepted because devices of fence_aws may have this option."
 #define NO_EFFECT_JA "効果はありません。fence_aws のデバイスとの互換性のために受け付けます。"
 
-/* The texts are those of the metadata, which has only one text for each option and language. */
+/*
+ * Each option has only a `longdesc`, because the metadata of a fence agent has only one description
+ * for each option and language.
+ */
 static const struct fence_option rows[] = {
     {.param = {STRING("action", action_name), .default_text = "reboot",
                .longdesc = {"Fencing action: on, off, reboot, status, monitor, list, list-status, "

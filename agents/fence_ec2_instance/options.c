@@ -20,7 +20,7 @@ set(struct fence_options *o, const struct param *p, const char *value, struct er
     const char *text = value[0] == '\0' ? p->default_text : value;
     int rc = text == NULL ? 0 : param_set(p, text, o, e);
 
-    if (rc < 0 && strcmp(p->name, "secret_key") == 0) { /* the usual message has the value */
+    if (rc < 0 && strcmp(p->name, "secret_key") == 0) { /* the usual message shows the secret */
         return err_set(e, ERR_PARAM, "secret_key: control characters are not allowed");
     }
     return rc;
@@ -28,7 +28,7 @@ set(struct fence_options *o, const struct param *p, const char *value, struct er
 
 /* --- standard input ------------------------------------------------------------------------- */
 
-/* Whether a name means the option. '-' and '_' are equal. */
+/* Whether `name` is the option's current or older name. '-' in `name` may stand for '_'. */
 static bool
 is_name_of(const struct fence_option *option, const char *name)
 {
@@ -55,7 +55,7 @@ unquote(char *value)
     return value;
 }
 
-/* Set the option of a line "NAME=VALUE"; `value` is NULL if the line has no '='. */
+/* Set an option from a line "NAME=VALUE"; `value` is NULL if the line has no '='. */
 static int
 read_line(struct fence_options *o, const char *name, const char *value, struct err *e)
 {
@@ -69,7 +69,7 @@ read_line(struct fence_options *o, const char *name, const char *value, struct e
     if (value != NULL && strcmp(name, "nodename") == 0) {
         o->nodename = value;
     } else if (name[0] != '#' && name[0] != '\0') {
-        /* The value of an unknown option may be a secret. */
+        /* Keep only the name of an unknown option for the log: its value may be a secret. */
         (void)snprintf(o->unknown + len, sizeof(o->unknown) - len, "%s%.60s", len > 0 ? " " : "",
                        name);
     }
@@ -103,7 +103,7 @@ static int
 read_arguments(struct fence_options *o, int argc, char **argv, struct err *e)
 {
     const struct fence_option *table = fence_option_table();
-    /* Row i of the table is at 2 * i with '-' in its name, and at 2 * i + 1 with '_'. */
+    /* Each option gets two entries: names[2 * i] is spelled with '-', names[2 * i + 1] with '_'. */
     struct option names[2 * FENCE_OPTIONS_MAX + 1] = {0};
     const struct fence_option *by_letter[UCHAR_MAX + 1] = {0};
     OCF_BUF struct buf letters = BUF_INIT(2 * FENCE_OPTIONS_MAX);
@@ -164,7 +164,9 @@ check_action(struct fence_options *o, struct err *e)
 static int
 check_plug(struct fence_options *o, struct err *e)
 {
-    /* Names of nodes are host names. Pacemaker allows others, too, but no administrator uses them.
+    /*
+     * Allow only the characters of host names. Pacemaker permits other characters in node names,
+     * but administrators do not use them.
      */
     static const char allowed[] =
         "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.-_";
@@ -187,7 +189,8 @@ check_plug(struct fence_options *o, struct err *e)
 
 /*
  * Pacemaker does not tell a fence agent its timeout, and kills the agent when this time is over.
- * Therefore the limit is left to Pacemaker, as other fence agents do.
+ * Under Pacemaker, the agent therefore ignores power_timeout by default and leaves the time limit
+ * to Pacemaker, as other fence agents do.
  */
 static int
 check_timeout(struct fence_options *o, struct err *e)

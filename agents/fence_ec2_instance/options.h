@@ -30,9 +30,9 @@ enum fence_action {
 /* The strings point into `input` or into the arguments of main(); NULL: the option is not set. */
 struct fence_options {
     /*
-     * aws.region is the region of this node, NULL: asked from the metadata service. A node for
-     * which skip_race_check is set may lie outside of EC2, and then uses the region of the
-     * instance.
+     * aws.region is the region of this node. It is normally NULL, and the region is then read from
+     * the metadata service. With skip_race_check, this node may be outside EC2, so aws.region is
+     * set to the option `region`, the region of the instance to fence.
      */
     struct aws_params aws;
     const char *action_name;
@@ -58,7 +58,7 @@ struct fence_options {
     const char *retry_on_text;
     uint64_t retry_on;
     const char *separator;
-    const char *unused; /* value of options without effect */
+    const char *unused; /* receives the values of the options that have no effect */
     bool quiet;
     bool verbose;
     bool help;
@@ -89,7 +89,7 @@ struct fence_option {
     const char *obsoletes; /* older name of the same option; NULL: there is none */
     char long_name[32];    /* the name with '-' for '_', as on the command line */
     char letter;           /* short option; '\0': there is none */
-    bool is_flag;          /* the command line has the option without a value */
+    bool is_flag;          /* the option takes no value on the command line */
     bool no_effect;        /* accepted because devices of fence_aws may have it */
 };
 

@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Find the instance of a node. Make sure that it is the right one, and that no other node is
- * stopping this node at the same time. The instance is, in this order:
+ * Find the instance of a node. Make sure that it is the right instance, and that no other node is
+ * stopping this node at the same time. The instance is chosen as follows:
  *
- *   - the one whose tag has the name of the node, if the option `tag` is set and `plug` has no id
- *   - the one that has the node's address in the VPC of this node. Corosync knows the address
- *   - the one that a monitor has recorded, or that `plug` names: a node in another VPC, region or
- *     account. Pacemaker takes `plug` from pcmk_host_map
+ *   - If the option `tag` is set and `plug` is not an instance id, take the instance whose tag has
+ *     the node's name as its value.
+ *   - Otherwise, take the instance in this node's VPC that has the node's Corosync address.
+ *   - If that search finds nothing, take the instance that a monitor has recorded for the node, or
+ *     else the instance that `plug` names. This rule finds a node in another VPC, region or
+ *     account. Pacemaker takes `plug` from pcmk_host_map.
  *
  * So a wrong pcmk_host_map does no harm to a node in the same VPC.
  */
@@ -31,12 +33,12 @@ read_by_id(struct fence *f, struct aws_session *session, const char *id,
 
 struct own {
     char id[AWS_ID_MAX];
-    struct aws_session *session;     /* NULL: the own instance is not looked at */
+    struct aws_session *session;     /* NULL: this node's instance is not checked */
     const struct cluster_node *node; /* NULL: not known */
     struct ec2_listed_instance seen; /* the id is "" until EC2 has shown the instance */
 };
 
-/* The node of this host: the one whose address or name it has. */
+/* Find the local node: the cluster node that has one of this host's addresses, or its name. */
 static const struct cluster_node *
 own_node(const struct cluster_nodes *all)
 {
@@ -65,11 +67,11 @@ identify_own(struct fence *f, struct own *ret, struct err *e)
     TRY(ocf_aws(&f->ctx, &ret->session, e));
     (void)snprintf(ret->id, sizeof(ret->id), "%s", buf_str(&id));
     ret->node = own_node(&f->nodes);
-    /* role_arn is a role of the account that owns the other instance. */
+    /* Read this node's instance without role_arn: that role is for the target's account. */
     return ocf_aws_as(&f->ctx, ret->session->region, NULL, &ret->session, e);
 }
 
-/* Take the own instance from an earlier answer of EC2 if it is there, and else ask for it. */
+/* Take this node's instance from an earlier answer of EC2, or ask EC2 if that answer lacks it. */
 static int
 read_own(struct fence *f, struct own *own, const struct ec2_instance_list *earlier, struct err *e)
 {
@@ -92,15 +94,15 @@ read_own(struct fence *f, struct own *own, const struct ec2_instance_list *earli
 }
 
 /*
- * Two nodes that lose each other both want to stop the other one. The node with the shorter `delay`
- * is first, and EC2 then reports the other instance as `stopping`. The operating system of that
- * instance may run for many more seconds until it has shut down; when its own delay is over, this
- * check keeps it from stopping the winner.
+ * When two nodes lose contact, each node tries to stop the other. The node with the shorter `delay`
+ * wins this race, and EC2 then reports the loser's instance as `stopping`. The loser's operating
+ * system may keep running for many seconds. When the loser's delay is over, this check keeps the
+ * loser from stopping the winner.
  *
- * Only the API of its own region knows whether an instance is being stopped. Therefore a node in
- * another region than its peer does not ask the region of the peer. If the API of its own region
- * does not answer, the node cannot exclude that it has lost. It then goes on asking and fences
- * nobody, because otherwise both nodes could be stopped.
+ * Only the EC2 API of an instance's own region knows whether the instance is being stopped. A node
+ * therefore checks its own state in its own region, even if the target is in another region. If
+ * that API does not answer, the node cannot rule out that it has lost the race. The node then keeps
+ * asking and fences nobody, because otherwise both nodes could be stopped.
  */
 static int
 check_own(const struct fence_target *t, const struct own *own, struct err *e)
@@ -122,7 +124,10 @@ check_own(const struct fence_target *t, const struct own *own, struct err *e)
 
 /* --- the instance to fence ------------------------------------------------------------------ */
 
-/* Take the instance that a search has found, or else the recorded one, or else that of `plug`. */
+/*
+ * Choose the instance to fence. Prefer the result of the search, then the instance that a monitor
+ * has recorded, then the instance that `plug` names.
+ */
 static int
 choose_target(struct fence *f, const struct node_search *s, const char *vpc_id, struct err *e)
 {
@@ -139,7 +144,7 @@ choose_target(struct fence *f, const struct node_search *s, const char *vpc_id, 
         id = match.first->id;
         t->is_certain = true;
     } else if (t->node.instance[0] != '\0') {
-        /* The record comes from the node itself, but a different `plug` raises a doubt. */
+        /* Use the recorded id. If `plug` names another id, the recorded id is not certain. */
         id = t->node.instance;
         t->is_certain = plug == NULL || strcmp(plug, id) == 0;
     } else if (plug != NULL) {
@@ -162,7 +167,7 @@ choose_target(struct fence *f, const struct node_search *s, const char *vpc_id, 
     return 0;
 }
 
-/* If possible, the answer that shows the instance to fence also shows the own instance. */
+/* Search for the instance to fence. If possible, read this node's instance in the same request. */
 static int
 search_target(struct fence *f, struct own *own, struct node_search *s, struct err *e)
 {
@@ -177,7 +182,7 @@ search_target(struct fence *f, struct own *own, struct node_search *s, struct er
     }
     TRY(node_search_run(s, session, fence_limit_request(f), e));
     if (s->n > 0 && session == own->session) {
-        TRY(read_own(f, own, &s->found, e)); /* for its VPC */
+        TRY(read_own(f, own, &s->found, e)); /* choose_target() needs this node's VPC */
     }
     return choose_target(f, s, own->seen.vpc_id, e);
 }
@@ -190,7 +195,10 @@ fence_find_target(struct fence *f, struct err *e)
     OCF_NODE_SEARCH struct node_search search = {.tag = o->plug_id == NULL ? o->tag : NULL};
     struct own own = {0};
 
-    /* With this id, a fencing notices that somebody stops the instance while the search fails. */
+    /*
+     * Use the id from `plug` until the search succeeds. Even if the search keeps failing, the agent
+     * can then read the instance's state and notice that somebody else has stopped it.
+     */
     if (f->target.id[0] == '\0' && o->plug_id != NULL) {
         (void)snprintf(f->target.id, sizeof(f->target.id), "%s", o->plug_id);
     }
@@ -231,7 +239,10 @@ fence_read_state(struct fence *f, struct err *e)
         return err_set(e, ERR_MALFORMED, "DescribeInstances: the answer is not about %s", t->id);
     }
     t->state = list.items[0].state;
-    /* Only an instance that was off from the beginning may be an old one. */
+    /*
+     * An instance that is seen while it is not off is accepted as the node's instance. Only an
+     * instance that was off from the beginning may be one that the node no longer uses.
+     */
     t->is_certain = t->is_certain || (t->is_found && !fence_is_off(t->state));
     return 0;
 }
@@ -259,18 +270,24 @@ fence_prove_target(struct fence *f, struct err *e)
 
 /* --- monitor -------------------------------------------------------------------------------- */
 
-/* Record the instance of a node, and show the node if EC2 has stopped it by itself. */
+/*
+ * Record a node's instance id in a permanent node attribute. If EC2 has stopped the instance
+ * without being asked to, show that in crm_mon.
+ */
 static void
 record(const struct fence *f, const struct cluster_node *node, const struct ec2_listed_instance *i)
 {
     struct err e = {0};
 
-    /* Each call changes the configuration of the cluster. */
+    /* Set the attribute only if its value differs: each write changes the cluster configuration. */
     if (f->options->by_pacemaker && strcmp(node->instance, i->id) != 0 &&
         node_attribute_set_permanent(node->name, CLUSTER_NODE_INSTANCE, i->id, &e) < 0) {
         log_warning("%s", e.text);
     }
-    /* Client.UserInitiatedShutdown: StopInstances. Client.InstanceInitiatedShutdown: shutdown -h */
+    /*
+     * Ignore intended stops. Their state reason is Client.UserInitiatedShutdown after
+     * StopInstances, and Client.InstanceInitiatedShutdown after `shutdown -h`.
+     */
     if (i->state == EC2_INSTANCE_STOPPED && i->reason[0] != '\0' &&
         strstr(i->reason, "InitiatedShutdown") == NULL) {
         operator_show_stopped(f, node->name, i->id, i->reason);
@@ -278,15 +295,18 @@ record(const struct fence *f, const struct cluster_node *node, const struct ec2_
 }
 
 /*
- * Ask EC2 about the instances of all nodes. If they cannot be searched for, ask about the instances
- * whose ids are known.
+ * Ask EC2 about the instances of all nodes. If the nodes cannot be searched for by tag or address,
+ * ask about the instances whose ids are known.
  */
 static int
 search_all(struct fence *f, struct aws_session *session, const struct own *own,
            struct node_search *s, struct err *e)
 {
     const char *plug = f->options->plug_id;
-    /* No instance has this id: the answer is small, and shows that the role may ask. */
+    /*
+     * Without an id in `plug`, ask for an id that no instance has. The answer is small, and still
+     * proves that IAM allows DescribeInstances.
+     */
     const char *const ids[] = {plug != NULL ? plug : "i-00000000", own->id};
     const struct ec2_instance_query by_id = {EC2_FILTER_ID, ids, session == own->session ? 2 : 1};
 

@@ -6,8 +6,8 @@
 #include "ocf/agent.h"
 
 /*
- * The list of the route changes that this node still owes to other regions. lost_regions.c says
- * when a write is deferred, and when it is made.
+ * This list holds the deferred writes: the route changes that this node has yet to make in other
+ * regions. lost_regions.c says when a write is deferred, and when it is made.
  *
  * The list is a file in the node's state directory, and is lost at the next boot. Its lines are:
  *
@@ -17,8 +17,8 @@
  *   REGION TABLE DESTINATION SEEN   one route. SEEN is the target that the route had when the write
  *                                   was deferred. "-" means that the route had no target
  *
- * An empty or unreadable file stands for all routes of all other regions. An empty file can be
- * created even on a full file system.
+ * An empty or unreadable file means that the writes to all routes of all other regions are
+ * deferred. The agent can create an empty file even on a full file system.
  */
 
 struct deferred_item {
@@ -29,7 +29,10 @@ struct deferred_item {
 };
 
 struct deferred_writes {
-    bool undiscovered_regions; /* the line "*". Without items: the file is empty or unreadable */
+    /*
+     * The file has the line "*". If this flag is set and n is 0, the file was empty or unreadable.
+     */
+    bool undiscovered_regions;
     struct deferred_item *items;
     size_t n;
 };
@@ -55,19 +58,26 @@ void deferred_add_region(struct deferred_writes *p, const char *region);
 /*! \brief Whether the list has any item of a region. */
 bool deferred_has_region(const struct deferred_writes *p, const char *region);
 
-/*! \brief Read the list of this resource. Free it with deferred_done(). A failure is only logged.
+/*!
+ * \brief Read this resource's list of deferred writes
+ *
+ * Free the list with deferred_done(). A failure is only logged.
  */
 struct deferred_writes deferred_load(const struct ocf_ctx *ctx);
 
 /*!
  * \brief Store the list, or remove the file if the list is empty
  *
- * If the list is too long or the file system is full, the file becomes empty. If not even that is
- * possible, a warning is printed.
+ * If the list is too long or the file system is full, the file becomes empty. If even an empty file
+ * cannot be created, a warning is printed.
  */
 void deferred_store(const struct ocf_ctx *ctx, const struct deferred_writes *p);
 
-/*! \brief Remove the stored list. A failure is harmless, because the next start replaces it. */
+/*!
+ * \brief Remove the stored list
+ *
+ * A failure is harmless, because the next start replaces the list.
+ */
 void deferred_drop(const struct ocf_ctx *ctx);
 
 #endif

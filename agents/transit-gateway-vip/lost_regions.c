@@ -1,20 +1,24 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * What becomes of a route in a lost region: a region other than this node's that does not answer
- * within one attempt (api_timeout). These are the rules, with the function that applies each.
+ * Handle the routes in lost regions. A region is lost if it is not this node's region and does not
+ * answer within one attempt (api_timeout). Each rule below names the functions that apply it.
  *
  *   1. A lost region never fails a start or stops the service. A start warns, and a monitor reports
  *      the resource as degraded. lost_regions_warn(), lost_regions_report()
- *   2. A start or reload defers the writes to all routes of a lost region, of a region whose path
- *      depends on it, and of the regions that may be discovered behind it. A monitor defers no new
- *      region. A single write that fails in another region is always deferred. The list is
- *      stored by deferred.c. lost_regions_defer_writes()
- *   3. A monitor makes the deferred writes only while all regions without deferred writes answer
- *      and lead to this node: else another node may be active. lost_regions_write_deferred()
- *   4. The write of a single route is dropped if somebody has changed the route since. is_owed()
+ *   2. A start or reload defers the writes to all routes of these regions: a lost region, a region
+ *      whose path to this node depends on a lost region, and the regions that can be discovered
+ *      only through a lost region. A monitor does not defer a whole region because it is lost. If
+ *      the write of a single route fails in another region, every action defers that write.
+ *      deferred.c stores the list of deferred writes. lost_regions_defer_writes()
+ *   3. A monitor makes the deferred writes only if all regions without deferred writes answer and
+ *      their routes lead to this node. Otherwise another node may be active.
+ *      lost_regions_write_deferred()
+ *   4. The deferred write of a single route is dropped if somebody has changed the route since the
+ *      write was deferred. is_owed()
  *   5. All deferred writes are dropped by a stop, and when another node has taken over.
  *      lost_regions_check_no_takeover()
- *   6. on_drift=repair writes other regions only while none is lost. takeover_acquire()
+ *   6. With on_drift=repair, a monitor repairs routes in other regions only if no region is lost.
+ *      takeover_acquire()
  */
 #include "lost_regions.h"
 
@@ -26,7 +30,10 @@
 
 /* --- messages -------------------------------------------------------------------------------- */
 
-/* Report the resource as degraded because of a failed call. `place` begins the reason. */
+/*
+ * Report the resource as degraded because of a failed call. The reason begins with `place`, which
+ * names the regions or the route table where the call failed.
+ */
 static void
 degrade(const char *place, const struct err *failure, struct ocf_probe *p)
 {
@@ -104,7 +111,10 @@ lost_regions_warn(const struct ocf_ctx *ctx, const struct takeover *t)
 void
 lost_regions_defer_writes(const struct ocf_ctx *ctx, struct takeover *t)
 {
-    /* Another node may have written a region since the last start of this one. */
+    /*
+     * A start discards the old list of deferred writes, because another node may have changed the
+     * routes since this node's last start.
+     */
     size_t n_before = ctx->operation == OCF_OP_START ? 0 : t->deferred.n;
     bool is_monitor = ctx->operation == OCF_OP_MONITOR;
     bool may_discover =
@@ -139,7 +149,10 @@ lost_regions_defer_writes(const struct ocf_ctx *ctx, struct takeover *t)
 
 /* --- takeover by another node ---------------------------------------------------------------- */
 
-/* Whether all routes of a VPC lead to existing network interfaces, as after a start in that VPC. */
+/*
+ * Whether all of a VPC's routes to the virtual IP addresses lead to existing network interfaces.
+ * That is the case after the resource has started on a node in that VPC.
+ */
 static bool
 has_only_eni_routes(const struct ec2_route_tables *all, const char *vpc_id)
 {
@@ -156,8 +169,10 @@ has_only_eni_routes(const struct ec2_route_tables *all, const char *vpc_id)
 }
 
 /*
- * Whether another node has taken over a region: no route there leads to this node, or the other
- * node is in one of its VPCs. A single wrong route is a mistake of a user, and not a takeover.
+ * Whether another node has taken over a region. That is assumed if some routes in the region need a
+ * write, and either no route there leads to this node, or the routes of one VPC show that a node in
+ * that VPC is active. A single wrong route among correct routes counts as a user's mistake, not as
+ * a takeover.
  */
 static bool
 is_taken_over(const struct ocf_ctx *ctx, const struct tgw_region *r)
@@ -197,7 +212,7 @@ lost_regions_check_no_takeover(const struct ocf_ctx *ctx, const struct takeover 
 
 /* --- making deferred writes ------------------------------------------------------------------ */
 
-/* Whether the other regions answer and lead to this node, except those with deferred writes. */
+/* Whether each other region without deferred writes has answered and needs no route changed. */
 static bool
 are_other_regions_right(const struct ocf_ctx *ctx, const struct takeover *t)
 {

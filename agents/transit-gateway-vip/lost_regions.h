@@ -4,18 +4,29 @@
 
 #include "regions.h"
 
-/* Routes in other regions that do not answer or refuse a write. The rules are in lost_regions.c. */
+/*
+ * Handle the routes in other regions when a region does not answer (it is "lost") or refuses a
+ * write. The rules are at the top of lost_regions.c.
+ */
 
-/*! \brief For a monitor that found the resource on this node: degrade it if a region is lost. */
+/*!
+ * \brief Report the resource as degraded if a region is lost
+ *
+ * A monitor calls this function after it has found the resource active on this node.
+ */
 void lost_regions_report(const struct ocf_ctx *ctx, const struct takeover *t, struct ocf_probe *p);
 
-/*! \brief After writes to all regions: store which writes are deferred now. */
+/*! \brief Update and store the list of deferred writes. Call it after writing to all regions. */
 void lost_regions_defer_writes(const struct ocf_ctx *ctx, struct takeover *t);
 
 /*! \brief Print a warning for each region that is lost, has refused a write, or has a problem. */
 void lost_regions_warn(const struct ocf_ctx *ctx, const struct takeover *t);
 
-/*! \brief write_deferred() of struct ocf_agent. */
+/*!
+ * \brief Make the deferred writes if it is safe
+ *
+ * Implements write_deferred() of struct ocf_agent.
+ */
 void lost_regions_write_deferred(struct ocf_ctx *ctx, struct ocf_probe *p);
 
 /*! \brief Before a monitor writes: return -ERR_CONFLICT if another node has taken over, else 0. */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Compare the routes that regions.c has read with those that lead all clients to this node, and
- * find the problems that only the user can solve.
+ * Compare the routes that regions.c has read with the routes that would lead all clients to this
+ * node, and find the problems that only the user can solve.
  */
 #include "plan.h"
 
@@ -36,7 +36,10 @@ link_of(const struct planner *p, const struct tgw_region *r, const char *table_i
 
 /* --- problems -------------------------------------------------------------------------------- */
 
-/* Add a problem to the plan. Several clients or addresses may have it, but it is added once. */
+/*
+ * Add a problem to the plan. If several clients or addresses have the same problem, it is added
+ * only once.
+ */
 static void
 report(const struct planner *p, const struct tgw_region *r, const struct err *problem)
 {
@@ -109,8 +112,9 @@ report_not_associated(const struct planner *p, const struct tgw_region *r,
 }
 
 /*
- * Report a TGW or TGW route table of another account. AWS does not show it, and returns no error.
- * If the region shows no TGW route table at all, one report is enough.
+ * Report a TGW or TGW route table that belongs to another account. AWS omits such resources from
+ * its answers without returning an error. If the region shows no TGW route table at all, the
+ * message names no id, so that the problem is reported only once.
  */
 static void
 report_hidden(const struct planner *p, const struct tgw_region *r, const char *id)
@@ -127,8 +131,8 @@ report_hidden(const struct planner *p, const struct tgw_region *r, const char *i
 }
 
 /*
- * Report that no path leads from a TGW to this node's VPC. All TGWs of a group lack the same
- * peering, so the report names the first one.
+ * Report that no path leads from a TGW to this node's VPC. TGWs that are peered with each other all
+ * lack the same peering, so the report names only the first TGW of their group.
  */
 static void
 report_no_path(const struct planner *p, const struct topology_gateway *gateway)
@@ -152,7 +156,7 @@ report_no_path(const struct planner *p, const struct topology_gateway *gateway)
 
 /* --- existing routes ------------------------------------------------------------------------- */
 
-/* Add a wrong route for which no right target exists. */
+/* Add a wrong route that the agent cannot correct, because no target leads to this node. */
 static void
 add_dead_end(const struct planner *p, const struct tgw_region *r, const char *table_id,
              const struct ec2_route *route)
@@ -163,7 +167,10 @@ add_dead_end(const struct planner *p, const struct tgw_region *r, const char *ta
     route_add_link(p->ctx, &l, route);
 }
 
-/* Plan a route that leads into a TGW, or is in a TGW, from which no path is known. */
+/*
+ * Plan a route when no path is known from `gateway` to this node's VPC. The route is either a VPC
+ * route to that TGW, or a route in one of that TGW's route tables.
+ */
 static void
 plan_without_path(const struct planner *p, const struct topology_gateway *gateway,
                   const char *table_id, const struct ec2_route *route)
@@ -322,13 +329,16 @@ follow_clients(const struct planner *p, const struct tgw_region *r)
     }
 }
 
-/* Report if this node's VPC has no route to the destination, or no TGW that AWS shows. */
+/*
+ * Report a problem if this node's VPC has no route to the destination, or if AWS shows no TGW to
+ * which the VPC is attached.
+ */
 static void
 check_own_vpc(const struct planner *p)
 {
     const struct tgw_region *r = &p->t->regions[0];
     bool has_route = false;
-    bool uses_tgw = false; /* if not, the region need not have a TGW */
+    bool uses_tgw = false; /* a VPC without routes to a TGW needs no TGW in its region */
 
     for (size_t i = 0; i < r->vpc_tables.n; i++) {
         const struct ec2_route_table *table = &r->vpc_tables.tables[i];

@@ -17,7 +17,7 @@
  */
 
 #define REGION_CACHE_MAX_AGE_MS UINT64_C(300000) /* maximum age of a cached inventory */
-#define REGIONS_MAX             40               /* no AWS partition has so many regions */
+#define REGIONS_MAX             40               /* more than any AWS partition has */
 
 struct region_names {
     char names[REGIONS_MAX][AWS_REGION_MAX];
@@ -29,7 +29,10 @@ struct region_names region_cache_get_names(const struct ocf_ctx *ctx);
 
 void region_cache_put_names(const struct ocf_ctx *ctx, const struct region_names *regions);
 
-/*! \brief Fill in the inventory of an empty region, unless the entry is missing, old or malformed.
+/*!
+ * \brief Load the cached inventory into \p r, which must be empty
+ *
+ * \p r stays empty if the cache entry is missing, too old or malformed.
  */
 void region_cache_get(const struct ocf_ctx *ctx, struct tgw_region *r);
 

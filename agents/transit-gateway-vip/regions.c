@@ -27,7 +27,7 @@ regions_find(const struct takeover *t, const char *name)
     return i;
 }
 
-/* Add a region, unless the list contains it. */
+/* Add a region to t->regions, unless it is already there. */
 static void
 add_region(struct takeover *t, const char *name)
 {
@@ -86,11 +86,12 @@ regions_have_all_answered(const struct takeover *t)
 }
 
 /*
- * Cache the names of the other regions. A name stays until all regions answer and no peering leads
- * to its region.
+ * Cache the names of the other regions. A region is removed from the cache only when all regions
+ * have answered and no peering leads to that region.
  *
- * If the last start could not discover some regions, the writes to each newly discovered region are
- * deferred. That must be stored before the name is: the next action counts the region as known.
+ * If the last start could not discover all regions, defer the writes to each newly discovered
+ * region. Store the deferred writes before caching the region's name: the next action treats a
+ * cached region as already known, and would not defer its writes.
  */
 static void
 remember_regions(const struct ocf_ctx *ctx, struct takeover *t)
@@ -122,8 +123,9 @@ remember_regions(const struct ocf_ctx *ctx, struct takeover *t)
 /* --- reading --------------------------------------------------------------------------------- */
 
 /*
- * Set the timeout, the sessions and the cached inventory of a region. Only the deadline limits the
- * calls to this node's region. An action that may write routes does not use the cache.
+ * Set the timeout, the sessions and the cached inventory of a region. Calls to this node's region
+ * have no timeout other than the deadline of the action. An action that may write routes does not
+ * use the cache.
  */
 static int
 prepare(struct ocf_ctx *ctx, const struct takeover *t, struct tgw_region *r)
@@ -150,7 +152,9 @@ prepare(struct ocf_ctx *ctx, const struct takeover *t, struct tgw_region *r)
     return 0;
 }
 
-/* Read the regions from the index `from` up to `to` in parallel, and add their peers to the list.
+/*
+ * Read the regions with the indexes `from` to `to` - 1 in parallel. Unless the user named the
+ * regions, add the regions to which their peerings lead to t->regions.
  */
 static int
 read_some(struct ocf_ctx *ctx, struct takeover *t, size_t from, size_t to, struct err *e)

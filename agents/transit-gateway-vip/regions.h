@@ -30,18 +30,20 @@ struct takeover {
     struct region_names cached_regions;
     struct deferred_writes deferred;
 
-    bool has_undecided_routes[REGIONS_MAX]; /* their targets depend on a lost region */
-    struct failed_write *failed;            /* of the last call of route_writes_send() */
+    /* For each region: the targets of some routes depend on a region that did not answer. */
+    bool has_undecided_routes[REGIONS_MAX];
+    struct failed_write *failed; /* writes that failed in the last route_writes_send() */
     size_t n_failed;
-    bool has_written; /* AWS has accepted a write of the last call of route_writes_send() */
+    bool has_written; /* AWS accepted at least one write in the last route_writes_send() */
     bool all_written; /* takeover_acquire() has written the routes of all regions */
 };
 
 /*!
- * \brief Find this node's ENI. The first call also lists the regions that are known without AWS
+ * \brief Find this node's ENI and, on the first call, fill in the initial list of regions
  *
- * These are this node's region and the regions that the user named. If the user named none, they
- * are the cached regions and the regions with deferred writes.
+ * The list is made without asking AWS. It contains this node's region and the regions that the user
+ * named. If the user named no regions, the cached regions and the regions with deferred writes are
+ * added instead.
  *
  * \return 0; errors as ocf_nic() and ocf_aws()
  */
@@ -49,8 +51,8 @@ int regions_begin(struct ocf_ctx *ctx, struct takeover *t, struct err *e) OCF_MU
 
 /*
  * The next three functions read the routes and Transit Gateways (TGWs) of regions, and return 0 or
- * -ERR_CANCELLED. A region that does not answer is empty and has its own error. This action does
- * not ask it again, unless it is this node's region.
+ * -ERR_CANCELLED. If a region does not answer, its struct tgw_region stays empty and holds the
+ * error. The same action does not ask that region again, unless it is this node's region.
  */
 
 /*! \brief Read this node's region. */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
  * Check that replies of this node would reach all clients. The agent never changes the routes to
- * the clients: they are the same for all nodes of a VPC, so the user creates them once.
+ * the clients. Those routes are the same for all nodes of a VPC, so the user creates them once.
  */
 #include "return_path.h"
 
@@ -37,7 +37,10 @@ struct reply {
 
 /* --- clients --------------------------------------------------------------------------------- */
 
-/* Add a network, unless it is in the list, or the resource has no address of its family. */
+/*
+ * Add a client's network to the list. Skip the network if it is already listed, or if the resource
+ * has no address of the same family (IPv4 or IPv6).
+ */
 static void
 add_client(const struct takeover *t, const char *region, const char *vpc_id,
            const struct addr *network, struct clients *all)
@@ -116,8 +119,8 @@ report_table(const struct reply *reply, const struct tgw_region *r, const char *
 }
 
 /*
- * Follow the reply through the TGW that it enters by an attachment. Returns the attachment by which
- * it enters the next TGW; NULL if the check ends here.
+ * Follow the reply through one TGW, which the reply enters by the attachment `entry`. Returns the
+ * attachment by which the reply enters the next TGW, or NULL if the check ends at this TGW.
  */
 static const struct tgw_attachment *
 cross_gateway(const struct reply *reply, const struct tgw_attachment *entry)
@@ -129,7 +132,11 @@ cross_gateway(const struct reply *reply, const struct tgw_attachment *entry)
     int rc = 0;
 
     if (entry->table_id[0] == '\0') {
-        return NULL; /* the plan reports this: packets from clients use the same attachment */
+        /*
+         * plan.c reports the missing association, because the clients' packets use the same
+         * attachment.
+         */
+        return NULL;
     }
     rc = tgw_lookup_route(r, entry->table_id, &reply->address, &route, reply->ctx->deadline, &e);
     for (size_t i = 0; i < r->n_attachments && !route.blackhole; i++) {
@@ -186,7 +193,10 @@ follow_reply(const struct reply *reply, const struct ec2_route_table *own)
     }
 }
 
-/* Read the route table of the node's subnet. A subnet without one uses the VPC's main table. */
+/*
+ * Read the route table of the node's subnet. A subnet that is not explicitly associated with a
+ * route table uses the VPC's main route table.
+ */
 static int
 read_own_table(struct ocf_ctx *ctx, const struct takeover *t, struct ec2_route_tables *ret,
                struct err *e)

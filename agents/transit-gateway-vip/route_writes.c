@@ -10,7 +10,10 @@
 
 #include <stdio.h>
 
-/* Entry with the time of this node's last route write. Never change it, see base/state.h. */
+/*
+ * The key of the state entry that holds the time of this node's last route write. Never change the
+ * key, see base/state.h.
+ */
 #define WROTE_KEY "tgw-wrote"
 
 static struct ec2_route_table *
@@ -27,7 +30,7 @@ route_writes_item(const struct takeover *t, const struct link *l)
     return deferred_item(l->region, l->container, &l->address, route == NULL ? "" : route->target);
 }
 
-/* Change what was read from a region as an accepted write has changed the route. */
+/* Update the local copy of a route table after AWS has accepted the write of a route. */
 static void
 apply(struct ec2_route_table *table, const struct link *l)
 {

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* Find out whether the routes lead to this node, and write them: its own region first. */
+/*
+ * Find out whether the routes lead to this node, and write the routes, first in this node's region
+ * and then in the other regions.
+ */
 #include "takeover.h"
 
 #include "lost_regions.h"
@@ -29,8 +32,9 @@ const struct link_ops takeover_links = {.read = read_links,
                                         .effect = "partly serving"};
 
 /*
- * Remove the cached inventory of each region with a problem: an attachment may have been replaced.
- * A standby node keeps the cache: its routes seem wrong only because they lead to the active node.
+ * Remove the cached inventory of each region that has a wrong route or a problem, because the
+ * inventory may list an attachment that has since been replaced. A standby node keeps its cache: on
+ * a standby node, the routes look wrong only because they lead to the active node.
  */
 static void
 drop_outdated_inventories(const struct ocf_ctx *ctx, const struct takeover *t)
@@ -86,7 +90,10 @@ takeover_check(const struct ocf_ctx *ctx, struct err *e)
     return 0;
 }
 
-/* Before a monitor repairs routes: replace cached inventories, and check that it may write. */
+/*
+ * Prepare a monitor for repairing routes. If a cached inventory was used, read the regions again
+ * without the cache. Then check that this node may write the routes.
+ */
 static int
 prepare_repair(struct ocf_ctx *ctx, struct takeover *t, struct err *e)
 {
@@ -100,7 +107,10 @@ prepare_repair(struct ocf_ctx *ctx, struct takeover *t, struct err *e)
     return takeover_check(ctx, e);
 }
 
-/* Write the plan in all regions that were read, or with `own_only` in this node's region. */
+/*
+ * Write the planned routes in all regions that were read. If `own_only` is set, write only the
+ * routes in this node's region.
+ */
 static enum ocf_acquired
 write_routes(struct ocf_ctx *ctx, bool own_only, bool rewrite, struct err *e)
 {
@@ -133,7 +143,7 @@ takeover_acquire(struct ocf_ctx *ctx, bool rewrite, struct err *e)
     if (result > OCF_ACQUIRE_ACCEPTED) {
         return result;
     }
-    /* Clients in this node's region do not wait until the other regions have been read. */
+    /* Write this node's region before reading the others, so that its clients need not wait. */
     if (t->n_asked < t->n_regions) {
         first = write_routes(ctx, true, rewrite, e);
         if (first > OCF_ACQUIRE_ACCEPTED && first != OCF_ACQUIRE_REWRITE_UNCONFIRMED) {

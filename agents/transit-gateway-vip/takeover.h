@@ -10,23 +10,27 @@
  * takeover.
  */
 
-/* A recurring monitor reads the links of all regions, other actions only this node's region. */
+/*
+ * A recurring monitor reads the routes of all regions. Other actions read only this node's region
+ * through these functions.
+ */
 extern const struct link_ops takeover_links;
 
 /*!
  * \brief Read the routes, and set the state of the resource
  *
  * In a start, the state is DEGRADED until takeover_acquire() has written the routes in all regions.
- * After that, it is ACTIVE even if there are problems that no write solves.
+ * After that, the state is ACTIVE even if problems remain that only the user can solve.
  *
  * \param[in,out] p  as for link_probe()
  */
 void takeover_probe(struct ocf_ctx *ctx, struct ocf_probe *p);
 
 /*!
- * \brief Check that this node's VPC has a route to each address, as takeover_probe() has read
+ * \brief Check in the result of takeover_probe() that this node's VPC has a route to each address
  *
- * \return 0; -ERR_PARAM_LOCAL, because nodes in other VPCs may still be able to run the resource
+ * \return 0; -ERR_PARAM_LOCAL if a route is missing. The error is local to this node, because nodes
+ *         in other VPCs may still be able to run the resource
  */
 int takeover_check(const struct ocf_ctx *ctx, struct err *e) OCF_MUST_CHECK;
 
@@ -39,7 +43,7 @@ int takeover_check(const struct ocf_ctx *ctx, struct err *e) OCF_MUST_CHECK;
  */
 enum ocf_acquired takeover_acquire(struct ocf_ctx *ctx, bool rewrite, struct err *e);
 
-/*! \brief done() of struct ocf_agent. */
+/*! \brief Free the memory of struct takeover. Implements done() of struct ocf_agent. */
 void takeover_done(struct ocf_ctx *ctx);
 
 #endif

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
  * Find the shortest paths to a VPC through Transit Gateways and their peerings. plan.c and
- * return_path.c use them to find the right target of a route.
+ * return_path.c use the paths to find the right target of a route.
  */
 #include "topology.h"
 
@@ -51,7 +51,10 @@ topology_attachment(const struct topology_gateway *gateway, const char *resource
     return NULL;
 }
 
-/* Find the TGW at the other end of an attachment; NULL: the attachment is no usable peering. */
+/*
+ * Return the TGW at the other end of a peering attachment, or NULL for any other attachment and for
+ * a peering that cannot be used (see topology.h).
+ */
 static struct topology_gateway *
 find_peer(const struct topology *p, const struct tgw_attachment *a)
 {
@@ -107,7 +110,7 @@ add_gateways(struct topology *p, const struct tgw_region *regions, size_t n_regi
             add_gateway(p, (struct topology_gateway){.id = r->attachments[i].tgw_id, .region = r});
         }
     }
-    /* Add the peers last: those that a region shows are then in the list already. */
+    /* Add the peers last, so that a TGW that was read from its own region keeps that region. */
     for (const struct tgw_region *r = regions; r < regions + n_regions; r++) {
         for (size_t i = 0; i < r->n_attachments; i++) {
             struct topology_gateway peer = {.id = r->attachments[i].resource_id};
@@ -120,7 +123,7 @@ add_gateways(struct topology *p, const struct tgw_region *regions, size_t n_regi
     }
 }
 
-/* Update the distance and the group of a TGW from those of a peer. Returns whether they changed. */
+/* Update a TGW's distance and group from its peer. Returns true if anything has changed. */
 static bool
 learn_from_peer(struct topology_gateway *gateway, const struct topology_gateway *peer)
 {
@@ -193,7 +196,9 @@ topology_path_may_exist(const struct topology *p, const struct topology_gateway 
 
 /* --- the next hop ---------------------------------------------------------------------------- */
 
-/* Return the hop from a VPC or TGW through an attachment. It has no target if there is no such hop.
+/*
+ * Return the hop from a VPC or TGW through an attachment. If the attachment offers no hop, the
+ * target of the result is NULL.
  */
 static struct topology_hop
 hop_through(const struct topology *p, const char *from_id, const struct tgw_attachment *a)

@@ -5,11 +5,13 @@
 #include "aws/ec2_transit_gateways.h"
 
 /*
- * The shortest paths to one VPC, the destination VPC, through Transit Gateways (TGWs) and their
- * peerings. All functions are pure. A region that did not answer must be empty.
+ * Find the shortest paths through Transit Gateways (TGWs) and their peerings to one VPC, which is
+ * called the destination VPC. The functions have no side effects. If a region did not answer, its
+ * struct tgw_region must be empty.
  *
- * A peering has an attachment at each of its two TGWs. It is used if both attachments are known, or
- * if one is known and no region shows the TGW at the other end.
+ * A peering has an attachment at each of its two TGWs. A path may use the peering if both
+ * attachments are known. One known attachment is enough if the TGW at the other end was not read
+ * from any region.
  */
 
 #define TOPOLOGY_UNREACHABLE SIZE_MAX
@@ -20,7 +22,7 @@ struct topology_gateway {
     size_t distance; /* number of TGWs on the path to the destination VPC, including this one */
 
     /* TGWs that are connected by peerings form a group. */
-    const struct topology_gateway *first; /* the first TGW of the group; it has a region */
+    const struct topology_gateway *first; /* the group's first TGW; its `region` is never NULL */
     bool may_have_unseen_peers;           /* the group extends into a region that did not answer */
 };
 
@@ -28,7 +30,8 @@ struct topology {
     const char *vpc_id; /* the destination VPC */
     struct topology_gateway *gateways;
     size_t n_gateways;
-    const struct topology_gateway *attached; /* the first TGW of the VPC; NULL: it has none */
+    /* the first TGW to which the destination VPC is attached; NULL: there is none */
+    const struct topology_gateway *attached;
 };
 
 /* A step on a path to the destination VPC. */
@@ -41,27 +44,34 @@ struct topology_hop {
 /*! \brief Whether one of the regions shows a peering with an end in the region \p name. */
 bool topology_is_peered(const struct tgw_region *regions, size_t n_regions, const char *name);
 
-/*! \brief Find the shortest paths. The result points to the arguments; free it with
- * topology_done(). */
+/*!
+ * \brief Find the shortest paths to the VPC \p vpc_id
+ *
+ * The result keeps pointers into the arguments. Free the result with topology_done().
+ */
 struct topology topology_make(const struct tgw_region *regions, size_t n_regions,
                               const char *vpc_id);
 
 void topology_done(struct topology *p);
 
-/*! \brief Find a TGW by its id. Each TGW that a table or an attachment names is found. */
+/*!
+ * \brief Find a TGW by its id
+ *
+ * The result is never NULL for a TGW that appears in a route table or an attachment of the regions.
+ */
 const struct topology_gateway *topology_gateway(const struct topology *p, const char *tgw_id);
 
-/*! \brief Find the attachment of a VPC or of a peer to a TGW; NULL: there is none. */
+/*! \brief Find the attachment that connects a VPC or a peer TGW to \p gateway; NULL: none. */
 const struct tgw_attachment *topology_attachment(const struct topology_gateway *gateway,
                                                  const char *resource_id);
 
 /*!
  * \brief Find the next hop from a VPC or from a TGW
  *
- * From a VPC, this is the nearest TGW to which the VPC is attached, even if no path from that TGW
- * is known. From a TGW, this is the destination VPC, or else the nearest peer that has a path.
- * Among equally near hops, the current one is preferred, then one in a region that answered, then
- * the one with the lowest id.
+ * From a VPC, the next hop is the attached TGW that is nearest to the destination VPC, even if no
+ * path from that TGW is known. From a TGW, the next hop is the destination VPC if that VPC is
+ * attached, and otherwise the nearest peer that has a path. Among equally near hops, the function
+ * prefers the current target, then a hop in a region that answered, then the lowest id.
  *
  * \param[in] from_id  id of a VPC or TGW in \p region
  * \param[in] current  current target of the route; "": none
@@ -69,7 +79,7 @@ const struct tgw_attachment *topology_attachment(const struct topology_gateway *
 struct topology_hop topology_next_hop(const struct topology *p, const struct tgw_region *region,
                                       const char *from_id, const char *current);
 
-/*! \brief Whether a TGW without a known path may have one through regions that did not answer. */
+/*! \brief Whether a path from a TGW may exist through regions that did not answer. */
 bool topology_path_may_exist(const struct topology *p, const struct topology_gateway *gateway);
 
 #endif

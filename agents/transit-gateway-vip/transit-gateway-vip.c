@@ -76,8 +76,9 @@ probe(struct ocf_ctx *ctx, struct ocf_probe *ret)
 }
 
 /*
- * Check the routes before the address is added to the interface. Without a route, the address may
- * belong to another host, and this node could no longer reach that host.
+ * Check the routes before the address is added to the interface. If this node's VPC has no route to
+ * the address, the address may belong to another host. After adding the address, this node could no
+ * longer reach that host.
  */
 static enum ocf_acquired
 acquire(struct ocf_ctx *ctx, bool rewrite, struct err *e)
@@ -104,7 +105,7 @@ release_local(struct ocf_ctx *ctx, struct err *e)
     return rc;
 }
 
-/* Print what each region shows, and the problems that no write solves. */
+/* Print how many routes are correct in each region, and the problems that the user must solve. */
 static void
 report_plan(struct ocf_ctx *ctx, const struct takeover *t)
 {
