@@ -115,8 +115,8 @@ find_connection(const struct ocf_ctx *ctx, struct connection *ret, struct err *e
 }
 
 /*
- * Find the connection, and check that it has the configured child. Only start and validate-all make
- * this check. If the child is missing, a monitor supervises the connection's first child instead.
+ * Find the connection, and check that it has the configured child. A monitor does not make this
+ * check: if the child is missing, it supervises the connection's first child instead.
  */
 static int
 find_child(const struct ocf_ctx *ctx, struct connection *ret, struct err *e)
@@ -300,7 +300,7 @@ release_local(struct ocf_ctx *ctx, struct err *e)
         return 0;
     }
     set_attribute(p, NULL);
-    if (find_connection(ctx, &c, &ignored) == 0 &&
+    if (find_child(ctx, &c, &ignored) == 0 &&
         c.daemon->down(&c, NULL, deadline_cap(ctx->deadline, UP_MS), &ignored) < 0) {
         ocf_warn(ctx, "stopped, but the tunnel may still be up", &ignored);
     }

@@ -200,16 +200,18 @@ leads_to(const char *side, const struct addr *target)
  *
  *   000 "NAME/1x1": 10.0.0.0/16===203.0.113.1...203.0.113.2===10.2.0.0/16; unrouted
  *
- * A connection with one subnet on each side has one part, NAME. If `target` is not NULL, skip the
- * parts whose remote subnet does not contain `target`. Returns false if no part is left.
+ * The "000" is optional. A connection with one subnet on each side has one part, NAME. If `target`
+ * is not NULL, skip the parts whose remote subnet does not contain `target`. Returns false if no
+ * part is left.
  */
 static bool
 next_part(char **lines, const char *name, const struct addr *target, char ret[PART_MAX])
 {
     for (const char *line = strsep(lines, "\n"); line != NULL; line = strsep(lines, "\n")) {
         const char *other_side = strstr(line, "...");
+        const char *quoted_name = line + strspn(line, "0 ");
 
-        if (other_side != NULL && sscanf(line, "000 \"%159[^\"]", ret) == 1 &&
+        if (other_side != NULL && sscanf(quoted_name, "\"%159[^\"]", ret) == 1 &&
             text_begins_with(ret, name) &&
             (ret[strlen(name)] == '\0' || ret[strlen(name)] == '/') &&
             (target == NULL || leads_to(other_side, target))) {

@@ -208,6 +208,7 @@ libreswan_needs_the_sas_of_all_subnets(void **state)
         {"down", STATUS, TRAFFIC("osaka2"), "osaka has no IPsec SA"},
         {"several, up", STATUS_SUBNETS, TRAFFIC("osaka/1x1") TRAFFIC("osaka/1x2"), ""},
         {"several, one down", STATUS_SUBNETS, TRAFFIC("osaka/1x1"), "osaka/1x2 has no IPsec SA"},
+        {"no message number", &STATUS[sizeof("000")], "", "osaka has no IPsec SA"},
     };
     struct err e = {0};
 

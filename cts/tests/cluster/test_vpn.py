@@ -255,6 +255,10 @@ def test_repair_of_a_child_leaves_the_others_alone(lab: Lab, own_child: None) ->
     assert runner.stop(gateway).code == OK
     assert installed(lab, gateway) == {"osaka": other}
 
+    misspelt = Runner(lab, AGENT, connection="osaka", child="onw")
+    assert (misspelt.start(gateway).code, misspelt.stop(gateway).code) == (WRONG_HERE, OK)
+    assert installed(lab, gateway) == {"osaka": other}
+
 
 @pytest.mark.parametrize("city", NODES)
 def test_validation_is_content_with_the_ready_configuration(watch: Watch, city: str) -> None:
