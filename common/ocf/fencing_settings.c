@@ -78,9 +78,9 @@ fencing_settings_check(struct ocf_ctx *ctx, struct cib *c, bool has_two_nodes)
     OCF_FREE const struct xml_node **devices = xml_select_all(c->resources, DEVICES);
     const char *enabled = name_in_use(c, "fencing-enabled", "stonith-enabled");
     const char *attempts = name_in_use(c, "fencing-max-attempts", "stonith-max-attempts");
-    const char *is_enabled = cib_property(c, enabled, "true");
+    bool is_enabled = true;
 
-    if (strcasecmp(is_enabled, "false") == 0 || strcmp(is_enabled, "0") == 0) {
+    if (param_parse_boolean(cib_property(c, enabled, "true"), &is_enabled) && !is_enabled) {
         cib_missing(c, "without fencing, two nodes may run the service: pcs property set %s=true",
                     enabled);
     }

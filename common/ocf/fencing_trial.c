@@ -168,6 +168,15 @@ add_missing_device(struct trial *t, const struct cluster_node *node)
              is_taken ? "-" : "", is_taken ? node->name : "");
 }
 
+/* Whether a parameter of the device has this value. NULL means that the parameter is not set. */
+static bool
+has_value(const struct xml_node *device, const char *name, const char *value)
+{
+    const char *found = cib_parameter(device, name);
+
+    return found == NULL || value == NULL ? found == value : strcmp(found, value) == 0;
+}
+
 /*
  * Open an AWS session with the region and the credentials that the fence device would use. Returns
  * NULL if that is not possible; the caller then skips its check.
@@ -175,17 +184,16 @@ add_missing_device(struct trial *t, const struct cluster_node *node)
 static struct aws_session *
 session_of(const struct trial *t, const struct xml_node *device)
 {
-    const char *key = cib_parameter(device, "access_key");
-    const char *own_key = getenv("AWS_ACCESS_KEY_ID");
-    const char *profile = cib_parameter(device, "profile");
-    const char *own_profile = t->ctx->aws_params->profile;
+    const struct aws_params *own = t->ctx->aws_params;
+    bool has_key = cib_parameter(device, "access_key") != NULL;
     const char *region = cib_parameter(device, "region");
     struct aws_session *session = NULL;
     struct err e = {0};
 
-    /* Give up if the device has an access key or a profile that this agent does not use. */
-    if ((key != NULL && (own_key == NULL || strcmp(key, own_key) != 0)) ||
-        (profile != NULL && (own_profile == NULL || strcmp(profile, own_profile) != 0))) {
+    /* Give up if the device and this agent use different credentials. */
+    if ((has_key && !has_value(device, "access_key", getenv("AWS_ACCESS_KEY_ID"))) ||
+        !has_value(device, "profile", own->profile) ||
+        !has_value(device, "credentials_file", own->credentials_file)) {
         return NULL;
     }
     if (ocf_aws(t->ctx, &session, &e) < 0 ||
@@ -377,8 +385,8 @@ digest_of(const struct trial *t, char ret[SHA256_HEX_SIZE])
     OCF_BUF struct buf text = BUF_INIT_SECRET(CIB_OUTPUT_MAX);
 
     for (size_t i = 0; all[i] != NULL; i++) {
-        buf_addf(&text, "%s %s %s\n", cib_attribute(all[i], "id"), cib_attribute(all[i], "type"),
-                 cib_attribute(all[i], "value"));
+        buf_addf(&text, "%s %s %s=%s\n", cib_attribute(all[i], "id"), cib_attribute(all[i], "type"),
+                 cib_attribute(all[i], "name"), cib_attribute(all[i], "value"));
     }
     for (size_t i = 0; i < t->nodes.n; i++) {
         buf_addf(&text, "%s %s\n", t->nodes.items[i].name, t->nodes.items[i].instance);

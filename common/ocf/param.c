@@ -131,21 +131,27 @@ set_url(struct setting s)
     return 0;
 }
 
-static int
-set_boolean(struct setting s)
+bool
+param_parse_boolean(const char *text, bool *ret)
 {
     static const char *const yes[] = {"true", "yes", "on", "y", "1"};
     static const char *const no[] = {"false", "no", "off", "n", "0"};
 
     for (size_t i = 0; i < ARRAY_LEN(yes); i++) {
-        bool is_yes = strcasecmp(s.value, yes[i]) == 0;
+        bool is_yes = strcasecmp(text, yes[i]) == 0;
 
-        if (is_yes || strcasecmp(s.value, no[i]) == 0) {
-            *(bool *)s.member = is_yes;
-            return 0;
+        if (is_yes || strcasecmp(text, no[i]) == 0) {
+            *ret = is_yes;
+            return true;
         }
     }
-    return refuse(s, "true or false");
+    return false;
+}
+
+static int
+set_boolean(struct setting s)
+{
+    return param_parse_boolean(s.value, s.member) ? 0 : refuse(s, "true or false");
 }
 
 static int

@@ -136,6 +136,9 @@ int param_load(const struct param_table *tables, void *ret, struct err *e) OCF_M
  */
 void param_tidy_environment(const struct param_table *tables);
 
+/*! \brief Parse a Boolean as Pacemaker does. Returns false if \p text is not a Boolean. */
+bool param_parse_boolean(const char *text, bool *ret);
+
 /*! \brief Check a value, and store it at \p base plus p->offset. Returns as param_load(). */
 int param_set(const struct param *p, const char *value, void *base, struct err *e) OCF_MUST_CHECK;
 

@@ -157,6 +157,8 @@ clusters_that_do_not_fence_or_lose_quorum_are_reported(void **state)
         "pcs property set stonith-max-attempts=INFINITY\n"
         "WARNING: a node without quorum runs services that another node may run, too: "
         "pcs property set no-quorum-policy=stop\n");
+    c.properties = PAIR("stonith-enabled", "No");
+    assert_non_null(strstr(check_configuration(state, &c), "without fencing"));
     c = complete;
     c.quorum = MAJORITY;
     assert_string_equal(check_configuration(state, &c),

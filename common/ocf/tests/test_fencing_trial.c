@@ -47,6 +47,7 @@
         ANSWERS("Action=DescribeInstances", 200, DESCRIBED(""))
 
 static char exit_reason[RESULT_TEXT_MAX];
+static const char *own_profile; /* the parameter profile of the resource */
 
 /* Let the programs of the cluster answer, and try fencing. Returns what a validation prints. */
 static const char *
@@ -57,6 +58,7 @@ try_devices(struct fake *f, const char *devices, bool is_fresh)
     OCF_CLEANUP(cib_done) struct cib c;
     FAKE_INSTANCE ctx;
     struct err e = {0};
+    struct aws_params params;
     char script[8192];
 
     (void)snprintf(script, sizeof(script),
@@ -69,6 +71,9 @@ try_devices(struct fake *f, const char *devices, bool is_fresh)
     fake_program("corosync-cmapctl", CMAP);
     fake_program("crm_attribute", "exit 0");
     fake_instance_init(f, &ctx, NULL);
+    params = *ctx.aws_params;
+    params.profile = own_profile;
+    ctx.aws_params = &params;
     ctx.deadline = deadline_in(&clock_system, NULL, 30000, -1);
     assert_int_equal(cib_read(ctx.deadline, &c, &e), 0);
     ctx.deadline = fake_deadline(f, 30000);
@@ -95,7 +100,8 @@ wrong_maps_are_named_with_the_right_one(void **state)
         {DEVICE("fence", "fence_aws", PAIR("pcmk_host_map", "n1:" I1 ";n2:" I2)), ""},
         {DEVICE("ipmi", "fence_ipmilan", ""), ""},
         {"<clone id='c'>" DEVICE("fence", "fence_ec2_instance", "") "</clone>", ""},
-        {"<group id='g'>" DEVICE("a", "fence_aws", PAIR("pcmk_host_map", "n1:" OLD)) N2_IS_FINE "</group>",
+        {"<group id='g'>" DEVICE("a", "fence_aws", PAIR("pcmk_host_map", "n1:" OLD)) N2_IS_FINE
+         "</group>",
          "ERROR: n1 cannot be fenced, it is " I1 ", but a has \"" OLD
          "\" for it: pcs stonith update a pcmk_host_map=\"n1:" I1 "\"\n"},
         {DEVICE("a", "fence_aws", PAIR("pcmk_host_map", "n1:" OLD)) N2_IS_FINE,
@@ -194,6 +200,24 @@ instances_that_ec2_would_not_stop_are_named(void **state)
     }
 }
 
+/* A denial for the credentials of the resource says nothing about those of the device. */
+static void
+device_with_other_credentials_is_not_tried(void **state)
+{
+#define DEVICE_WITH(options) DEVICE("fence", "fence_ec2_instance", options)
+    struct fake *f = *state;
+
+    FAKE_SCRIPT(f, VPC_IS_KNOWN,
+                ANSWERS("DryRun=true", 403, FAKE_EC2_ERROR("UnauthorizedOperation", "m")),
+                MAY_NOT_READ, BOTH_INSTANCES);
+    assert_string_equal(try_devices(f, DEVICE_WITH(PAIR("profile", "fence")), true), "");
+    assert_string_equal(try_devices(f, DEVICE_WITH(PAIR("credentials_file", "/f")), true), "");
+    own_profile = "vip";
+    assert_string_equal(try_devices(f, DEVICE_WITH(""), true), "");
+    assert_non_null(strstr(try_devices(f, DEVICE_WITH(PAIR("profile", "vip")), true), "denies"));
+    own_profile = NULL;
+}
+
 /* Somebody has copied an instance, and its tags with it. */
 static void
 tag_of_two_instances_is_reported(void **state)
@@ -261,6 +285,7 @@ main(void)
     const struct CMUnitTest tests[] = {
         FAKE_TEST(wrong_maps_are_named_with_the_right_one),
         FAKE_TEST(instances_that_ec2_would_not_stop_are_named),
+        FAKE_TEST(device_with_other_credentials_is_not_tried),
         FAKE_TEST(tag_of_two_instances_is_reported),
         FAKE_TEST(result_is_kept_for_a_day),
         FAKE_TEST(failed_comparison_is_no_problem_and_is_repeated),
