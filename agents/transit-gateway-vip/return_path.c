@@ -139,7 +139,7 @@ cross_gateway(const struct reply *reply, const struct tgw_attachment *entry)
         return NULL;
     }
     rc = tgw_lookup_route(r, entry->table_id, &reply->address, &route, reply->ctx->deadline, &e);
-    for (size_t i = 0; i < r->n_attachments && !route.blackhole; i++) {
+    for (size_t i = 0; i < r->n_attachments; i++) {
         if (strcmp(r->attachments[i].id, route.target) == 0 &&
             strcmp(r->attachments[i].tgw_id, entry->tgw_id) == 0) {
             out = &r->attachments[i];
@@ -147,12 +147,12 @@ cross_gateway(const struct reply *reply, const struct tgw_attachment *entry)
     }
     if (rc < 0 && rc != -ERR_NOT_FOUND) {
         ocf_finding_of(reply->ctx, r->name, &e);
-    } else if (out == NULL) {
+    } else if (rc < 0 || route.blackhole) {
         report_table(reply, r, entry->tgw_id, entry->table_id,
                      rc < 0 ? "no route" : "a blackhole route");
-    } else if (out->kind == TGW_PEERING) {
+    } else if (out != NULL && out->kind == TGW_PEERING) {
         return topology_attachment(topology_gateway(&reply->paths, out->resource_id), out->tgw_id);
-    } else if (strcmp(out->resource_id, reply->client->vpc_id) == 0) {
+    } else if (out != NULL && strcmp(out->resource_id, reply->client->vpc_id) == 0) {
         ocf_finding(reply->ctx, 0, "%s: replies reach %s", reply->t->regions[0].name,
                     reply->client->text);
     } else {

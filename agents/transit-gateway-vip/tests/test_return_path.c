@@ -134,6 +134,9 @@ return_path_check_follows_the_path_to_each_client(void **state)
          "--transit-gateway-attachment-id " ATTACH_O "\n"},
         {"a blackhole", ITEM(NETWORK, "transitGatewayId", TGW_T), ROUTE(NETWORK, PEER, "blackhole"),
          NULL, 1, "ERROR: " TOKYO ": " TGW_RTB_T " has a blackhole route to " CLIENT, PEER "\n"},
+        {"a route to an unknown attachment", ITEM(NETWORK, "transitGatewayId", TGW_T),
+         LEADS("tgw-attach-000000ff"), NULL, 1,
+         "ERROR: " TOKYO ": " TGW_RTB_T " has a wrong route to " CLIENT, PEER "\n"},
         {"a route to another VPC", ITEM(NETWORK, "transitGatewayId", TGW_T), LEADS(ATTACH_T), NULL,
          1, "ERROR: " TOKYO ": " TGW_RTB_T " has a wrong route to " CLIENT, PEER "\n"},
     };
