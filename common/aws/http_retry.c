@@ -65,7 +65,8 @@ random_pause_ms(uint64_t first_bound_ms, unsigned attempts)
     if (getrandom(&random, sizeof(random), GRND_NONBLOCK) != sizeof(random)) {
         random = UINT32_MAX; /* the kernel has no random numbers yet */
     }
-    return MIN(bound_ms, PAUSE_MAX_MS) * random >> 32;
+    bound_ms = MIN(bound_ms, PAUSE_MAX_MS);
+    return MAX(bound_ms * random >> 32, 1);
 }
 
 /* Apply the rules at the head of this file. Returns false when the job gets no further attempt. */
