@@ -94,7 +94,7 @@ release_local(struct ocf_ctx *ctx, struct err *e)
     const struct vip_params *v = &((struct route_table_vip *)ctx->params)->vip;
     int rc = 0;
 
-    route_history_drop(ctx);
+    known_routes_drop(ctx);
     rc = vip_remove(ctx, v, e);
     vip_warn_of_left(ctx, v);
     return rc;

@@ -23,7 +23,7 @@ add_missing(struct ocf_ctx *ctx, const char *table_id, const struct addr *destin
 /* Add a link for each route to one destination, and add the routes that exist to `found`. */
 static void
 add_routes(struct ocf_ctx *ctx, const struct ec2_route_tables *all, const struct addr *destination,
-           struct route_history *found)
+           struct known_routes *found)
 {
     const struct route_table_vip *p = ctx->params;
     size_t n_before = ctx->links.n;
@@ -34,7 +34,7 @@ add_routes(struct ocf_ctx *ctx, const struct ec2_route_tables *all, const struct
 
         if (route != NULL) {
             route_add_link(ctx, &l, route);
-            route_history_add(found, ctx->client.session.region, l.container, destination);
+            known_routes_add(found, ctx->client.session.region, l.container, destination);
         } else if (p->route_tables.n > 0) {
             add_missing(ctx, l.container, destination);
         }
@@ -49,20 +49,20 @@ add_routes(struct ocf_ctx *ctx, const struct ec2_route_tables *all, const struct
  * route_tables, the agent finds tables by their routes, so only the history shows such a loss.
  */
 static void
-add_lost_routes(struct ocf_ctx *ctx, const struct route_history *found,
+add_lost_routes(struct ocf_ctx *ctx, const struct known_routes *found,
                 const struct param_addresses *destinations)
 {
-    const struct route_history_input input = {
+    const struct known_routes_input input = {
         .found = found, .destinations = destinations->items, .n_destinations = destinations->n};
-    OCF_CLEANUP(route_history_done) struct route_history lost = {0};
+    OCF_CLEANUP(known_routes_done) struct known_routes lost = {0};
     const struct link l = {.fit = LINK_MISSING,
                            .advice = "create the route",
                            .manual = true,
                            .index = FAULT_LOST_ROUTE};
 
-    route_history_update(ctx, &input, &lost);
+    known_routes_update(ctx, &input, &lost);
     for (size_t i = 0; i < lost.n; i++) {
-        link_add(ctx, &l, "%s " ROUTE_HISTORY_WHAT " %s", lost.items[i].table_id,
+        link_add(ctx, &l, "%s " KNOWN_ROUTES_WHAT " %s", lost.items[i].table_id,
                  CIDR_TEXT(&lost.items[i].destination));
     }
 }
@@ -96,7 +96,7 @@ read_routes(struct ocf_ctx *ctx, struct err *e)
                                     .n_ids = p->route_tables.n,
                                     .destinations = destinations.items};
     OCF_CLEANUP(ec2_route_tables_done) struct ec2_route_tables tables = {0};
-    OCF_CLEANUP(route_history_done) struct route_history found = {0};
+    OCF_CLEANUP(known_routes_done) struct known_routes found = {0};
     struct aws_session *aws = NULL;
 
     for (size_t i = 0; i < p->cidr_routes.n && destinations.n < PARAM_LIST_MAX; i++) {
@@ -170,7 +170,7 @@ route_tables_preflight(struct ocf_ctx *ctx)
             (void)report_no_route(l, &e);
             ocf_finding_error(ctx, &e);
         } else if (l->index == FAULT_LOST_ROUTE) {
-            ocf_finding(ctx, -ERR_CONFLICT, "%s: " ROUTE_HISTORY_REMEDY, l->text);
+            ocf_finding(ctx, -ERR_CONFLICT, "%s: " KNOWN_ROUTES_REMEDY, l->text);
         } else {
             n[l->fit]++;
         }

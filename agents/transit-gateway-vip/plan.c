@@ -12,7 +12,7 @@ struct planner {
     struct takeover *t;
     struct topology paths;
     const struct addr *destination; /* the address whose routes are being planned */
-    struct route_history found;     /* the VPC routes that exist */
+    struct known_routes found;      /* the VPC routes that exist */
 };
 
 static bool
@@ -239,7 +239,7 @@ plan_routes(struct planner *p, const struct tgw_region *r)
 
         if (route != NULL) {
             plan_vpc_route(p, r, table, route);
-            route_history_add(&p->found, r->name, table->id, p->destination);
+            known_routes_add(&p->found, r->name, table->id, p->destination);
         }
     }
     for (size_t i = 0; i < r->tgw_tables.n; i++) {
@@ -377,25 +377,25 @@ has_answered(const char *region, const void *arg)
 static void
 report_deleted_routes(const struct planner *p)
 {
-    const struct route_history_input input = {.found = &p->found,
-                                              .destinations = p->t->vip.addresses.items,
-                                              .n_destinations = p->t->vip.addresses.n,
-                                              .has_answered = has_answered,
-                                              .arg = p->t};
-    OCF_CLEANUP(route_history_done) struct route_history lost = {0};
+    const struct known_routes_input input = {.found = &p->found,
+                                             .destinations = p->t->vip.addresses.items,
+                                             .n_destinations = p->t->vip.addresses.n,
+                                             .has_answered = has_answered,
+                                             .arg = p->t};
+    OCF_CLEANUP(known_routes_done) struct known_routes lost = {0};
 
-    route_history_update(p->ctx, &input, &lost);
+    known_routes_update(p->ctx, &input, &lost);
     for (size_t i = 0; i < lost.n; i++) {
-        const struct route_history_item *route = &lost.items[i];
+        const struct known_routes_item *route = &lost.items[i];
         const struct link l = {.fit = LINK_MISSING,
                                .advice = "create the route",
-                               .remedy = must_have(strdup(ROUTE_HISTORY_REMEDY)),
+                               .remedy = must_have(strdup(KNOWN_ROUTES_REMEDY)),
                                .manual = true,
                                .indirect = true,
                                .region = p->t->regions[regions_find(p->t, route->region)].name,
                                .index = ERR_CONFLICT};
 
-        link_add(p->ctx, &l, "%s " ROUTE_HISTORY_WHAT " %s", route->table_id,
+        link_add(p->ctx, &l, "%s " KNOWN_ROUTES_WHAT " %s", route->table_id,
                  CIDR_TEXT(&route->destination));
     }
 }
@@ -427,7 +427,7 @@ plan_make(struct ocf_ctx *ctx, struct takeover *t)
         }
     }
     report_deleted_routes(&p);
-    route_history_done(&p.found);
+    known_routes_done(&p.found);
     topology_done(&p.paths);
 }
 

@@ -99,7 +99,7 @@ release_local(struct ocf_ctx *ctx, struct err *e)
     int rc = 0;
 
     deferred_drop(ctx);
-    route_history_drop(ctx);
+    known_routes_drop(ctx);
     rc = vip_remove(ctx, &t->vip, e);
     vip_warn_of_left(ctx, &t->vip);
     return rc;

@@ -24,7 +24,7 @@
  *   active AGENT RESOURCE          empty: started here, for agents that add no address to the host
  *   degraded AGENT RESOURCE        empty: a monitor had a degraded result
  *   degradedMS AGENT RESOURCE      empty: the same for the monitor with this interval
- *   known-routes AGENT RESOURCE    see vip/route_history.h
+ *   known-routes AGENT RESOURCE    see vip/known_routes.h
  *   parameters AGENT RESOURCE      see ocf/running_params.c
  *   unknown-since AGENT RESOURCE   monotonic time in ms of the first failure to reach AWS
  *   said AGENT RESOURCE            see ocf/repeated_warning.c

@@ -22,7 +22,7 @@
  *      lead here, because the read may show the state before the last takeover. Such a write is
  *      called a rewrite. Indirect links need no rewrite, because they are the same for all nodes of
  *      a VPC. DNS records need no rewrite either, because reads of Route 53 do not lag.
- *      send_changes()
+ *      acquire_if_due() in start.c, send_changes()
  *   6. A write that AWS has accepted is repeated only if reads do not show it after
  *      OCF_READ_LAG_MS. acquire_if_due() in start.c
  *   7. After a write without an answer, the next read decides whether to repeat it. result_of()

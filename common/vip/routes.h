@@ -3,7 +3,7 @@
 #define OCF_AWS_ROUTES_H
 
 #include "aws/ec2.h"
-#include "vip/route_history.h"
+#include "vip/known_routes.h"
 
 /* These functions describe routes of VPCs and Transit Gateways as struct link (ocf/link.h). */
 

@@ -37,7 +37,7 @@ PARSERS = (
     *("dns_name", "ec2", "ec2_addresses", "ec2_transit_gateways", "elbv2", "endpoint", "error"),
     *("fields", "hosted_zone", "http", "http_probe", "http_retry", "imds", "instance", "json"),
     *("netif", "netlink", "param", "parse", "profile", "region_cache", "resolver"),
-    *("return_path", "route53", "route53_rate", "route_history", "sigv4", "sts", "xml"),
+    *("return_path", "route53", "route53_rate", "known_routes", "sigv4", "sts", "xml"),
 )
 
 

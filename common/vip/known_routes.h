@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-#ifndef OCF_AWS_ROUTE_HISTORY_H
-#define OCF_AWS_ROUTE_HISTORY_H
+#ifndef OCF_AWS_KNOWN_ROUTES_H
+#define OCF_AWS_KNOWN_ROUTES_H
 
 #include "ocf/agent.h"
 
@@ -18,39 +18,39 @@
  * An unreadable list is replaced by the routes that exist.
  */
 
-struct route_history_item {
+struct known_routes_item {
     char region[AWS_REGION_MAX];
     char table_id[AWS_ID_MAX];
     struct addr destination;
 };
 
-struct route_history {
-    struct route_history_item *items;
+struct known_routes {
+    struct known_routes_item *items;
     size_t n;
 };
 
-void route_history_done(struct route_history *k);
+void known_routes_done(struct known_routes *k);
 
 /*! \brief Add a route, unless it is in the list already. */
-void route_history_add(struct route_history *k, const char *region, const char *table_id,
-                       const struct addr *destination);
+void known_routes_add(struct known_routes *k, const char *region, const char *table_id,
+                      const struct addr *destination);
 
 /*! \brief Append the list as text. Returns the same as buf_add(). */
-int route_history_format(const struct route_history *k, struct buf *ret) OCF_MUST_CHECK;
+int known_routes_format(const struct known_routes *k, struct buf *ret) OCF_MUST_CHECK;
 
 /*!
  * \brief Parse the text of a list
  *
- * \param[out] ret  unchanged on failure; free with route_history_done()
+ * \param[out] ret  unchanged on failure; free with known_routes_done()
  *
- * \return 0; -ERR_MALFORMED for a text that route_history_format() never writes
+ * \return 0; -ERR_MALFORMED for a text that known_routes_format() never writes
  */
-int route_history_parse(const char *text, struct route_history *ret) OCF_MUST_CHECK;
+int known_routes_parse(const char *text, struct known_routes *ret) OCF_MUST_CHECK;
 
-/* The input of route_history_update(). */
-struct route_history_input {
-    const struct route_history *found; /* the routes that exist now */
-    const struct addr *destinations;   /* the list keeps only routes to these destinations */
+/* The input of known_routes_update(). */
+struct known_routes_input {
+    const struct known_routes *found; /* the routes that exist now */
+    const struct addr *destinations;  /* the list keeps only routes to these destinations */
     size_t n_destinations;
     /* Returns whether all routes of a region were read. NULL: all regions were read. */
     bool (*has_answered)(const char *region, const void *arg);
@@ -63,16 +63,16 @@ struct route_history_input {
  * Lost routes are reported only by a monitor on the active node and by validate-all. The list is
  * written only by a monitor on the active node, by a start and by reload-agent.
  *
- * \param[out] ret_lost  the lost routes; must be empty; free with route_history_done()
+ * \param[out] ret_lost  the lost routes; must be empty; free with known_routes_done()
  */
-void route_history_update(const struct ocf_ctx *ctx, const struct route_history_input *look,
-                          struct route_history *ret_lost);
+void known_routes_update(const struct ocf_ctx *ctx, const struct known_routes_input *look,
+                         struct known_routes *ret_lost);
 
 /*! \brief Remove the list, when the resource stops. */
-void route_history_drop(const struct ocf_ctx *ctx);
+void known_routes_drop(const struct ocf_ctx *ctx);
 
 /* Parts of the message about a lost route, which reads: TABLE WHAT DESTINATION: REMEDY. */
-#define ROUTE_HISTORY_WHAT   "has lost its route to"
-#define ROUTE_HISTORY_REMEDY "create it, or accept this by crm_resource --force-start"
+#define KNOWN_ROUTES_WHAT   "has lost its route to"
+#define KNOWN_ROUTES_REMEDY "create it, or accept this by crm_resource --force-start"
 
 #endif

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 #include "tests/fake_instance.h"
 
-#include "vip/route_history.h"
+#include "vip/known_routes.h"
 
 #define TOKYO "ap-northeast-1"
 #define OSAKA "ap-northeast-3"
@@ -21,28 +21,28 @@ cidr(const char *text)
     return a;
 }
 
-static struct route_history
+static struct known_routes
 parsed(const char *lines)
 {
-    struct route_history k = {.n = 0};
+    struct known_routes k = {.n = 0};
 
-    assert_int_equal(route_history_parse(lines, &k), 0);
+    assert_int_equal(known_routes_parse(lines, &k), 0);
     return k;
 }
 
 static void
-assert_lines(const struct route_history *k, const char *lines)
+assert_lines(const struct known_routes *k, const char *lines)
 {
     OCF_BUF struct buf text = BUF_INIT(1024);
 
-    assert_int_equal(route_history_format(k, &text), 0);
+    assert_int_equal(known_routes_format(k, &text), 0);
     assert_string_equal(buf_str(&text), lines);
 }
 
-#define HISTORY OCF_CLEANUP(route_history_done) struct route_history
+#define HISTORY OCF_CLEANUP(known_routes_done) struct known_routes
 
 static void
-route_history_format_parse_round_trip(void **state)
+known_routes_format_parse_round_trip(void **state)
 {
     struct addr v4 = cidr(V4);
     struct addr v6 = cidr(V6);
@@ -51,10 +51,10 @@ route_history_format_parse_round_trip(void **state)
     HISTORY nothing = parsed("");
 
     (void)state;
-    route_history_add(&k, TOKYO, A, &v4);
-    route_history_add(&k, TOKYO, B, &v6);
-    route_history_add(&k, TOKYO, A, &v4);
-    route_history_add(&k, OSAKA, A, &v4);
+    known_routes_add(&k, TOKYO, A, &v4);
+    known_routes_add(&k, TOKYO, B, &v6);
+    known_routes_add(&k, TOKYO, A, &v4);
+    known_routes_add(&k, OSAKA, A, &v4);
     assert_int_equal(k.n, 3);
     assert_lines(&k, LINES);
     assert_lines(&again, LINES);
@@ -62,7 +62,7 @@ route_history_format_parse_round_trip(void **state)
 }
 
 static void
-route_history_parse_refuses_what_it_would_not_write(void **state)
+known_routes_parse_refuses_what_it_would_not_write(void **state)
 {
     static const char *const bad[] = {
         "\n",
@@ -77,11 +77,11 @@ route_history_parse_refuses_what_it_would_not_write(void **state)
         LINES "\n",
         LINES OSAKA,
     };
-    struct route_history k = {.n = 99};
+    struct known_routes k = {.n = 99};
 
     (void)state;
     for (size_t i = 0; i < ARRAY_LEN(bad); i++) {
-        assert_int_equal(route_history_parse(bad[i], &k), -ERR_MALFORMED);
+        assert_int_equal(known_routes_parse(bad[i], &k), -ERR_MALFORMED);
         assert_int_equal(k.n, 99);
     }
 }
@@ -102,17 +102,17 @@ compare(struct fake *f, enum ocf_operation operation, bool standby, const char *
     struct addr destinations[] = {cidr(wanted[0]), cidr(wanted[1])};
     HISTORY now = parsed(found);
     HISTORY missed = {.n = 0};
-    struct route_history_input look = {.found = &now,
-                                       .destinations = destinations,
-                                       .n_destinations = ARRAY_LEN(destinations),
-                                       .has_answered = answered == NULL ? NULL : is_in,
-                                       .arg = answered};
+    struct known_routes_input look = {.found = &now,
+                                      .destinations = destinations,
+                                      .n_destinations = ARRAY_LEN(destinations),
+                                      .has_answered = answered == NULL ? NULL : is_in,
+                                      .arg = answered};
     FAKE_INSTANCE ctx;
 
     fake_instance_init(f, &ctx, NULL);
     ctx.operation = operation;
     ctx.role_stopped = standby;
-    route_history_update(&ctx, &look, &missed);
+    known_routes_update(&ctx, &look, &missed);
     assert_lines(&missed, lost);
 }
 
@@ -122,7 +122,7 @@ compare(struct fake *f, enum ocf_operation operation, bool standby, const char *
 #define ONE_OF_OSAKA OSAKA " " A " " V4 "\n"
 
 static void
-route_history_compare_misses_in_a_monitor_until_the_next_start(void **state)
+known_routes_compare_misses_in_a_monitor_until_the_next_start(void **state)
 {
     struct fake *f = *state;
     FAKE_INSTANCE ctx;
@@ -144,13 +144,13 @@ route_history_compare_misses_in_a_monitor_until_the_next_start(void **state)
     /* After a stop it is no matter of this node. */
     compare(f, OCF_OP_START, false, ALL_OF_TOKYO, NULL, "");
     fake_instance_init(f, &ctx, NULL);
-    route_history_drop(&ctx);
+    known_routes_drop(&ctx);
     compare(f, OCF_OP_VALIDATE, false, ONE_OF_TOKYO, NULL, "");
     compare(f, OCF_OP_MONITOR, false, ONE_OF_TOKYO, NULL, "");
 }
 
 static void
-route_history_compare_learns_in_a_monitor(void **state)
+known_routes_compare_learns_in_a_monitor(void **state)
 {
     struct fake *f = *state;
 
@@ -160,7 +160,7 @@ route_history_compare_learns_in_a_monitor(void **state)
 }
 
 static void
-route_history_compare_misses_nothing_of_a_silent_region(void **state)
+known_routes_compare_misses_nothing_of_a_silent_region(void **state)
 {
     struct fake *f = *state;
 
@@ -174,31 +174,31 @@ route_history_compare_misses_nothing_of_a_silent_region(void **state)
 }
 
 static void
-route_history_compare_forgets_what_is_not_wanted(void **state)
+known_routes_compare_forgets_what_is_not_wanted(void **state)
 {
     struct fake *f = *state;
     struct addr destination = cidr(V6);
     HISTORY nothing = {.n = 0};
     HISTORY lost = {.n = 0};
-    struct route_history_input look = {
+    struct known_routes_input look = {
         .found = &nothing, .destinations = &destination, .n_destinations = 1};
     FAKE_INSTANCE ctx;
 
     compare(f, OCF_OP_START, false, ONE_OF_TOKYO, NULL, "");
     fake_instance_init(f, &ctx, NULL);
-    route_history_update(&ctx, &look, &lost);
+    known_routes_update(&ctx, &look, &lost);
     assert_int_equal(lost.n, 0);
     compare(f, OCF_OP_MONITOR, false, "", NULL, "");
 }
 
 static void
-route_history_compare_without_a_list_that_can_be_read_misses_nothing(void **state)
+known_routes_compare_without_a_list_that_can_be_read_misses_nothing(void **state)
 {
     struct fake *f = *state;
     OCF_FREE char *key = NULL;
     HISTORY nothing = {.n = 0};
     HISTORY lost = {.n = 0};
-    struct route_history_input look = {.found = &nothing};
+    struct known_routes_input look = {.found = &nothing};
     FAKE_INSTANCE ctx;
 
     compare(f, OCF_OP_START, false, ONE_OF_TOKYO, NULL, "");
@@ -207,18 +207,18 @@ route_history_compare_without_a_list_that_can_be_read_misses_nothing(void **stat
     cache_put(&f->cache, key, "nonsense\n", strlen("nonsense\n"));
     compare(f, OCF_OP_MONITOR, false, "", NULL, "");
     ctx.cache = (struct cache){.dir_fd = -1, .dir = "/run/x/ocf-aws", .why = "no space"};
-    route_history_update(&ctx, &look, &lost);
+    known_routes_update(&ctx, &look, &lost);
     assert_int_equal(lost.n, 0);
 }
 
 static void
-route_history_compare_more_than_an_entry_holds_is_forgotten(void **state)
+known_routes_compare_more_than_an_entry_holds_is_forgotten(void **state)
 {
     struct fake *f = *state;
     struct addr destination = cidr(V4);
     HISTORY found = {.n = 0};
     HISTORY lost = {.n = 0};
-    struct route_history_input look = {
+    struct known_routes_input look = {
         .found = &found, .destinations = &destination, .n_destinations = 1};
     char table_id[AWS_ID_MAX];
     FAKE_INSTANCE ctx;
@@ -228,9 +228,9 @@ route_history_compare_more_than_an_entry_holds_is_forgotten(void **state)
     ctx.operation = OCF_OP_START;
     for (unsigned i = 0; i < 6400; i++) {
         (void)snprintf(table_id, sizeof(table_id), "rtb-%08x", i);
-        route_history_add(&found, TOKYO, table_id, &destination);
+        known_routes_add(&found, TOKYO, table_id, &destination);
     }
-    route_history_update(&ctx, &look, &lost);
+    known_routes_update(&ctx, &look, &lost);
     compare(f, OCF_OP_MONITOR, false, "", NULL, "");
 }
 
@@ -238,15 +238,15 @@ int
 main(void)
 {
     static const struct CMUnitTest tests[] = {
-        cmocka_unit_test(route_history_format_parse_round_trip),
-        cmocka_unit_test(route_history_parse_refuses_what_it_would_not_write),
-        FAKE_TEST(route_history_compare_misses_in_a_monitor_until_the_next_start),
-        FAKE_TEST(route_history_compare_learns_in_a_monitor),
-        FAKE_TEST(route_history_compare_misses_nothing_of_a_silent_region),
-        FAKE_TEST(route_history_compare_forgets_what_is_not_wanted),
-        FAKE_TEST(route_history_compare_without_a_list_that_can_be_read_misses_nothing),
-        FAKE_TEST(route_history_compare_more_than_an_entry_holds_is_forgotten),
+        cmocka_unit_test(known_routes_format_parse_round_trip),
+        cmocka_unit_test(known_routes_parse_refuses_what_it_would_not_write),
+        FAKE_TEST(known_routes_compare_misses_in_a_monitor_until_the_next_start),
+        FAKE_TEST(known_routes_compare_learns_in_a_monitor),
+        FAKE_TEST(known_routes_compare_misses_nothing_of_a_silent_region),
+        FAKE_TEST(known_routes_compare_forgets_what_is_not_wanted),
+        FAKE_TEST(known_routes_compare_without_a_list_that_can_be_read_misses_nothing),
+        FAKE_TEST(known_routes_compare_more_than_an_entry_holds_is_forgotten),
     };
 
-    return cmocka_run_group_tests_name("route_history", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("known_routes", tests, NULL, NULL);
 }
