@@ -90,7 +90,7 @@ struct fence_option {
     char long_name[32];    /* the name with '-' for '_', as on the command line */
     char letter;           /* short option; '\0': there is none */
     bool is_flag;          /* the option takes no value on the command line */
-    bool no_effect;        /* accepted because devices of fence_aws may have it */
+    bool no_effect;        /* ignored; accepted for compatibility with fence_aws */
 };
 
 /*! \brief All options; the last row has no name. Static storage. */

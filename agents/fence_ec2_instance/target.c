@@ -38,7 +38,7 @@ struct own {
     struct ec2_listed_instance seen; /* the id is "" until EC2 has shown the instance */
 };
 
-/* Find the local node: the cluster node that has one of this host's addresses, or its name. */
+/* Find the local node: the cluster node whose address or name matches this host. */
 static const struct cluster_node *
 own_node(const struct cluster_nodes *all)
 {

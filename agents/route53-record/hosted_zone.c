@@ -10,7 +10,8 @@
 #define KEY_MAX  65536
 #define IDS_TEXT 160 /* maximum length of the ids in a message */
 
-static const char *const words[] = {[true] = "private", [false] = "public"}; /* by is_private */
+/* The index is is_private. */
+static const char *const words[] = {[true] = "private", [false] = "public"};
 
 /*
  * Make the key under which a zone id is cached. The key contains the parameters that select the

@@ -146,8 +146,8 @@ describe(const struct record *r, const struct zone *z, enum family f, struct buf
 }
 
 /*
- * Add the link of a zone. If only one of the A and AAAA records points to this node, the link is
- * LINK_DRIFTED.
+ * Describe the records of a zone as one link (see ocf/link.h). If only one of the A and AAAA
+ * records points to this node, the link is LINK_DRIFTED.
  */
 static void
 add_link(struct ocf_ctx *ctx, size_t index)

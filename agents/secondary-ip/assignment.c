@@ -147,8 +147,8 @@ settle(struct ocf_ctx *ctx, const struct link *l, enum link_change change, struc
         return;
     }
     /*
-     * Two refusals are not errors: EC2 refuses the loopback address of a dry run, and it refuses an
-     * IPv6 address that the interface already has.
+     * Two refusals are expected. A dry run sends the loopback address, which EC2 refuses. EC2 also
+     * refuses an IPv6 address that the interface already has.
      */
     if (!c->write || (ipv6 && l->fit == LINK_RIGHT &&
                       link_ask_imds(ctx, ctx->aws_params->api_timeout_ms) == 1)) {

@@ -262,7 +262,7 @@ classify_refusal(struct aws_session *s, struct http_job *job)
     }
 }
 
-/* Complete the error of a call whose answer is missing or cannot be read. */
+/* Classify the error of a call whose answer is missing or cannot be read. */
 static void
 classify_lost_answer(const struct aws_call *c, bool sent, struct err *e)
 {

@@ -55,7 +55,7 @@ int route53_find_zones(struct aws_session *s, const char *name, struct route53_z
 /*!
  * \brief Read a hosted zone (GetHostedZone)
  *
- * \param[in] vpc_id  VPC for which ret->in_vpc is set
+ * \param[in] vpc_id  ret->in_vpc tells whether the zone is associated with this VPC
  *
  * \return 0; -ERR_NOT_FOUND when the zone does not exist; other errors as aws_call_all()
  */

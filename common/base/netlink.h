@@ -34,7 +34,7 @@ void netlink_init(struct netlink *n, uint16_t type, uint16_t flags, const void *
  */
 int netlink_send(struct netlink *n) OCF_MUST_CHECK;
 
-/*! \brief Go to the next message of the answer, and return its struct; NULL: there is no more. */
+/*! \brief Go to the next message of the answer, and return its payload; NULL: there is no more. */
 const void *netlink_next(struct netlink *n);
 
 /*! \brief An attribute of the current message; NULL: it is absent, or not of this \p kind. */

@@ -42,7 +42,7 @@ struct link {
     size_t index;                /* the agent's own number for the link */
 };
 
-/* The links of the last read. */
+/* The links, as last read from AWS. */
 struct links {
     struct link *items;
     size_t n;
@@ -117,8 +117,8 @@ enum ocf_state link_state(const struct ocf_ctx *ctx, struct err *why);
 /*!
  * \brief For probe(): combine what this node, IMDS and the API show
  *
- * \param[in]     stop_releases  a stop releases all links, and leaves nothing else on the node. The
- *                               links then decide if the node's own state is not known
+ * \param[in]     stop_releases  true if a stop releases all links and leaves nothing else on the
+ *                               node. The links then give the result when `local` is UNKNOWN
  * \param[in,out] p              the caller sets `local`, and sets `why` unless `local` is ACTIVE
  */
 void link_probe(struct ocf_ctx *ctx, bool stop_releases, struct ocf_probe *p);

@@ -120,7 +120,7 @@ cut_between_words(char *text, size_t room)
         len--;
     }
     if (text[len] != ' ') {
-        text[room] = '\0'; /* such a long word is not an id */
+        text[room] = '\0'; /* too long to be an id, so it may be cut anywhere */
         return;
     }
     while (len > 0 && strchr(" :,(", text[len - 1]) != NULL) {

@@ -103,7 +103,7 @@ end_waiting(const struct ocf_ctx *ctx, const struct start *s, int rc, struct err
         ocf_warn(ctx, "started", why);
         return 0;
     }
-    /* The last error of acquire() explains more than the fact that the time is over. */
+    /* On a timeout, report the last error of acquire(), which is more useful. */
     if (rc == -ERR_DEADLINE && s->last_error.code < 0) {
         *why = s->last_error;
     }

@@ -143,9 +143,9 @@ vip_look(const struct ocf_ctx *ctx, const struct vip_params *v, struct err *why)
 }
 
 /*
- * Whether the address is on an interface, but with the prefix length of its network. A start adds
- * addresses as /32 or /128. So cloud-init or amazon-ec2-net-utils has added the address, or the
- * address is the node's own and the parameter `ip` has a spelling error.
+ * Whether the address is on an interface with the prefix length of its network. The agent did not
+ * add such an address, because a start always uses /32 or /128. Either cloud-init or
+ * amazon-ec2-net-utils added it, or `ip` is mistyped and names the node's own address.
  */
 static bool
 has_network_prefix(const struct addr *a, struct netif_hit *ret)
