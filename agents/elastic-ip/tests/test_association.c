@@ -228,7 +228,7 @@ read_compares_interface_and_address(void **state)
 
 #define ASSOCIATE                                                                                  \
     "Action=AssociateAddress&Version=2016-11-15&AllocationId=" ALLOC "&NetworkInterfaceId"         \
-                                                                     "=" FAKE_ENI
+    "=" FAKE_ENI
 #define DISASSOCIATE "Action=DisassociateAddress&Version=2016-11-15&AssociationId="
 
 /* A release names the association only, so it cannot end that of the next node. */
