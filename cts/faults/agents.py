@@ -321,7 +321,7 @@ AGENTS = [
     Agent(
         "transit-gateway-vip",
         "ec2",
-        lambda _lab: {"ip": VIP, "api_timeout": "1s"},
+        lambda _lab: {"ip": VIP},
         lambda lab: Transit(lab).owners(),
         _place_everywhere,
         {

@@ -130,10 +130,7 @@ class AgentTester:
 
     def __init__(self, lab: Lab, agent: Agent, conditions: Conditions = NATIVE):
         self.lab, self.agent, self.conditions = lab, agent, conditions
-        parameters = {API_TIMEOUT: "5s"} | agent.parameters(lab)
-        seconds = int(parameters[API_TIMEOUT].removesuffix("s")) * conditions.slowed
-        seconds = min(seconds, API_TIMEOUT_MAX_S)
-        self.runner = Runner(lab, agent.name, **parameters | {API_TIMEOUT: f"{seconds}s"})
+        self.runner = Runner(lab, agent.name, **agent.parameters(lab) | self._api_timeout(5))
         self._drifted = False
 
     def run(self, row: Row) -> Iterator[Cell]:
@@ -203,7 +200,11 @@ class AgentTester:
 
     def _begin_measured(self, action: str, row: Row) -> Running:
         wrapper = (MEASURING_PROGRAM, FIGURES_FILE, *self.conditions.wrapper, *row.wrapper)
-        return self.begin(action, self._timeout_ms(row), wrapper=wrapper, **row.parameters)
+        parameters = row.parameters
+        if row.permanent and self.agent.remote_calls:
+            # The agent must give up on a region before the action runs out of time.
+            parameters = self._api_timeout(1) | parameters
+        return self.begin(action, self._timeout_ms(row), wrapper=wrapper, **parameters)
 
     def begin(self, action: str, timeout_ms: int, **more: Any) -> Running:
         """Start an action with the options in ACTIONS."""
@@ -296,6 +297,9 @@ class AgentTester:
         """
         refuses = any(rule.kind == "refuse" for rule in row.rules)
         return Counter(self.lab.refused(where) if refuses else {})
+
+    def _api_timeout(self, seconds: int) -> dict[str, str]:
+        return {API_TIMEOUT: f"{min(seconds * self.conditions.slowed, API_TIMEOUT_MAX_S)}s"}
 
     def _timeout_ms(self, row: Row) -> int:
         return row.timeout_ms * self.conditions.slowed

@@ -431,6 +431,7 @@ ROWS = [
         start=OK,
         warns=frozenset((RELOAD, REPAIR, START)),
         timeout_ms=TIMEOUT_MS,
+        parameters={"api_timeout": "3s"},
     ),
     *(
         Row(id_, what, losses=losses, around=_losing(losses))

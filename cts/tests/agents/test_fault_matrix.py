@@ -104,6 +104,6 @@ def test_misbehaving_agent_makes_a_cell_wrong(
     tester = AgentTester(labs(agent.scenario), agent, dataclasses.replace(PLAIN, wrapper=wrapper))
     tester.runner.clean()
     tester.prepare()
-    row = dataclasses.replace(NOTHING, timeout_ms=2500)
+    row = dataclasses.replace(NOTHING, timeout_ms=2500) if "timeout" in said else NOTHING
     (cell,) = tester.step(row, {MONITOR: required(agent, row, MONITOR)})
     assert said in "\n".join(cell.wrong)

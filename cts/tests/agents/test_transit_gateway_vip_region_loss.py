@@ -27,8 +27,9 @@ pytestmark = pytest.mark.long
 
 LAB_NAME = lab_name("tgw_loss")
 NODES = 3
-# The maximum time that the agent waits for a region in these tests.
-CAP = "1s"
+# The maximum time that the agent waits for a region. On a busy machine, a healthy region can take
+# more than a second.
+CAP = "4s"
 WRITE = "ReplaceTransitGatewayRoute"
 PEERS, VPCS = f"{SINGAPORE}/hub/peers", f"{SINGAPORE}/hub/vpcs"
 

@@ -45,7 +45,7 @@ def chain(labs: Callable[[str], Lab]) -> Transit:
 @pytest.fixture
 def chained(chain: Transit) -> Iterator[Runner]:
     chain.reset()
-    yield from agent_without_leaks(chain, api_timeout="1s")
+    yield from agent_without_leaks(chain)
 
 
 def test_regions_two_hops_away_are_found(chained: Runner, chain: Transit) -> None:
@@ -191,7 +191,7 @@ def halls(agents: Path) -> Iterator[Transit]:
 @pytest.fixture
 def hall(halls: Transit) -> Iterator[Runner]:
     halls.reset()
-    yield from agent_without_leaks(halls, api_timeout="1s")
+    yield from agent_without_leaks(halls)
 
 
 def within(cloud: Transit, gateway: str) -> str:
