@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """The released agents, which users upgrade from."""
 
+import fcntl
 import os
 import shutil
 import subprocess
@@ -33,8 +34,18 @@ def build(commit: str = FIRST) -> Path:
     """Build a release from its commit, once. Returns its tree; the agents are in build/ there."""
     tree = REPOSITORY / "build" / f"released-{commit[:8]}"
     done = tree / "done"
-    if done.exists():
-        return tree
+    tree.parent.mkdir(exist_ok=True)
+    # Tests that run in parallel may need the same release.
+    with tree.with_suffix(".lock").open("w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        if not done.exists():
+            _extract(commit, tree)
+            make(tree, f"-j{os.cpu_count()}", "all")
+            done.touch()
+    return tree
+
+
+def _extract(commit: str, tree: Path) -> None:
     found = _git("cat-file", "-e", f"{commit}^{{commit}}")
     if found.returncode != 0 and _git("rev-parse", "--is-shallow-repository").stdout == "true\n":
         pytest.skip(f"this clone is shallow and lacks commit {commit}: git fetch --unshallow")
@@ -45,9 +56,6 @@ def build(commit: str = FIRST) -> Path:
     made = _git("archive", "-o", str(archive), commit)
     assert made.returncode == 0, made.stderr
     subprocess.run(["tar", "-x", "-C", tree, "-f", archive], check=True)
-    make(tree, f"-j{os.cpu_count()}", "all")
-    done.touch()
-    return tree
 
 
 def agents(build: Path) -> dict[str, Path]:
