@@ -174,7 +174,7 @@ static const struct fence_option rows[] = {
 /* Options shared with the resource agents, where they have the same meaning. */
 static const char *const shared[] = {"profile",      "credentials_file", "external_id",
                                      "endpoint_url", "metadata_url",     "proxy",
-                                     "ca_file",      "api_timeout"};
+                                     "ca_file",      "record_dir",       "api_timeout"};
 
 _Static_assert(ARRAY_LEN(rows) + ARRAY_LEN(shared) <= FENCE_OPTIONS_MAX, "too many options");
 

@@ -13,6 +13,7 @@
 
 #include "aws/clock_skew.h"
 #include "aws/http_retry.h"
+#include "aws/recording.h"
 #include "aws/route53_rate.h"
 #include "base/log.h"
 #include "base/version.h"
@@ -323,6 +324,9 @@ classify(void *arg, struct http_job *job)
     struct http_answer *answer = &job->x.answer;
     struct err *e = &job->error;
 
+    if (e->code == 0) {
+        recording_write(c->session->recorder, c, answer, job->deadline);
+    }
     if (e->code == 0 && answer->status != 200) {
         classify_refusal(job);
     } else if (e->code < 0 || read_answer(arg, c, &answer->body, e) < 0) {

@@ -16,6 +16,8 @@
  * sts.h.
  */
 
+struct recorder;
+
 /* A supplier of credentials. All sessions that use the same IAM role share one supplier. */
 struct aws_credentials_source {
     /*!
@@ -61,7 +63,8 @@ struct aws_session {
      * is NULL, requests are not rate-limited.
      */
     const struct cache *cache;
-    uint64_t attempt_ms; /* timeout of one attempt */
+    struct recorder *recorder; /* NULL: calls are not recorded */
+    uint64_t attempt_ms;       /* timeout of one attempt */
     int64_t skew_s; /* how many seconds AWS's clock is ahead of this host; see clock_skew_get() */
     bool skew_corrected; /* `skew_s` has been corrected, and no request has used it yet */
 };

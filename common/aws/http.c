@@ -95,6 +95,8 @@ on_header(char *data, size_t size, size_t n, void *arg)
     struct transfer *t = arg;
     char line[2 * HTTP_REQUEST_ID_MAX] = ""; /* long enough for status, date and request id */
     const char *date = NULL;
+    const char *type = NULL;
+    const char *encoding = NULL;
 
     t->head_len += size * n;
     if (t->head_len > HEAD_MAX) {
@@ -113,6 +115,13 @@ on_header(char *data, size_t size, size_t n, void *arg)
 
         t->x->answer.date_s = time_s > 0 ? time_s : 0;
     }
+    type = header_value(line, "content-type:");
+    if (type != NULL) {
+        (void)snprintf(t->x->answer.content_type, sizeof(t->x->answer.content_type), "%.*s",
+                       (int)strcspn(type, "\r\n"), type);
+    }
+    encoding = header_value(line, "transfer-encoding:");
+    t->x->answer.chunked |= encoding != NULL && strcasestr(encoding, "chunked") != NULL;
     keep_request_id(header_value(line, "x-amzn-requestid:"), &t->x->answer);
     keep_request_id(header_value(line, "x-amz-request-id:"), &t->x->answer);
     return size * n;

@@ -64,7 +64,9 @@ struct http_answer {
     int64_t date_s;  /* time in the Date header, seconds since 1970; 0 without this header */
     /* Value of the header x-amzn-RequestId or x-amz-request-id; "" without these headers. */
     char request_id[HTTP_REQUEST_ID_MAX];
-    bool sent; /* at least a part of the request was sent */
+    char content_type[32]; /* beginning of the header Content-Type; "" without this header */
+    bool chunked;          /* the body was sent in chunks */
+    bool sent;             /* at least a part of the request was sent */
 };
 
 /*

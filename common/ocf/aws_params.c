@@ -114,6 +114,16 @@ const struct param aws_params_rows[] = {
                   "Default: AWS_CA_BUNDLE, else the CA certificates of the system.",
                   "システムの CA 証明書の代わりに信頼する CA 証明書の PEM ファイル。"
                   "省略時は AWS_CA_BUNDLE、それも無ければシステムの CA 証明書。"}},
+    {.name = "record_dir",
+     .type = PARAM_STRING,
+     .flags = PARAM_RELOADABLE,
+     .offset = offsetof(struct aws_params, record_dir),
+     .shortdesc = {"Directory for recordings of AWS requests", "AWS へのリクエストの記録先"},
+     .longdesc = {"Directory to which each request to AWS and its answer are written, without "
+                  "credentials and with ids, names and addresses replaced. Default: nothing is "
+                  "recorded.",
+                  "AWS へのリクエストとその応答を記録するディレクトリ。認証情報は含めず、"
+                  "ID、名前、アドレスは置き換えます。省略時は記録しません。"}},
     {.name = "api_timeout",
      .type = PARAM_DURATION,
      .flags = PARAM_RELOADABLE | PARAM_TUNING,

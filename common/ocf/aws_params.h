@@ -27,6 +27,7 @@ struct aws_params {
     const char *metadata_url;
     const char *proxy;
     const char *ca_file;
+    const char *record_dir;
     uint64_t api_timeout_ms;
     enum on_unknown on_unknown;
     uint64_t unknown_limit_ms;

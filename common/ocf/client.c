@@ -110,12 +110,14 @@ ocf_aws(struct ocf_ctx *ctx, struct aws_session **ret, struct err *e)
     if (c->session.region == NULL) {
         c->region.max = 64;
         TRY(p->region != NULL ? 0 : instance_region(instance, ctx->deadline, &c->region, e));
+        c->recorder.dir = p->record_dir;
         c->session = (struct aws_session){
             .transport = c->transport,
             .credentials = &c->credentials.source,
             .region = p->region != NULL ? p->region : buf_str(&c->region),
             .endpoint_url = p->endpoint_url,
             .cache = &ctx->cache,
+            .recorder = &c->recorder,
             .attempt_ms = p->api_timeout_ms,
             .skew_s = clock_skew_get(&ctx->cache, ctx->deadline),
         };

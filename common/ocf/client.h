@@ -3,6 +3,7 @@
 #define OCF_AWS_CLIENT_H
 
 #include "aws/instance.h"
+#include "aws/recording.h"
 
 /*
  * The AWS client of one action. A zeroed struct is an empty client. It is set up on first use,
@@ -19,6 +20,7 @@ struct ocf_client {
     struct buf region;
     struct aws_session session;  /* session for this node's region */
     struct profile_files config; /* files with the endpoints of the profile, if a profile is set */
+    struct recorder recorder;
     struct ocf_remote *remotes;
 };
 

@@ -88,6 +88,10 @@ static const struct {
      "HTTP/1.1 200 OK\r\nDate: yesterday\r\nx-amzn-RequestId: two words\r\n"
      "x-amzn-RequestIdX: other\r\nContent-Length: 0\r\n\r\n",
      CLOSE},
+    {"/typed",
+     "HTTP/1.1 200 OK\r\ncontent-type: text/xml;charset=UTF-8\r\nTransfer-Encoding: Chunked\r\n"
+     "\r\n0\r\n\r\n",
+     CLOSE},
     {"/continue", "HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok",
      CLOSE},
 };
@@ -875,6 +879,21 @@ http_date_and_request_id_of_the_answer(void **state)
 }
 
 static void
+http_content_type_and_chunks_of_the_answer(void **state)
+{
+    EXCHANGE typed = {0};
+    EXCHANGE untyped = {0};
+
+    (void)state;
+    assert_int_equal(ask(&(struct once){.path = "/typed"}, &typed), 0);
+    assert_string_equal(typed.answer.content_type, "text/xml;charset=UTF-8");
+    assert_true(typed.answer.chunked);
+    assert_int_equal(ask(&(struct once){.path = "/headers"}, &untyped), 0);
+    assert_string_equal(untyped.answer.content_type, "");
+    assert_false(untyped.answer.chunked);
+}
+
+static void
 http_request_is_sent_as_given(void **state)
 {
     EXCHANGE x = {0};
@@ -1629,6 +1648,7 @@ main(void)
         SERVER_TEST(http_body_is_never_decompressed),
         SERVER_TEST(http_secret_answer_in_a_wiping_buffer),
         SERVER_TEST(http_date_and_request_id_of_the_answer),
+        SERVER_TEST(http_content_type_and_chunks_of_the_answer),
         SERVER_TEST(http_request_is_sent_as_given),
         SERVER_TEST(http_refused_connection_sends_nothing),
         SERVER_TEST(http_unknown_host_and_scheme_are_told_apart),
