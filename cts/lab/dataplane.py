@@ -57,6 +57,8 @@ class DataPlane:
     def _wanted(self, vpc: Vpc, region: dict[str, Any]) -> Routes:
         tables = [table for table in region["route_tables"] if table["vpc"] == vpc.id]
         by_subnet = {subnet: table for table in tables for subnet in table["subnets"]}
+        if not tables:
+            return {}  # the VPC was deleted
         main = next(table for table in tables if table["main"])
         enis = {eni["id"]: eni for eni in region["enis"]}
         gateway = next(item["internet_gateway"] for item in region["vpcs"] if item["id"] == vpc.id)

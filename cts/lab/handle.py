@@ -13,7 +13,7 @@ from functools import cached_property, partial
 from pathlib import Path
 from typing import Any
 
-from lab import clock, cluster, lifecycle, netns, node, power, route_trace, volume
+from lab import clock, cluster, lifecycle, netns, node, power, route_trace, stack, volume
 from lab.aws.client import Control
 from lab.aws.settings import Settings
 from lab.state import CLEAN_ENV, LabError, State, until
@@ -93,6 +93,8 @@ class Lab:
         if quorum_device not in (None, *document["clients"]):
             clients = ", ".join(document["clients"])
             raise LabError(f"'{quorum_device}' cannot be the quorum device: there are {clients}")
+        if "stack" in document:
+            stack.require(document)
         if with_cluster:
             cluster.require_fencing(document)
         lab = cls(name)

@@ -16,7 +16,7 @@ import sys
 from pathlib import Path
 from typing import Any
 
-from lab import booth, clock, netns, syslog, volume, watchdog
+from lab import booth, clock, netns, stack, syslog, volume, watchdog
 from lab.node import SHUTDOWN_SIGNAL
 from lab.state import CLEAN_ENV, REPOSITORY, State
 
@@ -35,8 +35,8 @@ FENCE_AGENTS = Path("/usr/sbin")
 # cts/deps puts the command `aws` here if the distribution has no package of it.
 OWN_AWS_CLI = REPOSITORY / ".venv" / "awscli" / "for-nodes"
 AWAITED = {signal.SIGCHLD, SHUTDOWN_SIGNAL}
-# Starts enabled units: the lab's own one, and those that `systemctl enable` has added.
-# `systemctl is-system-running` looks for the file.
+# Starts enabled units: the lab's own one, and those that `systemctl enable` has added. Then a
+# machine of a stack runs its user data. `systemctl is-system-running` looks for the file.
 BOOT = """
 ! "$0" is-enabled strongswan >/dev/null || "$0" start strongswan
 units="$2 $(ls /etc/systemd/system/multi-user.target.wants 2>/dev/null)"
@@ -44,6 +44,7 @@ units="$2 $(ls /etc/systemd/system/multi-user.target.wants 2>/dev/null)"
 for unit in $units; do
     ! "$0" is-enabled "$unit" >/dev/null || "$0" start "$unit"
 done
+[ ! -x /run/lab-image/cloud-init ] || /run/lab-image/cloud-init
 touch /run/booted
 """
 # The host's own systemctl needs systemd, which a node does not have.
@@ -56,6 +57,8 @@ HOST_FENCE_AWS = Path("/usr/sbin/fence_aws")
 ORIGINAL_FENCE_AWS = Path("/run/fence_aws")
 # Makes strongSwan encrypt in user space, because a kernel may have no IPsec.
 STRONGSWAN_CONF = Path(__file__).with_name("strongswan.conf")
+# Where the machines of a stack have the programs of their image.
+IMAGE = Path("/run/lab-image")
 # Runs the host's boothd with a preloaded library; see lab.booth.
 BOOTHD = Path(__file__).with_name("boothd")
 
@@ -161,6 +164,19 @@ def _mount_volumes(state: State, node: str) -> dict[str, Path]:
     return places
 
 
+def _make_writable(directory: Path) -> None:
+    """Give a machine of a stack its own layer over each directory that its set-up changes."""
+    for target in stack.WRITABLE:
+        layer = directory / "layers" / target.strip("/")
+        upper, work = layer / "upper", layer / "work"
+        for path in (upper, work):
+            path.mkdir(parents=True, exist_ok=True)
+        # With an index the kernel refuses a layer until the mount of the last boot is gone.
+        options = f"lowerdir={target},upperdir={upper},workdir={work},index=off"
+        _mount("overlay", target, "overlay", data=options)
+    _mount(stack.IMAGE / "apt-get", "/usr/bin/apt-get", flags=MS_BIND)
+
+
 def _combine_agents(directory: Path, agents: str | None) -> Path | None:
     """Mount the host's OCF agents and add the provider `aws`, for this node only."""
     if agents is None or not OCF_AGENTS.is_dir():
@@ -234,6 +250,8 @@ def _enter(state: State, node: str, options: dict[str, Any]) -> None:
     _check(_libc.unshare(CLONE_NEWNS | CLONE_NEWPID | CLONE_NEWIPC | CLONE_NEWUTS), "unshare")
     _mount("none", "/", flags=MS_REC | MS_SLAVE)
 
+    if "stack" in options:
+        _make_writable(directory)
     volumes = _mount_volumes(state, node)
     disk = volumes.get(volume.ROOT, directory)
     _make_directories(disk)
@@ -250,6 +268,8 @@ def _enter(state: State, node: str, options: dict[str, Any]) -> None:
     kept = {path: _Source(path) for path in sorted(code) if _covered(path)}
     if state.booth_dir.exists():
         kept[booth.SHOWN_AT] = _Source(state.booth_dir)
+    if "stack" in options:
+        kept[IMAGE] = _Source(stack.IMAGE)
     if state.clock(node).exists():
         kept[clock.SHOWN_AT] = _Source(state.clock(node))
     if has_watchdog:
@@ -292,6 +312,8 @@ def _prepare_run() -> None:
 
 def _unit(options: dict[str, Any], name: str) -> str | None:
     """Return the unit file that starts a machine's services at boot."""
+    if "stack" in options:
+        return None
     if options["cluster"] and name in options["nodes"]:
         return "pacemaker"
     if options["cluster"] and name == options["quorum_device"]:

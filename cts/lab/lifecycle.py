@@ -9,7 +9,7 @@ import sys
 from collections.abc import Callable
 from typing import Any
 
-from lab import booth, clock, cluster, netns, node, volume, watchdog, watchdog_fencing
+from lab import booth, clock, cluster, netns, node, stack, volume, watchdog, watchdog_fencing
 from lab.aws.client import Control
 from lab.process import in_namespace
 from lab.state import CLEAN_ENV, LabError, State, until, write_atomically
@@ -86,7 +86,8 @@ def _build(state: State, document: dict[str, Any], progress: Callable[[str], Non
     node.prepare(state, topology)
     if document["watchdog"]:
         watchdog.prepare(state, topology)
-    cluster.prepare(state, topology)
+    has_stack = "stack" in document
+    (stack if has_stack else cluster).prepare(state, topology)
     booth.prepare(state, topology)
     if document["clocks"]:
         clock.prepare(state, topology)
@@ -95,14 +96,17 @@ def _build(state: State, document: dict[str, Any], progress: Callable[[str], Non
     for network in topology.networks:
         namespace = str(netns.path(state.netns(network.namespace_part)))
         control.open_dns(network.id, namespace, network.resolvers)
-    for name in topology.nodes:
+    for name in topology.members if has_stack else topology.nodes:
         namespace = str(netns.path(state.netns(name)))
         control.open_imds(name, namespace)
     progress(f"booting {', '.join(topology.members)}")
     # The cluster is last: it looks for its quorum device when it starts.
     for member in sorted(topology.members.values(), key=lambda member: member.in_cluster):
         node.boot(state, member.name)
-    if document["cluster"]:
+    if has_stack:
+        progress("stack: the machines run their user data")
+        stack.wait_created(control)
+    elif document["cluster"]:
         progress("cluster: corosync and pacemaker")
         cluster.wait_formed(state, topology)
         if topology.fence_agent != cluster.NO_FENCE_AGENT:

@@ -13,7 +13,7 @@ from functools import cached_property
 from typing import Any
 
 from lab.aws.balancer_dns import CROSS_ZONE
-from lab.state import LabError, State
+from lab.state import REPOSITORY, LabError, State
 
 REGION = "ap-northeast-1"
 OSAKA, SINGAPORE = "ap-northeast-3", "ap-southeast-1"
@@ -44,6 +44,9 @@ OUTSIDE = {"internet": True, "ip": "198.51.100.100"}
 # Port and HTTP health check of a load balancer's target group.
 WEB_PORT = 8080
 WEB_CHECK = {"protocol": "HTTP", "port": 3998, "path": "/"}
+TEMPLATE = REPOSITORY / "xml" / "cloudformation" / "cluster.yaml"
+# A public key of zeros, because the lab has no sshd.
+_SSH_KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAI" + "A" * 43
 
 
 # --- scenarios -----------------------------------------------------------------------------
@@ -524,6 +527,27 @@ def _everything(nodes: int) -> dict[str, Any]:
     return lab
 
 
+def _cloudformation(nodes: int) -> dict[str, Any]:
+    """The stack of the shipped template, with a VPC of its own. The lab provides the package."""
+    if nodes != 2:
+        raise LabError(f"--nodes {nodes}: the template of the scenario cloudformation has 2 nodes")
+
+    def instance(resource: str) -> dict[str, str]:
+        return {"region": REGION, "vpc": "main", "resource": resource}
+
+    return {
+        "stack": {
+            "name": "ocf-aws",
+            "region": REGION,
+            "template": str(TEMPLATE),
+            "parameters": {"ImageId": "ami-0123456789abcdef0", "SshPublicKey": _SSH_KEY},
+        },
+        "regions": {REGION: {"vpcs": {"main": {"resource": "Vpc", "internet_gateway": True}}}},
+        "nodes": {"n1": instance("Node1"), "n2": instance("Node2")},
+        "clients": {"client": instance("Client")},
+    }
+
+
 def _in_subnet(vpc: dict[str, Any], subnet: str, ip: str) -> str:
     """Return the address with the same host number in another subnet."""
     host = int(ip.rpartition(".")[2])
@@ -547,6 +571,7 @@ SCENARIOS: dict[str, Callable[[int], dict[str, Any]]] = {
     "regions-dns": _regions_dns,
     "everything": _everything,
     "vpn": _vpn,
+    "cloudformation": _cloudformation,
 }
 
 

@@ -318,6 +318,7 @@ _EC2_RESOURCES = {
     "CreateRoute": {"RouteTableId": "route-table"},
     "DeleteRoute": {"RouteTableId": "route-table"},
     "ModifyNetworkInterfaceAttribute": {"NetworkInterfaceId": "network-interface"},
+    "DescribeInstanceAttribute": {"InstanceId": "instance"},
     "ModifyInstanceAttribute": {"InstanceId": "instance"},
     "AssignPrivateIpAddresses": {"NetworkInterfaceId": "network-interface"},
     "UnassignPrivateIpAddresses": {"NetworkInterfaceId": "network-interface"},
@@ -408,13 +409,20 @@ class Authorizer:
         """Raise the service's error if the caller's policies do not allow an action."""
         if (service, action) in _FREE:
             return
-        statements = self.statements(principal)
-        name = f"{service}:{action}"
-        context = {"aws:requestedregion": region}
         if service == "ec2":
             with self._cloud.lock:
                 params = addresses.named(self._cloud.backend("ec2", region), action, params)
-        for resource in _resources(service, region, action, params, path):
+        resources = _resources(service, region, action, params, path)
+        self.require(principal, service, region, action, resources)
+
+    def require(
+        self, principal: Principal, service: str, region: str, action: str, resources: list[str]
+    ) -> None:
+        """Raise the service's error unless the caller may use an action on all these resources."""
+        statements = self.statements(principal)
+        name = f"{service}:{action}"
+        context = {"aws:requestedregion": region}
+        for resource in resources:
             decision = policy.evaluate(statements, name, resource, context)
             if decision is not policy.Decision.ALLOW:
                 raise denied(principal, service, name, resource, decision)

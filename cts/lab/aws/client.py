@@ -171,6 +171,16 @@ class Control:
         }
         self._call("POST", "/announce", document)
 
+    def stack(self) -> dict[str, Any]:
+        """Return the stack's "status", the "reason" of a failure, its "outputs", and the ids of its
+        "resources".
+        """
+        return self._call("GET", "/stack")
+
+    def delete_stack(self) -> None:
+        """Delete the stack, which terminates its machines."""
+        self._call("DELETE", "/stack")
+
     def sync(self) -> None:
         """Apply AWS's state to the data plane again."""
         self._call("POST", "/sync", {})

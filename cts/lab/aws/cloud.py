@@ -125,7 +125,7 @@ class Cloud:
         environ.pop("HTTP_CONTENT_LENGTH", None)
         with self.lock:
             if service not in self._apps:
-                self._apps[service] = create_backend_app(SERVICES[service])
+                self._apps[service] = create_backend_app(SERVICES.get(service, service))
             answer, status, answer_headers = run_wsgi_app(self._apps[service], environ)
             return int(status.split()[0]), list(answer_headers), b"".join(answer)
 
@@ -135,7 +135,7 @@ class Cloud:
         with self.lock:
             if key not in self._clients:
                 client = self._session.create_client(
-                    SERVICES[service],
+                    SERVICES.get(service, service),
                     region,
                     aws_access_key_id="lab",
                     aws_secret_access_key="lab",

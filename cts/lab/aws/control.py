@@ -29,6 +29,7 @@ from lab.aws.settings import Settings
 from lab.aws.sts import credential_document
 
 if TYPE_CHECKING:
+    from lab.aws.cloudformation.stack import Stack
     from lab.aws.daemon import Daemon
 
 log = logging.getLogger(__name__)
@@ -91,6 +92,8 @@ class Control:
             ("POST", "/settings"): self._settings,
             ("POST", "/aws"): self._aws,
             ("POST", "/announce"): self._announce,
+            ("GET", "/stack"): lambda _: self._stack().describe(),
+            ("DELETE", "/stack"): lambda _: self._stack().delete(),
             ("POST", "/sync"): lambda _: daemon.sync(),
             ("POST", "/shutdown"): lambda _: daemon.stop(),
         }
@@ -362,14 +365,20 @@ class Control:
             transit_gateways.announce(table, destination, attachment)
         return {}
 
+    def _stack(self) -> Stack:
+        if self._daemon.stack is None:
+            raise ControlError("the lab has no stack; start it with --scenario cloudformation")
+        return self._daemon.stack
+
     def _aws(self, document: dict[str, Any]) -> Any:
         self._fields(document, "region", "service", "operation", "params")
         cloud = self._daemon.context.cloud
         region, service = document.get("region"), document.get("service")
         if region not in cloud.regions:
             raise _bad("region", region, ", ".join(cloud.regions))
-        if service not in SERVICES or service == "sts":
-            raise _bad("service", service, ", ".join(sorted(set(SERVICES) - {"sts"})))
+        services = set(SERVICES) - {"sts"} | ({"secretsmanager"} if self._daemon.stack else set())
+        if service not in services:
+            raise _bad("service", service, ", ".join(sorted(services)))
         operation, params = self._text(document, "operation"), document.get("params", {})
         if not isinstance(params, dict):
             raise _bad("params", params, "an object")

@@ -31,6 +31,7 @@ from lab.aws import instances, pages, pki
 from lab.aws.auth import Authorizer, CredentialStore
 from lab.aws.changes import differences
 from lab.aws.cloud import Cloud
+from lab.aws.cloudformation.stack import Stack
 from lab.aws.context import Context
 from lab.aws.control import Control
 from lab.aws.dns import NameServers
@@ -41,7 +42,7 @@ from lab.aws.httpd import Server, listen
 from lab.aws.imds import Imds, RoleCredentials, Validity, Where
 from lab.aws.lab_json import LabError
 from lab.aws.power import Power
-from lab.aws.seed import Seeder
+from lab.aws.seed import Seeder, stacks
 from lab.aws.sts import Issuer, Sts
 
 log = logging.getLogger(__name__)
@@ -84,8 +85,12 @@ class Daemon:
         cloud = Cloud()
         seeder = Seeder(cloud, lab)
         seeder.check()
-        endpoints = resolve(list(lab["regions"]), lab["api_net"])
+        endpoints = resolve(list(lab["regions"]), lab["api_net"], stacks.endpoints(lab))
         self.topology = seeder.build(endpoints)
+        self.stack: Stack | None = None
+        services = None
+        if "stack" in lab:
+            self.stack, services = stacks.build(cloud, self.topology)
         cloud.changed({"node": None, "service": None, "action": "seed"})
         self._dataplane = None if standalone else self._make_dataplane()
         if self._dataplane is not None:
@@ -110,7 +115,10 @@ class Daemon:
             Sts(cloud, store, authorizer, self.issuer, home),
             Power(cloud, self.context.settings, None if standalone else self),
             self._rotate,
+            services,
         )
+        if self.stack is not None:
+            self.stack.power = self.gateway.power
         roles = RoleCredentials(store)
         self.imds = {
             name: Imds(self.context, name, machine["region"], machine["instance"], roles)

@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import ipaddress
+from collections.abc import Iterable
 from dataclasses import dataclass, field
 from urllib.parse import urlsplit
 
@@ -46,10 +47,11 @@ def _variants(regions: list[str], service: str) -> list[dict[str, object]]:
     return found
 
 
-def resolve(regions: list[str], api_net: str) -> list[Endpoint]:
+def resolve(regions: list[str], api_net: str, more: Iterable[Endpoint] = ()) -> list[Endpoint]:
     """Return all endpoints of `regions`, with an address of `api_net` for each (service, region).
 
-    Global services have one endpoint for each partition, in the region of their signatures.
+    Global services have one endpoint for each partition, in the region of their signatures. `more`
+    are endpoints of other services, which get an address too.
     """
     loader = botocore.session.Session().get_component("data_loader")
     partitions = loader.load_data("partitions")
@@ -69,7 +71,7 @@ def resolve(regions: list[str], api_net: str) -> list[Endpoint]:
             if name not in endpoint.names:
                 endpoint.names.append(name)
     hosts = ipaddress.ip_network(api_net).network_address + _FIRST_HOST
-    endpoints = list(found.values())
+    endpoints = [*found.values(), *more]
     for offset, endpoint in enumerate(endpoints):
         endpoint.address = str(hosts + offset)
     return endpoints

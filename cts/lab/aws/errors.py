@@ -1,8 +1,9 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Errors of AWS's services, and the XML documents of their protocols."""
+"""Errors of AWS's services, and the documents of their protocols."""
 
 from __future__ import annotations
 
+import json
 from xml.sax.saxutils import escape
 
 # Namespace of the error document of each service with the protocol AWS Query or REST XML.
@@ -31,8 +32,15 @@ class AwsError(Exception):
         self.listed = listed
 
     def body(self, service: str, request_id: str) -> bytes:
-        """Return the XML document in which `service` sends this error."""
-        if service == "ec2":
+        """Return the document in which `service` sends this error."""
+        if service == "secretsmanager":
+            text = json.dumps({"__type": self.code, "Message": self.message})
+        elif service == "s3":
+            text = (
+                f"<Error><Code>{escape(self.code)}</Code><Message>{escape(self.message)}</Message>"
+                f"<RequestId>{request_id}</RequestId></Error>"
+            )
+        elif service == "ec2":
             text = (
                 '<?xml version="1.0" encoding="UTF-8"?>\n'
                 f"<Response><Errors><Error><Code>{escape(self.code)}</Code>"

@@ -13,6 +13,7 @@ import time
 import uuid
 from collections.abc import Callable
 from dataclasses import dataclass, field
+from functools import partial
 from typing import Any
 from urllib.parse import parse_qsl, urlencode
 
@@ -36,6 +37,7 @@ from lab.aws import (
     route53,
 )
 from lab.aws.cloud import ACCOUNT, is_read
+from lab.aws.cloudformation import services
 from lab.aws.context import Context
 from lab.aws.endpoints import SERVICES, Endpoint
 from lab.aws.errors import AwsError
@@ -76,7 +78,12 @@ class Gateway:
     """Serves AWS's endpoints."""
 
     def __init__(
-        self, context: Context, sts: Sts, power: Power, rotate: Callable[[str, float], Any]
+        self,
+        context: Context,
+        sts: Sts,
+        power: Power,
+        rotate: Callable[[str, float], Any],
+        stack_services: services.Services | None,
     ) -> None:
         self._context = context
         # Expires the credentials of a node's role and issues new ones with the given lifetime.
@@ -86,6 +93,7 @@ class Gateway:
         self._by_name = {name: item for item in context.endpoints for name in item.names}
         self._scopes = {(item.service, item.region): item for item in context.endpoints}
         self._sts = sts
+        self._stack_services = stack_services
         self.power = power
         self.quotas = Quotas()
         # Paths of zones with a change in progress.
@@ -220,6 +228,8 @@ class Gateway:
             call.service, call.region = found.service, found.region
         if call.service == "route53":
             call.action = self._route53_action(request)
+        elif call.service in services.NAMES:
+            call.action = services.action_of(call.service, request)
 
     @staticmethod
     def _read_params(request: Request) -> dict[str, str]:
@@ -264,16 +274,13 @@ class Gateway:
             ACCOUNT, call.region, call.service, call.quota
         ):
             raise errors.throttled(call.service)
+        if self._stack_services is not None and call.service in services.NAMES:
+            authorize = partial(self._authorize, call, now)
+            reply = self._stack_services.serve(call.action, call.request, authorize)
+            return reply.status, reply.headers, reply.body
         principal = None
         if call.authorization is not None or call.action not in _UNSIGNED:
-            principal = auth.verify(
-                call.request,
-                call.authorization,
-                call.service,
-                call.region,
-                self._context.store,
-                now,
-            )
+            principal = self._caller(call, now)
         operation = self._operation(call)
         if call.service == "sts":
             body = self._sts.serve(call.action, call.params, principal, now, call.request_id)
@@ -305,6 +312,14 @@ class Gateway:
             with self._cloud.change(cause), self._cloud.ledger.delayed(effect.insync_s):
                 answer = self._moto(call)
         return self._finish(call, operation.output_shape is None, *answer)
+
+    def _caller(self, call: Call, now: float) -> auth.Principal:
+        store = self._context.store
+        return auth.verify(call.request, call.authorization, call.service, call.region, store, now)
+
+    def _authorize(self, call: Call, now: float, resource: str) -> None:
+        caller = self._caller(call, now)
+        self._context.authorizer.require(caller, call.service, call.region, call.action, [resource])
 
     def _read(self, call: Call, account: str) -> tuple[int, list[tuple[str, str]], bytes]:
         """Execute a read with the resources that the caller's account sees."""

@@ -6,6 +6,7 @@ The data are read from moto for each request, so changes of an interface show im
 
 from __future__ import annotations
 
+import base64
 import json
 import secrets
 import threading
@@ -271,7 +272,10 @@ class Imds:
                 "version": "2017-09-30",
             }
         dynamic = {"instance-identity": {"document": json.dumps(document, indent=2)}}
-        return {"latest": {"dynamic": dynamic, "meta-data": meta}}
+        latest: Tree = {"dynamic": dynamic, "meta-data": meta}
+        if instance.user_data:
+            latest["user-data"] = base64.b64decode(str(instance.user_data)).decode()
+        return {"latest": latest}
 
     def _network(self) -> Tree:
         instance = self.instance()

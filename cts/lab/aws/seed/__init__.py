@@ -60,6 +60,11 @@ def default_policies() -> dict[str, Any]:
     return {**found, "lab-fencing": _FENCING}
 
 
+def _not_of_stack(entries: dict[str, Any]) -> list[tuple[str, Any]]:
+    """Return the VPCs or machines of lab.json without those that seed.stacks creates."""
+    return [(name, entry) for name, entry in entries.items() if "resource" not in entry]
+
+
 class Seeder:
     """Creates the resources of one lab."""
 
@@ -74,11 +79,11 @@ class Seeder:
         need(self._lab, "lab", "name", "api_net", "regions", "nodes")
         for region, content in self._lab["regions"].items():
             need(content, f"region {region!r}", "vpcs")
-            for name, vpc in content["vpcs"].items():
+            for name, vpc in _not_of_stack(content["vpcs"]):
                 need(vpc, f"VPC {name!r}", "cidr", "subnets", "route_tables")
                 for subnet, found in vpc["subnets"].items():
                     need(found, f"subnet {subnet!r}", "cidr", "az")
-        for name, machine in {**self._lab["nodes"], **self._lab.get("clients", {})}.items():
+        for name, machine in _not_of_stack(self._lab["nodes"] | self._lab.get("clients", {})):
             if machine.get("internet"):
                 need(machine, f"machine {name!r}", "ip")
                 continue
@@ -111,15 +116,15 @@ class Seeder:
         self._cloud.regions = list(topology["regions"])
         for region in topology["regions"]:
             self._clear_default_vpc(region)
-            for name, vpc in topology["regions"][region]["vpcs"].items():
+            for name, vpc in _not_of_stack(topology["regions"][region]["vpcs"]):
                 self._vpc(region, name, vpc)
         transit_gateways.build(self._cloud, topology)
         for group in ("nodes", "clients"):
-            for name, machine in topology.get(group, {}).items():
+            for name, machine in _not_of_stack(topology.get(group, {})):
                 if not machine.get("internet"):
                     self._machine(name, machine)
         for region in topology["regions"]:
-            for name, vpc in topology["regions"][region]["vpcs"].items():
+            for name, vpc in _not_of_stack(topology["regions"][region]["vpcs"]):
                 for table in vpc["route_tables"].values():
                     self._routes(region, name, vpc, table)
             for name, wanted in topology["regions"][region].get("elastic_ips", {}).items():
