@@ -1,65 +1,94 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!-- SPDX-License-Identifier: GPL-2.0-or-later
 
-     Confirmed failover: a cluster of two nodes in each of two regions, of which this is the one in
-     Osaka. A node lost: the other one of its region takes over by itself. A region lost: nothing
-     moves until the operator gives the ticket to the other one.
+     A cluster in each of two regions. The operator moves the service between them with booth.
+     オペレーターが booth でリージョンを切り替える、リージョンごとのクラスター。
 
-     confirm-failover-booth.conf is /etc/booth/booth.conf on all nodes of both clusters and on the
-     arbitrator, and says what the operator does. Change what is marked "own" there and here, and
-     load this into a new cluster:
+     docs/regions.md has the steps before and after, and docs/sheets/confirm-failover-osaka.md all
+     settings as a table. Change what is marked "own", and load this file into a new cluster:
+     前後の手順は docs/ja/regions.md に、全設定の一覧は docs/ja/sheets/confirm-failover-osaka.md にある。
+     「要変更」の箇所を変更し、新しいクラスターで次のように読み込む。
 
-         pcs cluster cib-push confirm-failover-osaka.xml scope=configuration
-
-     confirm-failover.sh makes the same by pcs, and says how all else is made. -->
+         pcs cluster cib-push confirm-failover-osaka.xml scope=configuration -->
 <cib crm_feature_set="3.1.0" validate-with="pacemaker-3.0" admin_epoch="0" epoch="1" num_updates="0">
   <configuration>
     <crm_config>
       <cluster_property_set id="options">
+        <!-- Another node takes over only after the lost one is fenced, so the service never runs
+             twice.
+             応答しないノードをフェンシングしてから引き継ぎ、サービスの二重起動を防ぐ。 -->
         <nvpair id="options-fencing" name="stonith-enabled" value="true"/>
-        <!-- Fencing never gives up. After ten failed attempts, the default, the cluster would wait
-             for a quarter of an hour. -->
+        <!-- Fencing never gives up. By default the cluster waits a quarter of an hour after ten
+             failed attempts.
+             フェンシングを成功するまで続ける。
+             既定値では、10 回失敗すると 15 分間中断する。 -->
         <nvpair id="options-attempts" name="stonith-max-attempts" value="INFINITY"/>
-        <!-- When only the network between the two nodes is cut, both fence. The one that has what
-             counts, by priority, is fenced so much later: it is the one that stays. -->
+        <!-- When the nodes lose each other, the node with the lower priority is fenced first. A
+             takeover from the active node is delayed by as much.
+             ノード間の通信断では、優先度の低いノードを先にフェンシングする。
+             稼働系ノードの故障時は、引き継ぎがこの時間だけ遅れる。 -->
         <nvpair id="options-delay" name="priority-fencing-delay" value="5s"/>
       </cluster_property_set>
     </crm_config>
 
-    <!-- own: names and numbers (nodeid of corosync.conf) of the nodes -->
     <nodes>
+      <!-- own: The names and numbers of the nodes, as in corosync.conf.
+           要変更: corosync.conf と同じノード名とノード ID。 -->
       <node id="1" uname="n2"/>
       <node id="2" uname="n4"/>
     </nodes>
 
     <resources>
+      <!-- Stops the instance of a lost node. One device fences all nodes of the VPC.
+           応答しないノードのインスタンスを停止する。
+           1 つのデバイスで、VPC 内の全ノードをフェンシングする。 -->
       <primitive id="fence" class="stonith" type="fence_ec2_instance">
         <instance_attributes id="fence-attributes">
-          <!-- The agent waits until EC2 says that the instance has stopped, which may take minutes. -->
+          <!-- The agent waits until EC2 says that the instance has stopped, which may take minutes.
+               エージェントは、EC2 がインスタンスの停止を報告するまで待つ。
+               数分かかることがある。 -->
           <nvpair id="fence-timeout" name="pcmk_reboot_timeout" value="180s"/>
         </instance_attributes>
         <meta_attributes id="fence-meta">
-          <!-- Tried again by itself after the region's API was silent. -->
+          <!-- The resource is tried again soon after an outage of the AWS API.
+               AWS の API の障害が終わると、間もなく自動で再試行する。 -->
           <nvpair id="fence-failure" name="failure-timeout" value="60s"/>
         </meta_attributes>
         <operations>
+          <!-- The start calls the API of EC2, and has time to retry.
+               起動時に EC2 の API を呼び出すため、再試行の時間を見込む。 -->
           <op id="fence-start" name="start" interval="0s" timeout="60s"/>
+          <!-- The monitor shows a device that no longer works before it is needed.
+               デバイスが使えなくなったことを、フェンシングが必要になる前に検出する。 -->
           <op id="fence-monitor" name="monitor" interval="60s" timeout="60s"/>
         </operations>
       </primitive>
 
-      <!-- The booth site: whoever is out there asks this address. It moves between the nodes of the
-           region, and from other regions static routes of the Transit Gateways lead here. -->
+      <!-- The booth site of this region moves between its nodes, with an address. Static routes of
+           the Transit Gateways lead there from other regions.
+           このリージョンの booth サイトは、アドレスと共にノード間を移動する。
+           他のリージョンからは、Transit Gateway の静的ルートで接続する。 -->
       <group id="booth">
         <primitive id="booth-ip" class="ocf" provider="aws" type="route-table-vip">
           <instance_attributes id="booth-ip-attributes">
-            <!-- own: the site's address in booth.conf, outside the CIDRs of all VPCs -->
+            <!-- own: The address of this site in booth.conf, outside the networks of all VPCs.
+                 要変更: booth.conf に書いた、このサイトのアドレス。
+                 どの VPC のネットワークにも含まれないものにする。 -->
             <nvpair id="booth-ip-ip" name="ip" value="10.1.2.10"/>
+            <!-- The agent turns the source/destination check off. While it is on, AWS drops all
+                 packets to the address.
+                 エージェントが送信元/送信先チェックを無効にする。
+                 有効な間は、このアドレス宛のパケットを AWS がすべて破棄する。 -->
             <nvpair id="booth-ip-check" name="disable_source_dest_check" value="true"/>
           </instance_attributes>
           <operations>
+            <!-- The timeout that the agent recommends.
+                 エージェントが推奨するタイムアウト。 -->
             <op id="booth-ip-start" name="start" interval="0s" timeout="180s"/>
             <op id="booth-ip-stop" name="stop" interval="0s" timeout="30s"/>
+            <!-- Each monitor reads the routes. An outage of the AWS API does not stop the resource.
+                 監視のたびにルートを読み取る。
+                 AWS の API の障害では、リソースを停止しない。 -->
             <op id="booth-ip-monitor" name="monitor" interval="10s" timeout="30s"/>
             <op id="booth-ip-reload" name="reload-agent" interval="0s" timeout="60s"/>
           </operations>
@@ -71,6 +100,10 @@
           <operations>
             <op id="booth-site-start" name="start" interval="0s" timeout="20"/>
             <op id="booth-site-stop" name="stop" interval="0s" timeout="20"/>
+            <!-- A failure is noticed within one interval. The timeout is the one that the agent
+                 recommends.
+                 障害を 1 間隔以内に検知する。
+                 タイムアウトはエージェントの推奨値。 -->
             <op id="booth-site-monitor" name="monitor" interval="10s" timeout="20s"/>
             <op id="booth-site-reload" name="reload" interval="0s" timeout="20"/>
             <op id="booth-site-restart" name="restart" interval="0s" timeout="20"/>
@@ -78,32 +111,46 @@
         </primitive>
       </group>
 
+      <!-- The members start in this order on one node, and stop in reverse.
+           メンバーは同じノードでこの順に起動し、逆の順に停止する。 -->
       <group id="web">
         <meta_attributes id="web-meta">
+          <!-- With `priority-fencing-delay`, the node that runs this group survives.
+               `priority-fencing-delay` により、このグループのあるノードを残す。 -->
           <nvpair id="web-priority" name="priority" value="10"/>
         </meta_attributes>
+        <!-- The virtual IP address. The agent leads the routes of all regions to the active node.
+             仮想 IP アドレス。
+             全リージョンのルートを稼働系ノードに向ける。 -->
         <primitive id="vip" class="ocf" provider="aws" type="transit-gateway-vip">
           <instance_attributes id="vip-attributes">
-            <!-- own: the addresses, the same in both clusters, outside the CIDRs of all VPCs -->
+            <!-- own: The addresses, the same in all regions. They lie outside the networks of all
+                 VPCs.
+                 要変更: 全リージョンで共通のアドレス。
+                 どの VPC のネットワークにも含まれないものにする。 -->
             <nvpair id="vip-ip" name="ip" value="10.1.0.10 2001:db8:200::10"/>
             <nvpair id="vip-check" name="disable_source_dest_check" value="true"/>
           </instance_attributes>
           <meta_attributes id="vip-meta">
+            <!-- If the routes lead elsewhere, the operator has granted the ticket to the other
+                 region while this one was away. A restart would take them back, so the resource
+                 stops, and its failure never expires. The monitor also writes the routes of a
+                 region that comes back.
+                 ルートが別の場所を指すのは、このリージョンの孤立中に、オペレーターがもう一方にチケットを付与した場合である。
+                 再起動するとルートを奪い返すため、リソースを停止し、失敗も自動では消去しない。
+                 監視は、復旧したリージョンのルートも書き換える。 -->
             <nvpair id="vip-failure" name="failure-timeout" value="0"/>
           </meta_attributes>
           <operations>
             <op id="vip-start" name="start" interval="0s" timeout="180s"/>
             <op id="vip-stop" name="stop" interval="0s" timeout="30s"/>
-            <!-- Stop, not restart: when the routes lead elsewhere the operator has given the ticket
-                 to the other region while this one was away, with the ticket still in its hands.
-                 A restart would take the routes back, and the two clusters would fight for them.
-                 So the failure must not expire: it waits for pcs resource cleanup.
-                 Also finishes the routes of a region that comes back: within an interval. -->
             <op id="vip-monitor" name="monitor" interval="5s" timeout="30s" on-fail="stop"/>
             <op id="vip-reload" name="reload-agent" interval="0s" timeout="60s"/>
           </operations>
         </primitive>
-        <!-- own: the service behind the address -->
+        <!-- own: Your service. nginx is an example.
+             要変更: 保護するサービス。
+             nginx は一例である。 -->
         <primitive id="service" class="ocf" provider="heartbeat" type="nginx">
           <instance_attributes id="service-attributes">
             <nvpair id="service-file" name="configfile" value="/srv/nginx.conf"/>
@@ -119,17 +166,21 @@
     </resources>
 
     <constraints>
-      <!-- Without the ticket the service runs nowhere here. A manual ticket is never lost by itself,
-           only revoked by the operator: what holds it is well then, and stops in good order. To
-           fence for that would make two dead nodes of a planned move. -->
+      <!-- The service runs only in the region with the ticket. Only the operator revokes a ticket,
+           so its loss stops the service in good order and fences nobody.
+           サービスは、チケットのあるリージョンだけで動かす。
+           チケットを取り消すのはオペレーターだけなので、その際はフェンシングせず、正常に停止する。 -->
       <rsc_ticket id="web-needs-ticket" rsc="web" ticket="web" loss-policy="stop"/>
     </constraints>
 
     <rsc_defaults>
       <meta_attributes id="defaults">
-        <!-- What runs stays where it is, whatever comes back. -->
+        <!-- A healthy service stays where it is when a node comes back or a fence device fails.
+             ノードの復帰やフェンスデバイスの失敗では、正常なサービスを移動させない。 -->
         <nvpair id="defaults-stickiness" name="resource-stickiness" value="1000"/>
-        <!-- A node on which something failed once is used again. -->
+        <!-- After this time the cluster tries again what has failed, for example in an outage of
+             the AWS API.
+             AWS の API の障害などで失敗した操作を、この時間の後に再試行する。 -->
         <nvpair id="defaults-failure" name="failure-timeout" value="60s"/>
       </meta_attributes>
     </rsc_defaults>

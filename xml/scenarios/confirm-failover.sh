@@ -1,21 +1,17 @@
 #!/bin/sh
 # SPDX-License-Identifier: GPL-2.0-or-later
-# Makes confirm-failover-booth.conf and the configuration of confirm-failover-tokyo.xml or
-# confirm-failover-osaka.xml, which say why each setting is there:
+# Makes the configuration of confirm-failover-tokyo.xml or confirm-failover-osaka.xml with pcs.
+# docs/sheets/confirm-failover-tokyo.md has the reasons, and docs/regions.md the steps. Run it once
+# in each region, on one node of a new cluster. It also creates booth.conf if that is missing.
+# Change first: addresses, and the service.
+#
+# confirm-failover-tokyo.xml または confirm-failover-osaka.xml と同じ設定を pcs で作成する。
+# 設定理由は docs/ja/sheets/confirm-failover-tokyo.md に、手順は docs/ja/regions.md にある。
+# リージョンごとに、新しいクラスターの 1 つのノードで 1 回だけ実行する。
+# booth.conf がなければ作成する。
+# 要変更: アドレス、サービス。
 #
 #   confirm-failover.sh tokyo|osaka
-#
-# Run it once in each region, on one node of a new cluster, which is made like this in Tokyo:
-#
-#   pcs host auth n1 n3
-#   pcs cluster setup tokyo n1 n3
-#   pcs cluster start --all --wait
-#
-# In Osaka /etc/booth/booth.key has to be Tokyo's: `pcs booth pull n1` brings it with booth.conf.
-# Then, in each region `pcs booth sync`, and on the arbitrator `pcs booth pull n1`,
-# `pcs booth enable` and `pcs booth start`.
-#
-# Change first: names of nodes, addresses, and the service.
 set -eu
 
 tokyo_site=10.1.1.10 osaka_site=10.1.2.10 arbitrator=10.4.2.200

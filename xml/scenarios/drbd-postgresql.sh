@@ -1,12 +1,15 @@
 #!/bin/sh
 # SPDX-License-Identifier: GPL-2.0-or-later
-# Makes the configuration of drbd-postgresql.xml: PostgreSQL on two nodes, with data that DRBD
-# replicates, and an address that follows the database. docs/drbd.md says why each setting is there.
-#
-# Run it once, on one node of a new cluster, after the database has been created. It needs drbd.sh in
-# the same directory.
-#
+# Makes the configuration of drbd-postgresql.xml with pcs. docs/sheets/drbd-postgresql.md has the
+# reasons, and docs/drbd.md the steps. Run it once, on one node of a new cluster, after the database
+# has been created. It needs drbd.sh in the same directory.
 # Change first: the address, and the paths of PostgreSQL.
+#
+# drbd-postgresql.xml と同じ設定を pcs で作成する。
+# 設定理由は docs/ja/sheets/drbd-postgresql.md に、手順は docs/ja/drbd.md にある。
+# データベースの作成後、新しいクラスターの 1 つのノードで 1 回だけ実行する。
+# 同じディレクトリに drbd.sh が必要である。
+# 要変更: アドレス、PostgreSQL のパス。
 set -eu
 
 name=db

@@ -1,53 +1,92 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!-- SPDX-License-Identifier: GPL-2.0-or-later
 
-     PostgreSQL on two nodes, with data that DRBD replicates, and an address that follows the database.
-     docs/drbd.md says how to prepare the disk and the database, and why each setting is there.
+     PostgreSQL on two nodes, on a disk that DRBD replicates.
+     DRBD で複製するディスクを使う、2 ノードの PostgreSQL。
 
-     Change what is marked "own", and load this into the new cluster:
+     docs/drbd.md has the steps before and after, and docs/sheets/drbd-postgresql.md all settings as
+     a table. Change what is marked "own", and load this file into a new cluster:
+     前後の手順は docs/ja/drbd.md に、全設定の一覧は docs/ja/sheets/drbd-postgresql.md にある。
+     「要変更」の箇所を変更し、新しいクラスターで次のように読み込む。
 
-         pcs cluster cib-push drbd-postgresql.xml scope=configuration
-
-     drbd-postgresql.sh makes the same by pcs. -->
+         pcs cluster cib-push drbd-postgresql.xml scope=configuration -->
 <cib crm_feature_set="3.1.0" validate-with="pacemaker-3.7" admin_epoch="0" epoch="1" num_updates="0">
   <configuration>
     <crm_config>
       <cluster_property_set id="cluster-options">
+        <!-- Another node takes over only after the lost one is fenced, so the service never runs
+             twice.
+             応答しないノードをフェンシングしてから引き継ぎ、サービスの二重起動を防ぐ。 -->
         <nvpair id="cluster-stonith-enabled" name="stonith-enabled" value="true"/>
+        <!-- Fencing never gives up. By default the cluster waits a quarter of an hour after ten
+             failed attempts.
+             フェンシングを成功するまで続ける。
+             既定値では、10 回失敗すると 15 分間中断する。 -->
         <nvpair id="cluster-stonith-max-attempts" name="stonith-max-attempts" value="INFINITY"/>
+        <!-- When the nodes lose each other, the node with the lower priority is fenced first. A
+             takeover from the active node is delayed by as much.
+             ノード間の通信断では、優先度の低いノードを先にフェンシングする。
+             稼働系ノードの故障時は、引き継ぎがこの時間だけ遅れる。 -->
         <nvpair id="cluster-priority-fencing-delay" name="priority-fencing-delay" value="5s"/>
       </cluster_property_set>
     </crm_config>
 
-    <!-- own: names and numbers (nodeid of corosync.conf) of the nodes -->
     <nodes>
+      <!-- own: The names and numbers of the nodes, as in corosync.conf.
+           要変更: corosync.conf と同じノード名とノード ID。 -->
       <node id="1" uname="n1"/>
       <node id="2" uname="n2"/>
     </nodes>
 
     <resources>
+      <!-- Stops the instance of a lost node. One device fences all nodes of the VPC.
+           応答しないノードのインスタンスを停止する。
+           1 つのデバイスで、VPC 内の全ノードをフェンシングする。 -->
       <primitive id="fence" class="stonith" type="fence_ec2_instance">
         <instance_attributes id="fence-attributes">
+          <!-- The agent waits until EC2 says that the instance has stopped, which may take minutes.
+               エージェントは、EC2 がインスタンスの停止を報告するまで待つ。
+               数分かかることがある。 -->
           <nvpair id="fence-pcmk-reboot-timeout" name="pcmk_reboot_timeout" value="180s"/>
         </instance_attributes>
         <operations>
+          <!-- The start calls the API of EC2, and has time to retry.
+               起動時に EC2 の API を呼び出すため、再試行の時間を見込む。 -->
           <op id="fence-start" name="start" interval="0s" timeout="60s"/>
+          <!-- The monitor shows a device that no longer works before it is needed.
+               デバイスが使えなくなったことを、フェンシングが必要になる前に検出する。 -->
           <op id="fence-monitor" name="monitor" interval="60s" timeout="60s"/>
         </operations>
       </primitive>
 
-      <!-- Fences a node whose volume hangs. It writes beside DRBD, which also waits for the other node. -->
+      <!-- The check runs on each node.
+           全ノードで監視する。 -->
       <clone id="volume-clone">
+        <!-- Fences a node whose volume hangs. It writes beside DRBD, whose own writes also wait for
+             the other node.
+             ボリュームが応答しないノードをフェンシングする。
+             DRBD への書き込みは相手ノードも待つため、DRBD の外に書き込む。 -->
         <primitive id="volume" class="ocf" provider="heartbeat" type="Filesystem">
           <instance_attributes id="volume-attributes">
+            <!-- The check mounts a small partition on the same volume as DRBD.
+                 DRBD と同じボリュームにある小さなパーティションをマウントする。 -->
             <nvpair id="volume-device" name="device" value="/dev/disk/by-partlabel/check"/>
             <nvpair id="volume-directory" name="directory" value="/run/volume-check"/>
             <nvpair id="volume-fstype" name="fstype" value="ext4"/>
+            <!-- Each node mounts its own partition.
+                 各ノードが自分のパーティションをマウントする。 -->
             <nvpair id="volume-force-clones" name="force_clones" value="true"/>
           </instance_attributes>
           <operations>
+            <!-- The timeout that the agent recommends.
+                 エージェントが推奨するタイムアウト。 -->
             <op id="volume-start" name="start" interval="0s" timeout="60s"/>
             <op id="volume-stop" name="stop" interval="0s" timeout="60s"/>
+            <!-- Level 20 writes a file. Even a busy volume must answer within the timeout. The node
+                 is fenced at once, because a stop of the service would hang.
+                 レベル 20 の監視はファイルを書き込む。
+                 タイムアウトは、高負荷のボリュームでも応答できる長さにする。
+                 サービスの停止処理は終わらないため、失敗したら直ちにフェンシングする。 -->
             <op id="volume-monitor" name="monitor" interval="5s" timeout="40s" on-fail="fence">
               <instance_attributes id="volume-monitor-attributes">
                 <nvpair id="volume-monitor-OCF-CHECK-LEVEL" name="OCF_CHECK_LEVEL" value="20"/>
@@ -57,13 +96,19 @@
         </primitive>
       </clone>
 
+      <!-- DRBD runs on both nodes, and the cluster promotes the disk of the active one.
+           両ノードで DRBD を動かし、稼働系ノードのディスクをクラスターが昇格させる。 -->
       <clone id="drbd-clone">
         <meta_attributes id="drbd-clone-meta">
           <nvpair id="drbd-clone-promotable" name="promotable" value="true"/>
+          <!-- The agent of DRBD needs notifications.
+               DRBD のエージェントには通知が必要である。 -->
           <nvpair id="drbd-clone-notify" name="notify" value="true"/>
         </meta_attributes>
         <primitive id="drbd" class="ocf" provider="linbit" type="drbd">
           <instance_attributes id="drbd-attributes">
+            <!-- The disk of `drbd.conf` and its file system, as the set-up has created them.
+                 構築手順で作成した、`drbd.conf` のディスクとそのファイルシステム。 -->
             <nvpair id="drbd-drbd-resource" name="drbd_resource" value="db"/>
           </instance_attributes>
           <operations>
@@ -73,16 +118,26 @@
             <op id="drbd-demote" name="demote" interval="0s" timeout="90s"/>
             <op id="drbd-notify" name="notify" interval="0s" timeout="90s"/>
             <op id="drbd-reload" name="reload" interval="0s" timeout="30s"/>
+            <!-- A failure is noticed within one interval. The timeout is the one that the agent
+                 recommends.
+                 障害を 1 間隔以内に検知する。
+                 タイムアウトはエージェントの推奨値。 -->
             <op id="drbd-monitor-promoted" name="monitor" interval="10s" timeout="20s" role="Promoted"/>
             <op id="drbd-monitor-unpromoted" name="monitor" interval="20s" timeout="20s" role="Unpromoted"/>
           </operations>
         </primitive>
       </clone>
 
+      <!-- The members start in this order on one node, and stop in reverse.
+           メンバーは同じノードでこの順に起動し、逆の順に停止する。 -->
       <group id="db">
         <meta_attributes id="db-meta">
+          <!-- With `priority-fencing-delay`, the node that runs this group survives.
+               `priority-fencing-delay` により、このグループのあるノードを残す。 -->
           <nvpair id="db-priority" name="priority" value="10"/>
         </meta_attributes>
+        <!-- The cluster mounts the disk on the active node.
+             稼働系ノードでディスクをマウントする。 -->
         <primitive id="filesystem" class="ocf" provider="heartbeat" type="Filesystem">
           <instance_attributes id="filesystem-attributes">
             <nvpair id="filesystem-device" name="device" value="/dev/drbd0"/>
@@ -92,12 +147,19 @@
           <operations>
             <op id="filesystem-start" name="start" interval="0s" timeout="60s"/>
             <op id="filesystem-stop" name="stop" interval="0s" timeout="60s"/>
+            <!-- This monitor must not write. Writes to DRBD wait for the fencing of the other node,
+                 so it would fail on the only healthy node.
+                 この監視では書き込まない。
+                 DRBD への書き込みは相手ノードのフェンシングを待つため、唯一の正常なノードで監視が失敗してしまう。 -->
             <op id="filesystem-monitor" name="monitor" interval="20s" timeout="40s"/>
           </operations>
         </primitive>
+        <!-- PostgreSQL runs on the active node only, and knows nothing of the replication.
+             PostgreSQL は稼働系ノードだけで動作し、レプリケーションを意識しない。 -->
         <primitive id="postgres" class="ocf" provider="heartbeat" type="pgsql">
           <instance_attributes id="postgres-attributes">
-            <!-- own: the paths of PostgreSQL -->
+            <!-- own: The paths of PostgreSQL.
+                 要変更: PostgreSQL のパス。 -->
             <nvpair id="postgres-pgctl" name="pgctl" value="/usr/lib/postgresql/15/bin/pg_ctl"/>
             <nvpair id="postgres-psql" name="psql" value="/usr/lib/postgresql/15/bin/psql"/>
             <nvpair id="postgres-pgdata" name="pgdata" value="/srv/db/postgresql"/>
@@ -105,20 +167,41 @@
             <nvpair id="postgres-logfile" name="logfile" value="/var/log/postgresql/db.log"/>
           </instance_attributes>
           <operations>
+            <!-- After a failover the start includes a crash recovery.
+                 フェイルオーバー後の起動には、クラッシュリカバリーの時間が含まれる。 -->
             <op id="postgres-start" name="start" interval="0s" timeout="600s"/>
             <op id="postgres-stop" name="stop" interval="0s" timeout="120s"/>
+            <!-- This monitor hangs with the volume, whose check must fail first. Otherwise fencing
+                 would wait for a stop that hangs, too. So the timeout is longer than the interval
+                 and the timeout of that check together.
+                 ボリュームが応答しないと、この監視も終わらない。
+                 この監視が先に失敗すると、終わらない停止処理を待つ分だけフェンシングが遅れる。
+                 そのため、タイムアウトはボリュームの監視の間隔とタイムアウトの合計より長くする。 -->
             <op id="postgres-monitor" name="monitor" interval="10s" timeout="60s"/>
           </operations>
         </primitive>
+        <!-- The virtual IP address. The agent leads the routes of the VPC to the node that has it.
+             仮想 IP アドレス。
+             VPC のルートを、このリソースのあるノードに向ける。 -->
         <primitive id="vip" class="ocf" provider="aws" type="route-table-vip">
           <instance_attributes id="vip-attributes">
-            <!-- own: the address, outside the CIDR of the VPC -->
+            <!-- own: An address outside the networks of the VPC, for which the route tables have a
+                 route.
+                 要変更: VPC のネットワークに含まれないアドレス。
+                 ルートテーブルに、このアドレスへのルートを作成しておく。 -->
             <nvpair id="vip-ip" name="ip" value="10.1.0.10"/>
+            <!-- The agent turns the source/destination check off. While it is on, AWS drops all
+                 packets to the address.
+                 エージェントが送信元/送信先チェックを無効にする。
+                 有効な間は、このアドレス宛のパケットを AWS がすべて破棄する。 -->
             <nvpair id="vip-disable-source-dest-check" name="disable_source_dest_check" value="true"/>
           </instance_attributes>
           <operations>
             <op id="vip-start" name="start" interval="0s" timeout="180s"/>
             <op id="vip-stop" name="stop" interval="0s" timeout="30s"/>
+            <!-- Each monitor reads the routes. An outage of the AWS API does not stop the resource.
+                 監視のたびにルートを読み取る。
+                 AWS の API の障害では、リソースを停止しない。 -->
             <op id="vip-monitor" name="monitor" interval="10s" timeout="30s"/>
             <op id="vip-reload-agent" name="reload-agent" interval="0s" timeout="60s"/>
           </operations>
@@ -127,6 +210,8 @@
     </resources>
 
     <constraints>
+      <!-- The service starts on the node whose disk is promoted, after the promotion.
+           サービスは、ディスクが昇格したノードで、昇格の後に起動する。 -->
       <rsc_colocation id="db-with-primary" rsc="db" rsc-role="Started" with-rsc="drbd-clone"
                       with-rsc-role="Promoted" score="INFINITY"/>
       <rsc_order id="promote-then-db" first="drbd-clone" first-action="promote" then="db"
@@ -135,7 +220,12 @@
 
     <rsc_defaults>
       <meta_attributes id="defaults-meta">
+        <!-- A healthy service stays where it is when a node comes back or a fence device fails.
+             ノードの復帰やフェンスデバイスの失敗では、正常なサービスを移動させない。 -->
         <nvpair id="defaults-resource-stickiness" name="resource-stickiness" value="100"/>
+        <!-- After this time the cluster tries again what has failed, for example in an outage of
+             the AWS API.
+             AWS の API の障害などで失敗した操作を、この時間の後に再試行する。 -->
         <nvpair id="defaults-failure-timeout" name="failure-timeout" value="60s"/>
       </meta_attributes>
     </rsc_defaults>

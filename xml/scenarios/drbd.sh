@@ -1,11 +1,13 @@
 #!/bin/sh
 # SPDX-License-Identifier: GPL-2.0-or-later
 # The part that nfs.sh and drbd-postgresql.sh have in common: fencing, the check of the volumes, the
-# replicated disk, and a group that begins with its file system. docs/drbd.md says why each setting is
-# there.
+# replicated disk, and a group that begins with its file system.
 #
 # These scripts read this file from their own directory. They set $name, add their service and its
 # address to the group of that name with change(), and load the result.
+#
+# nfs.sh と drbd-postgresql.sh の共通部分 (フェンシング、ボリュームの監視、ディスク、ファイルシステム)。
+# 両スクリプトが同じディレクトリから読み込むため、直接は実行しない。
 set -eu
 
 : "${name:?"do not run this file; run nfs.sh or drbd-postgresql.sh"}"

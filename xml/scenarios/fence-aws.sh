@@ -1,11 +1,13 @@
 #!/bin/sh
 # SPDX-License-Identifier: GPL-2.0-or-later
-# Makes the configuration of fence-aws.xml: a virtual IP address on two nodes that the distribution's
-# fence_aws fences. The XML file says why each setting is there.
-#
-# Run it once, on one node of a new cluster.
-#
+# Makes the configuration of fence-aws.xml with pcs. docs/sheets/fence-aws.md has the reasons, and
+# docs/support.md the steps. Run it once, on one node of a new cluster.
 # Change first: names of nodes, region, ids of instances, the address, and the service.
+#
+# fence-aws.xml と同じ設定を pcs で作成する。
+# 設定理由は docs/ja/sheets/fence-aws.md に、手順は docs/ja/support.md にある。
+# 新しいクラスターの 1 つのノードで 1 回だけ実行する。
+# 要変更: ノード名、リージョン、インスタンス ID、アドレス、サービス。
 set -eu
 
 cib=$(mktemp)

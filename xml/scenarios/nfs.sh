@@ -1,12 +1,15 @@
 #!/bin/sh
 # SPDX-License-Identifier: GPL-2.0-or-later
-# Makes the configuration of nfs.xml: an NFS server on two nodes, with data that DRBD replicates, and
-# an address that follows the server. docs/nfs.md says why each setting is there.
-#
-# Run it once, on one node of a new cluster, after the file system has been created. It needs drbd.sh
-# in the same directory.
-#
+# Makes the configuration of nfs.xml with pcs. docs/sheets/nfs.md has the reasons, and docs/nfs.md
+# the steps. Run it once, on one node of a new cluster, after the file system has been created. It
+# needs drbd.sh in the same directory.
 # Change first: the address in both places, and the clients' network.
+#
+# nfs.xml と同じ設定を pcs で作成する。
+# 設定理由は docs/ja/sheets/nfs.md に、手順は docs/ja/nfs.md にある。
+# ファイルシステムの作成後、新しいクラスターの 1 つのノードで 1 回だけ実行する。
+# 同じディレクトリに drbd.sh が必要である。
+# 要変更: アドレス (2 か所)、クライアントのネットワーク。
 set -eu
 
 name=nfs

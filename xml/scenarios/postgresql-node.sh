@@ -18,18 +18,35 @@
 #
 #   /srv/postgresql-node.sh resume              promote this one, unless it may lack commits
 #   /srv/postgresql-node.sh resume --force      promote it even then
+#
+# postgresql.xml と postgresql-two-nodes.xml のデータベースを準備し、フェンシングの後に修復する。
+# パスワードを含むため、root だけが読めるようにして各ノードの /srv に置き、root で実行する。
+# 要変更: 下記の設定 (全ノードで同じにする)。
+#
+#   first             1 台目で、データベースを作成して起動する
+#   standby ADDRESS   他のノードで、ADDRESS のデータベースを複製する
+#   stop              1 台目で、クラスターが起動できるようにデータベースを停止する
+#   rejoin            クラスターの起動前に修復する (postgresql-rejoin.conf が実行する)
+#   resume [--force]  2 ノード構成で、このデータベースを昇格させる (--force はコミットの欠落を許容する)
 set -eu
 
 # The resource agent: pgsqlms for postgresql.xml, pgsql for postgresql-two-nodes.xml.
+# リソースエージェント。postgresql.xml では pgsqlms、postgresql-two-nodes.xml では pgsql。
 agent=pgsqlms
 # The names of the nodes in the cluster, and their own addresses.
+# クラスターでのノード名と、各ノード自身のアドレス。
 nodes="n1=10.0.2.10 n2=10.0.4.10 n3=10.0.6.10"
 # Where nodes and clients are.
+# ノードとクライアントのネットワーク。
 network=10.0.0.0/16
 # The address that follows the active database.
+# 稼働系のデータベースに付いて移る仮想 IP アドレス。
 active=10.1.0.10
 # The password of the database role that replicates.
+# レプリケーション用ロールのパスワード。
 password=secret-of-replication
+# The directory of PostgreSQL's programs.
+# PostgreSQL のプログラムのディレクトリ。
 programs=/usr/lib/postgresql/15/bin
 
 data=/srv/postgresql
@@ -111,10 +128,19 @@ write_own_settings() {
         # tcp_user_timeout ends a connection attempt that gets no answer. The keepalives end one that
         # the kernel of a frozen node has accepted, once that node is off.
         tcp="tcp_user_timeout=2000 keepalives_idle=1 keepalives_interval=1"
-        # A commit waits for one standby. All nodes have the same list: the active one is never its
-        # own standby.
         cat >>"$own/node.conf" <<E
+# Only with three nodes: standbys replicate through the virtual IP address. Commits wait for them
+# after a failover, so the settings of TCP end an attempt to connect to a node that is off or was
+# frozen.
+# 3 ノード構成だけの設定。
+# 待機系は仮想 IP アドレス経由でレプリケーションする。
+# フェイルオーバー後のコミットは待機系の再接続を待つため、停止またはフリーズしたノードへの接続は TCP の設定で打ち切る。
 primary_conninfo = 'host=$active user=replicator application_name=$name passfile=$own/pgpass $tcp'
+# Only with three nodes: a commit waits for one standby. All nodes have the same list, because the
+# active one is never its own standby.
+# 3 ノード構成だけの設定。
+# コミットは、いずれか 1 台の待機系を待つ。
+# 稼働系が自分の待機系になることはないため、全ノードで同じ一覧を使う。
 synchronous_standby_names = 'ANY 1 ($names)'
 E
     fi
@@ -127,14 +153,29 @@ create_database() {
     as_postgres "$programs/initdb" -D "$data" --data-checksums -E UTF8 --locale=C.UTF-8 \
         --auth-local=peer --auth-host=scram-sha-256
     cat >>"$data/postgresql.conf" <<E
-listen_addresses = '*'                  # the address arrives after the promotion
+# The virtual IP address arrives after the start.
+# 仮想 IP アドレスは、データベースの起動後に付く。
+listen_addresses = '*'
+# The agent connects here. The directory exists without the unit of PostgreSQL.
+# エージェントの接続先。
+# PostgreSQL の systemd ユニットを使わなくても存在するディレクトリにする。
 unix_socket_directories = '/tmp'
+# The log is outside the data directory, which pg_rewind copies.
+# データディレクトリは pg_rewind が複製するため、ログはその外に置く。
 logging_collector = on
-log_directory = '/var/log/postgresql'   # outside the data directory, which pg_rewind copies
-restart_after_crash = off               # the cluster restarts it
-wal_keep_size = 1GB                     # what a standby may miss and still catch up
+log_directory = '/var/log/postgresql'
+# The cluster restarts the database.
+# 再起動はクラスターが行う。
+restart_after_crash = off
+# A standby may miss this much and still catch up.
+# 待機系の遅れがこの量までなら、複製し直さずに追い付ける。
+wal_keep_size = 1GB
+# The active database ends the connection of a silent standby after this time.
+# 稼働系は、応答しない待機系との接続をこの時間で切る。
 wal_sender_timeout = 10s
-wal_receiver_timeout = 5s               # after that a standby looks for the new active database
+# A standby soon gives up a silent connection, and looks for the new active database.
+# 待機系は、応答しない接続を早めに切り、新しい稼働系に接続し直す。
+wal_receiver_timeout = 5s
 wal_retrieve_retry_interval = 500ms
 include_if_exists '$own/node.conf'
 E

@@ -5,6 +5,11 @@
 # the cluster then waits.
 #
 # Copy this file to /srv on both nodes, with mode 755. Pacemaker runs it as hacluster.
+#
+# postgresql-two-nodes.xml のアラートエージェント。
+# 相手ノードに全コミットがあるかどうかを相手に、相手のフェンシングの完了を稼働系のデータベースに伝える。
+# 失敗してもコミットは失われず、クラスターが待機するだけである。
+# 両ノードの /srv にモード 755 で置く。
 set -eu
 
 # See postgresql-two-nodes-psql.sh.

@@ -13,6 +13,11 @@
 #
 # Copy this file to /srv on both nodes, with mode 755. It runs as postgres. Change first: the paths,
 # as in postgresql-node.sh.
+#
+# postgresql-two-nodes.xml のリソースが使う psql。
+# 待機系が昇格する可能性のある間は、稼働系のデータベースに単独でコミットを完了させない。
+# 両ノードの /srv にモード 755 で置く。
+# 要変更: パス (postgresql-node.sh と同じにする)。
 set -eu
 
 psql=/usr/lib/postgresql/15/bin/psql

@@ -1,11 +1,14 @@
 #!/bin/sh
 # SPDX-License-Identifier: GPL-2.0-or-later
-# Makes the configuration of postgresql-two-nodes.xml: PostgreSQL on two nodes, with an address that
-# follows the active one. The XML file says why each setting is there.
-#
-# Run it once, on one node of a new cluster, after postgresql-node.sh has prepared the databases.
-#
+# Makes the configuration of postgresql-two-nodes.xml with pcs. docs/sheets/postgresql-two-nodes.md
+# has the reasons, and docs/postgresql-two-nodes.md the steps. Run it once, on one node of a new
+# cluster, after postgresql-node.sh has prepared the databases.
 # Change first: names and addresses of nodes, the address, and the paths of PostgreSQL.
+#
+# postgresql-two-nodes.xml と同じ設定を pcs で作成する。
+# 設定理由は docs/ja/sheets/postgresql-two-nodes.md に、手順は docs/ja/postgresql-two-nodes.md にある。
+# postgresql-node.sh でデータベースを準備した後、新しいクラスターの 1 つのノードで 1 回だけ実行する。
+# 要変更: ノード名と各ノードのアドレス、仮想 IP アドレス、PostgreSQL のパス。
 set -eu
 
 cib=$(mktemp)

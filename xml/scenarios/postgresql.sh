@@ -1,11 +1,14 @@
 #!/bin/sh
 # SPDX-License-Identifier: GPL-2.0-or-later
-# Makes the configuration of postgresql.xml: PostgreSQL on three nodes, with an address that follows
-# the active one. The XML file says why each setting is there.
+# Makes the configuration of postgresql.xml with pcs. docs/sheets/postgresql.md has the reasons, and
+# docs/postgresql.md the steps. Run it once, on one node of a new cluster, after postgresql-node.sh
+# has prepared the databases.
+# Change first: the address, and the paths of PostgreSQL.
 #
-# Run it once, on one node of a new cluster, after postgresql-node.sh has prepared the databases.
-#
-# Change first: names of nodes, the address, and the paths of PostgreSQL.
+# postgresql.xml と同じ設定を pcs で作成する。
+# 設定理由は docs/ja/sheets/postgresql.md に、手順は docs/ja/postgresql.md にある。
+# postgresql-node.sh でデータベースを準備した後、新しいクラスターの 1 つのノードで 1 回だけ実行する。
+# 要変更: アドレス、PostgreSQL のパス。
 set -eu
 
 cib=$(mktemp)

@@ -1,65 +1,94 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!-- SPDX-License-Identifier: GPL-2.0-or-later
 
-     PostgreSQL on three nodes, one in each zone, each with all data. A commit waits for one of the two
-     standbys. When the active node is lost, it is fenced, the standby with the most recent data is
-     promoted, and the address follows.
+     PostgreSQL on three nodes, with an address that follows the active one.
+     3 ノードの PostgreSQL と、稼働系に付いて移るアドレス。
 
-     First prepare the databases with postgresql-node.sh. Then change what is marked "own", and load
-     this into the new cluster:
+     docs/postgresql.md has the steps before and after, and docs/sheets/postgresql.md all settings
+     as a table. Change what is marked "own", and load this file into a new cluster:
+     前後の手順は docs/ja/postgresql.md に、全設定の一覧は docs/ja/sheets/postgresql.md にある。
+     「要変更」の箇所を変更し、新しいクラスターで次のように読み込む。
 
-         pcs cluster cib-push postgresql.xml scope=configuration
-
-     postgresql.sh makes the same by pcs. -->
+         pcs cluster cib-push postgresql.xml scope=configuration -->
 <cib crm_feature_set="3.1.0" validate-with="pacemaker-3.7" admin_epoch="0" epoch="1" num_updates="0">
   <configuration>
     <crm_config>
       <cluster_property_set id="options">
-        <!-- The majority of the nodes goes on and fences the others. Only then is a standby promoted. -->
+        <!-- Another node takes over only after the lost one is fenced, so the service never runs
+             twice.
+             応答しないノードをフェンシングしてから引き継ぎ、サービスの二重起動を防ぐ。 -->
         <nvpair id="options-fencing" name="stonith-enabled" value="true"/>
-        <!-- Fencing never gives up. After ten failed attempts, the default, the cluster would wait
-             for a quarter of an hour. -->
+        <!-- Fencing never gives up. By default the cluster waits a quarter of an hour after ten
+             failed attempts.
+             フェンシングを成功するまで続ける。
+             既定値では、10 回失敗すると 15 分間中断する。 -->
         <nvpair id="options-attempts" name="stonith-max-attempts" value="INFINITY"/>
       </cluster_property_set>
     </crm_config>
 
-    <!-- own: names and numbers (nodeid of corosync.conf) of the nodes -->
     <nodes>
+      <!-- own: The names and numbers of the nodes, as in corosync.conf.
+           要変更: corosync.conf と同じノード名とノード ID。 -->
       <node id="1" uname="n1"/>
       <node id="2" uname="n2"/>
       <node id="3" uname="n3"/>
     </nodes>
 
     <resources>
+      <!-- Stops the instance of a lost node. One device fences all nodes of the VPC.
+           応答しないノードのインスタンスを停止する。
+           1 つのデバイスで、VPC 内の全ノードをフェンシングする。 -->
       <primitive id="fence" class="stonith" type="fence_ec2_instance">
         <instance_attributes id="fence-attributes">
-          <!-- The agent waits until EC2 says that the instance has stopped, which may take minutes. -->
+          <!-- The agent waits until EC2 says that the instance has stopped, which may take minutes.
+               エージェントは、EC2 がインスタンスの停止を報告するまで待つ。
+               数分かかることがある。 -->
           <nvpair id="fence-timeout" name="pcmk_reboot_timeout" value="180s"/>
         </instance_attributes>
         <operations>
+          <!-- The start calls the API of EC2, and has time to retry.
+               起動時に EC2 の API を呼び出すため、再試行の時間を見込む。 -->
           <op id="fence-start" name="start" interval="0s" timeout="60s"/>
+          <!-- The monitor shows a device that no longer works before it is needed.
+               デバイスが使えなくなったことを、フェンシングが必要になる前に検出する。 -->
           <op id="fence-monitor" name="monitor" interval="60s" timeout="60s"/>
         </operations>
       </primitive>
 
-      <!-- Fences a node whose data volume hangs, which the monitor of the database does not notice.
-           The monitor writes a file through a bind mount; see docs/volumes.md. -->
+      <!-- The check runs on each node.
+           全ノードで監視する。 -->
       <clone id="volume-clone">
+        <!-- Fences a node whose volume hangs, which the monitor of the database notices late or
+             never.
+             ボリュームが応答しないノードをフェンシングする。
+             データベースの監視では、検知できないか、検知が遅れる。 -->
         <primitive id="volume" class="ocf" provider="heartbeat" type="Filesystem">
           <instance_attributes id="volume-attributes">
-            <!-- own: the mount point of the data volume. Not the data directory, where the file
-                 would make pg_rewind fail. -->
+            <!-- own: The mount point of the data volume. Do not name the data directory, where the
+                 file of the check would make `pg_rewind` fail.
+                 要変更: データボリュームのマウントポイント。
+                 監視用のファイルがあると `pg_rewind` が失敗するため、データディレクトリは指定しない。 -->
             <nvpair id="volume-device" name="device" value="/srv"/>
+            <!-- The check writes through a bind mount, so the cluster never unmounts the volume
+                 itself.
+                 バインドマウントを通して書き込むため、クラスターがボリューム自体をアンマウントすることはない。 -->
             <nvpair id="volume-directory" name="directory" value="/run/volume-check"/>
             <nvpair id="volume-fstype" name="fstype" value="none"/>
             <nvpair id="volume-options" name="options" value="bind"/>
-            <!-- Otherwise a stop could kill all processes that use the volume. -->
+            <!-- Otherwise a stop could kill all processes that use the volume.
+                 指定しないと、停止時にボリュームを使うすべてのプロセスを強制終了するおそれがある。 -->
             <nvpair id="volume-unmount" name="force_unmount" value="safe"/>
           </instance_attributes>
           <operations>
+            <!-- The timeout that the agent recommends.
+                 エージェントが推奨するタイムアウト。 -->
             <op id="volume-start" name="start" interval="0s" timeout="60s"/>
             <op id="volume-stop" name="stop" interval="0s" timeout="60s"/>
-            <!-- A busy volume must answer within the timeout. A stop of the database would hang. -->
+            <!-- Level 20 writes a file. Even a busy volume must answer within the timeout. The node
+                 is fenced at once, because a stop of the service would hang.
+                 レベル 20 の監視はファイルを書き込む。
+                 タイムアウトは、高負荷のボリュームでも応答できる長さにする。
+                 サービスの停止処理は終わらないため、失敗したら直ちにフェンシングする。 -->
             <op id="volume-monitor" name="monitor" interval="5s" timeout="40s" on-fail="fence">
               <instance_attributes id="volume-monitor-attributes">
                 <nvpair id="volume-monitor-level" name="OCF_CHECK_LEVEL" value="20"/>
@@ -69,15 +98,23 @@
         </primitive>
       </clone>
 
+      <!-- The database runs on each node, and the cluster promotes one of them.
+           全ノードでデータベースを動かし、そのうち 1 つをクラスターが昇格させる。 -->
       <clone id="db-clone">
         <meta_attributes id="db-clone-meta">
           <nvpair id="db-clone-promotable" name="promotable" value="true"/>
-          <!-- Required: the agent compares the data of the standbys in notifications. -->
+          <!-- Required: the agent compares the data of the standbys in notifications.
+               必須。
+               エージェントは、通知の処理で待機系のデータを比較する。 -->
           <nvpair id="db-clone-notify" name="notify" value="true"/>
         </meta_attributes>
+        <!-- The agent of PAF promotes the standby with the most recent data.
+             PAF のエージェントが、最新のデータを持つ待機系を昇格させる。 -->
         <primitive id="db" class="ocf" provider="heartbeat" type="pgsqlms">
           <instance_attributes id="db-attributes">
-            <!-- own: the paths of PostgreSQL, as in postgresql-node.sh -->
+            <!-- own: The paths of PostgreSQL, as in `postgresql-node.sh`.
+                 要変更: PostgreSQL のパス。
+                 `postgresql-node.sh` と同じにする。 -->
             <nvpair id="db-bindir" name="bindir" value="/usr/lib/postgresql/15/bin"/>
             <nvpair id="db-pgdata" name="pgdata" value="/srv/postgresql"/>
             <nvpair id="db-pghost" name="pghost" value="/tmp"/>
@@ -88,7 +125,8 @@
             <op id="db-promote" name="promote" interval="0s" timeout="30s"/>
             <op id="db-demote" name="demote" interval="0s" timeout="120s"/>
             <op id="db-notify" name="notify" interval="0s" timeout="60s"/>
-            <!-- Pacemaker needs different intervals for the two roles. -->
+            <!-- Pacemaker needs different intervals for the two roles.
+                 Pacemaker では、ロールごとに異なる監視間隔が必要である。 -->
             <op id="db-monitor-promoted" name="monitor" interval="5s" timeout="10s" role="Promoted"/>
             <op id="db-monitor-unpromoted" name="monitor" interval="6s" timeout="10s"
                 role="Unpromoted"/>
@@ -98,15 +136,28 @@
         </primitive>
       </clone>
 
+      <!-- The virtual IP address. The agent leads the routes of the VPC to the node that has it.
+           仮想 IP アドレス。
+           VPC のルートを、このリソースのあるノードに向ける。 -->
       <primitive id="vip" class="ocf" provider="aws" type="route-table-vip">
         <instance_attributes id="vip-attributes">
-          <!-- own: the address, outside the CIDR of the VPC -->
+          <!-- own: An address outside the networks of the VPC, for which the route tables have a
+               route.
+               要変更: VPC のネットワークに含まれないアドレス。
+               ルートテーブルに、このアドレスへのルートを作成しておく。 -->
           <nvpair id="vip-ip" name="ip" value="10.1.0.10"/>
+          <!-- The agent turns the source/destination check off. While it is on, AWS drops all
+               packets to the address.
+               エージェントが送信元/送信先チェックを無効にする。
+               有効な間は、このアドレス宛のパケットを AWS がすべて破棄する。 -->
           <nvpair id="vip-check" name="disable_source_dest_check" value="true"/>
         </instance_attributes>
         <operations>
           <op id="vip-start" name="start" interval="0s" timeout="180s"/>
           <op id="vip-stop" name="stop" interval="0s" timeout="30s"/>
+          <!-- Each monitor reads the routes. An outage of the AWS API does not stop the resource.
+               監視のたびにルートを読み取る。
+               AWS の API の障害では、リソースを停止しない。 -->
           <op id="vip-monitor" name="monitor" interval="10s" timeout="30s"/>
           <op id="vip-reload" name="reload-agent" interval="0s" timeout="60s"/>
         </operations>
@@ -114,12 +165,16 @@
     </resources>
 
     <constraints>
+      <!-- The address is on the node of the active database.
+           アドレスを、稼働系のデータベースと同じノードに置く。 -->
       <rsc_colocation id="vip-with-active" rsc="vip" rsc-role="Started" with-rsc="db-clone"
                       with-rsc-role="Promoted" score="INFINITY"/>
-      <!-- The address comes after the promotion and leaves after the demotion. When the active
-           database stops, it sends its last records to the standbys, which are connected through the
-           address. Without these records the agent refuses a planned move. Not symmetrical: the
-           reverse of the first order would remove the address before the demotion. -->
+      <!-- The address comes after the promotion and leaves after the demotion. A database that
+           stops sends its last records to the standbys through the address, and without them the
+           agent refuses a planned move. A symmetrical order would remove the address too early.
+           アドレスは昇格の後に付け、降格の後に外す。
+           停止するデータベースは最後の WAL レコードをこのアドレス経由で待機系に送り、これが届かないとエージェントは計画切り替えを拒否する。
+           対称な順序制約では、アドレスが先に外れてしまう。 -->
       <rsc_order id="promote-then-vip" first="db-clone" first-action="promote" then="vip"
                  then-action="start" symmetrical="false"/>
       <rsc_order id="demote-then-no-vip" first="db-clone" first-action="demote" then="vip"
@@ -128,9 +183,12 @@
 
     <rsc_defaults>
       <meta_attributes id="defaults">
-        <!-- What runs stays where it is, whatever comes back. -->
+        <!-- A healthy service stays where it is when a node comes back or a fence device fails.
+             ノードの復帰やフェンスデバイスの失敗では、正常なサービスを移動させない。 -->
         <nvpair id="defaults-stickiness" name="resource-stickiness" value="100"/>
-        <!-- A node on which something failed once is used again. -->
+        <!-- After this time the cluster tries again what has failed, for example in an outage of
+             the AWS API.
+             AWS の API の障害などで失敗した操作を、この時間の後に再試行する。 -->
         <nvpair id="defaults-failure" name="failure-timeout" value="60s"/>
       </meta_attributes>
     </rsc_defaults>

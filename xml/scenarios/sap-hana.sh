@@ -1,11 +1,14 @@
 #!/bin/sh
 # SPDX-License-Identifier: GPL-2.0-or-later
-# SAP HANA on two nodes with system replication, and an address that follows the primary. This is for
-# RHEL; sap-hana-crmsh.conf is the same for SLES. docs/sap-hana.md says why each setting is there.
-#
-# Run it once, on one node of a new cluster, while HANA runs and replicates on both nodes.
-#
+# Makes the configuration of sap-hana.xml with pcs. docs/sheets/sap-hana.md has the reasons, and
+# docs/sap-hana.md the steps. Run it once, on one node of a new cluster of RHEL, while HANA runs and
+# replicates on both nodes.
 # Change first: the address, SID, InstanceNumber, and the mount points of the data and log volumes.
+#
+# sap-hana.xml と同じ設定を pcs で作成する。
+# 設定理由は docs/ja/sheets/sap-hana.md に、手順は docs/ja/sap-hana.md にある。
+# 両ノードで HANA がレプリケーションしている状態で、RHEL の新しいクラスターの 1 つのノードで 1 回だけ実行する。
+# 要変更: アドレス、SID、InstanceNumber、データボリュームとログボリュームのマウントポイント。
 set -eu
 
 cib=$(mktemp)
@@ -39,7 +42,6 @@ change resource meta hana-clone interleave=true maintenance=true
 change resource create vip ocf:aws:route-table-vip ip=10.1.0.10 disable_source_dest_check=true \
     op monitor interval=10s timeout=30s meta failure-timeout=60s
 
-# Fence a node whose data or log volume hangs. The operating system mounts the volumes.
 for volume in data log; do
     change resource create "$volume-check" ocf:heartbeat:Filesystem device="/hana/$volume" \
         directory="/run/$volume-check" fstype=none options=bind force_unmount=safe \
@@ -48,6 +50,6 @@ for volume in data log; do
 done
 
 change constraint order start topology-clone "then" start hana-clone symmetrical=false
-change constraint colocation add vip with Promoted hana-clone 2000
+change constraint colocation add vip with Promoted hana-clone score=2000
 
 pcs cluster cib-push "$cib" diff-against="$cib.before"

@@ -1,38 +1,44 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!-- SPDX-License-Identifier: GPL-2.0-or-later
 
-     One cluster over two regions with two nodes in each, a quorum device in a third region, and a
-     name that leads to the active region: for clients that ask DNS, where no Transit Gateway leads
-     one address to all regions. Each region has a virtual address of its own. A node lost: the
-     other one of its region takes that address over. A region lost: the other region takes over
-     with its own address, by itself when fencing works, else when the operator confirms.
+     One cluster over two regions with a quorum device, and a name that leads to the active region.
+     2 つのリージョンとクォーラムデバイスによる 1 つのクラスターと、稼働中のリージョンを指すホスト名。
 
-     Clients outside a region reach its address by routes that are there for good (of Transit
-     Gateways, VPC peering or VPN); only those inside its VPC change.
+     docs/regions.md has the steps before and after, and docs/sheets/two-regions-dns.md all settings
+     as a table. Change what is marked "own", and load this file into a new cluster:
+     前後の手順は docs/ja/regions.md に、全設定の一覧は docs/ja/sheets/two-regions-dns.md にある。
+     「要変更」の箇所を変更し、新しいクラスターで次のように読み込む。
 
-     Change what is marked "own", and load it into a new cluster:
-
-         pcs cluster cib-push two-regions-dns.xml scope=configuration
-
-     two-regions-dns.sh makes the same by pcs, and says how the cluster itself is made. -->
+         pcs cluster cib-push two-regions-dns.xml scope=configuration -->
 <cib crm_feature_set="3.1.0" validate-with="pacemaker-3.0" admin_epoch="0" epoch="1" num_updates="0">
   <configuration>
     <crm_config>
       <cluster_property_set id="options">
-        <!-- A side that has no quorum stops the service: the quorum device has given its vote to
-             the other side, which starts the service after fencing. -->
+        <!-- The side without the vote of the quorum device stops the service. That takes up to a
+             minute: the token, the `sync_timeout` of the device (30 s), and the shutdown of the
+             service.
+             クォーラムデバイスの票を得られなかった側は、サービスを停止する。
+             token、デバイスの `sync_timeout` (30 秒)、サービスの停止処理を合わせて、最長で約 1 分かかる。 -->
         <nvpair id="options-quorum" name="no-quorum-policy" value="stop"/>
-        <!-- Without proof that a lost node is off, nothing moves. -->
+        <!-- Another node takes over only after the lost one is fenced, so the service never runs
+             twice.
+             応答しないノードをフェンシングしてから引き継ぎ、サービスの二重起動を防ぐ。 -->
         <nvpair id="options-fencing" name="stonith-enabled" value="true"/>
-        <!-- Fencing never gives up. After ten failed attempts, the default, the cluster would wait
-             for a quarter of an hour. -->
+        <!-- Fencing never gives up. By default the cluster waits a quarter of an hour after ten
+             failed attempts.
+             フェンシングを成功するまで続ける。
+             既定値では、10 回失敗すると 15 分間中断する。 -->
         <nvpair id="options-attempts" name="stonith-max-attempts" value="INFINITY"/>
+        <!-- Both nodes of a lost region are fenced at the same time.
+             失われたリージョンの 2 ノードを同時にフェンシングする。 -->
         <nvpair id="options-concurrent" name="concurrent-fencing" value="true"/>
       </cluster_property_set>
     </crm_config>
 
-    <!-- own: names, numbers (nodeid of corosync.conf) and regions of the nodes -->
     <nodes>
+      <!-- own: The names and numbers of the nodes, as in corosync.conf, and their regions for the
+           rules.
+           要変更: corosync.conf と同じノード名とノード ID、およびルールが参照するリージョン。 -->
       <node id="1" uname="n1">
         <instance_attributes id="n1-attributes">
           <nvpair id="n1-region" name="region" value="ap-northeast-1"/>
@@ -56,31 +62,47 @@
     </nodes>
 
     <resources>
-      <!-- A device for each region, since a device asks one region's API. -->
+      <!-- Each region has a device, because a device calls the API of one region.
+           デバイスは 1 つのリージョンの API だけを呼び出すため、リージョンごとに作成する。 -->
       <primitive id="fence-tokyo" class="stonith" type="fence_ec2_instance">
         <instance_attributes id="fence-tokyo-attributes">
-          <!-- own: region, and the instances of its nodes -->
+          <!-- own: The region, and the instances of its nodes. Update the map when you replace an
+               instance.
+               要変更: リージョンと、そのリージョンのノードのインスタンス。
+               インスタンスを置き換えたら、対応表も更新する。 -->
           <nvpair id="fence-tokyo-region" name="region" value="ap-northeast-1"/>
           <nvpair id="fence-tokyo-map" name="pcmk_host_map"
                   value="n1:i-0a000000000000001;n3:i-0a000000000000003"/>
-          <!-- The agent waits until EC2 says that the instance has stopped, which may take minutes. -->
+          <!-- The agent waits until EC2 says that the instance has stopped, which may take minutes.
+               エージェントは、EC2 がインスタンスの停止を報告するまで待つ。
+               数分かかることがある。 -->
           <nvpair id="fence-tokyo-timeout" name="pcmk_reboot_timeout" value="180s"/>
-          <!-- No limit: both nodes of a lost region are fenced at once. -->
+          <!-- Without a limit, the device fences both nodes of its region at the same time.
+               同時実行数を制限せず、リージョンの 2 ノードを同時にフェンシングする。 -->
           <nvpair id="fence-tokyo-limit" name="pcmk_action_limit" value="-1"/>
         </instance_attributes>
         <meta_attributes id="fence-tokyo-meta">
-          <!-- The device of a region whose API is silent fails; it is tried again by itself, and
-               fences also while its monitor fails. -->
+          <!-- The device of a region whose API is silent fails, and is tried again after this time.
+               It can fence meanwhile.
+               API が応答しないリージョンのデバイスは失敗し、この時間の後に再試行される。
+               その間もフェンシングはできる。 -->
           <nvpair id="fence-tokyo-failure" name="failure-timeout" value="10min"/>
         </meta_attributes>
         <operations>
-          <!-- Shorter than default: while a start hangs, the cluster decides nothing else. -->
+          <!-- The timeout is short, because the cluster decides nothing else while a start hangs.
+               起動が終わるまでクラスターは他の処理を始めないため、タイムアウトを短くする。 -->
           <op id="fence-tokyo-start" name="start" interval="0s" timeout="30s"/>
+          <!-- The monitor shows a device that no longer works before it is needed.
+               デバイスが使えなくなったことを、フェンシングが必要になる前に検出する。 -->
           <op id="fence-tokyo-monitor" name="monitor" interval="60s" timeout="30s"/>
         </operations>
       </primitive>
       <primitive id="fence-osaka" class="stonith" type="fence_ec2_instance">
         <instance_attributes id="fence-osaka-attributes">
+          <!-- own: The region, and the instances of its nodes. Update the map when you replace an
+               instance.
+               要変更: リージョンと、そのリージョンのノードのインスタンス。
+               インスタンスを置き換えたら、対応表も更新する。 -->
           <nvpair id="fence-osaka-region" name="region" value="ap-northeast-3"/>
           <nvpair id="fence-osaka-map" name="pcmk_host_map"
                   value="n2:i-0a000000000000002;n4:i-0a000000000000004"/>
@@ -96,12 +118,24 @@
         </operations>
       </primitive>
 
+      <!-- The members start in this order on one node, and stop in reverse.
+           メンバーは同じノードでこの順に起動し、逆の順に停止する。 -->
       <group id="web">
+        <!-- The virtual IP address. The agent leads the routes of the VPC to the node that has it.
+             仮想 IP アドレス。
+             VPC のルートを、このリソースのあるノードに向ける。 -->
         <primitive id="vip" class="ocf" provider="aws" type="route-table-vip">
-          <!-- own: the address of the first region, and by rule that of the second; each outside
-               the CIDRs of all VPCs, with a route in the tables of its region's VPC -->
           <instance_attributes id="vip-attributes">
+            <!-- own: Each region has an address of its own, outside the networks of all VPCs. Only
+                 the routes in the VPC of that region change; those of other regions lead there for
+                 good.
+                 要変更: リージョンごとのアドレスで、どの VPC のネットワークにも含まれないものにする。
+                 切り替えるのはそのリージョンの VPC のルートだけで、他のリージョンからのルートは固定する。 -->
             <nvpair id="vip-ip" name="ip" value="10.1.1.10"/>
+            <!-- The agent turns the source/destination check off. While it is on, AWS drops all
+                 packets to the address.
+                 エージェントが送信元/送信先チェックを無効にする。
+                 有効な間は、このアドレス宛のパケットを AWS がすべて破棄する。 -->
             <nvpair id="vip-check" name="disable_source_dest_check" value="true"/>
           </instance_attributes>
           <instance_attributes id="vip-osaka" score="1">
@@ -109,16 +143,28 @@
               <expression id="vip-osaka-where" attribute="region" operation="eq"
                           value="ap-northeast-3"/>
             </rule>
+            <!-- own: Each region has an address of its own, outside the networks of all VPCs. Only
+                 the routes in the VPC of that region change; those of other regions lead there for
+                 good.
+                 要変更: リージョンごとのアドレスで、どの VPC のネットワークにも含まれないものにする。
+                 切り替えるのはそのリージョンの VPC のルートだけで、他のリージョンからのルートは固定する。 -->
             <nvpair id="vip-osaka-ip" name="ip" value="10.1.2.10"/>
           </instance_attributes>
           <operations>
+            <!-- The timeout that the agent recommends.
+                 エージェントが推奨するタイムアウト。 -->
             <op id="vip-start" name="start" interval="0s" timeout="180s"/>
             <op id="vip-stop" name="stop" interval="0s" timeout="30s"/>
+            <!-- Each monitor reads the routes. An outage of the AWS API does not stop the resource.
+                 監視のたびにルートを読み取る。
+                 AWS の API の障害では、リソースを停止しない。 -->
             <op id="vip-monitor" name="monitor" interval="5s" timeout="30s"/>
             <op id="vip-reload" name="reload-agent" interval="0s" timeout="60s"/>
           </operations>
         </primitive>
-        <!-- own: the service behind the address -->
+        <!-- own: Your service. nginx is an example.
+             要変更: 保護するサービス。
+             nginx は一例である。 -->
         <primitive id="service" class="ocf" provider="heartbeat" type="nginx">
           <instance_attributes id="service-attributes">
             <nvpair id="service-file" name="configfile" value="/srv/nginx.conf"/>
@@ -126,19 +172,29 @@
           <operations>
             <op id="service-start" name="start" interval="0s" timeout="40s"/>
             <op id="service-stop" name="stop" interval="0s" timeout="60s"/>
+            <!-- A failure is noticed within one interval. The timeout is the one that the agent
+                 recommends.
+                 障害を 1 間隔以内に検知する。
+                 タイムアウトはエージェントの推奨値。 -->
             <op id="service-monitor" name="monitor" interval="5s" timeout="30s"/>
             <op id="service-reload" name="reload" interval="0s" timeout="40s"/>
           </operations>
         </primitive>
-        <!-- Last: the name leads to a region when the service is there. Inside a region the record
-             is right already, and Route 53 is not asked for a change. -->
+        <!-- The record is the last of the group, so the name leads to a region once the service
+             runs there. A move inside a region does not change it.
+             サービスの起動後に名前が切り替わるよう、グループの最後に置く。
+             リージョン内の切り替えでは、レコードは変わらない。 -->
         <primitive id="name" class="ocf" provider="aws" type="route53-record">
-          <!-- own: name and zone, which all VPCs with clients are associated with; the address of
-               the first region, and by rule that of the second -->
           <instance_attributes id="name-attributes">
+            <!-- own: The name of the service, in a private hosted zone that is associated with the
+                 VPCs of all clients.
+                 要変更: サービスのホスト名。
+                 全クライアントの VPC に関連付けたプライベートホストゾーンに置く。 -->
             <nvpair id="name-name" name="name" value="db.corp.example"/>
             <nvpair id="name-zone" name="zone" value="corp.example"/>
             <nvpair id="name-visibility" name="zone_visibility" value="private"/>
+            <!-- own: The address of the resource `vip` in each region.
+                 要変更: 各リージョンのリソース `vip` のアドレス。 -->
             <nvpair id="name-value" name="value" value="10.1.1.10"/>
           </instance_attributes>
           <instance_attributes id="name-osaka" score="1">
@@ -151,7 +207,8 @@
           <operations>
             <op id="name-start" name="start" interval="0s" timeout="180s"/>
             <op id="name-stop" name="stop" interval="0s" timeout="30s"/>
-            <!-- Route 53 takes five requests a second of the whole account. -->
+            <!-- Route 53 limits the requests of the whole account, so the interval is long.
+                 Route 53 のリクエスト数の上限はアカウント全体で共有するため、監視間隔を長くする。 -->
             <op id="name-monitor" name="monitor" interval="60s" timeout="30s"/>
             <op id="name-reload" name="reload-agent" interval="0s" timeout="60s"/>
           </operations>
@@ -160,8 +217,10 @@
     </resources>
 
     <constraints>
-      <!-- The device that ends a region's nodes is monitored from the other region while that is
-           there, and is up already when the first is lost. -->
+      <!-- own: The region of the device. A device is monitored from the other region, so that it
+           already runs when its own region is lost.
+           要変更: デバイスが担当するリージョン。
+           担当リージョンが失われた時に起動済みであるよう、もう一方のリージョンでデバイスを監視する。 -->
       <rsc_location id="fence-tokyo-elsewhere" rsc="fence-tokyo">
         <rule id="fence-tokyo-rule" score="200">
           <expression id="fence-tokyo-where" attribute="region" operation="ne"
@@ -174,9 +233,10 @@
                       value="ap-northeast-3"/>
         </rule>
       </rsc_location>
-      <!-- own: the region the service is at home in. A node lost at home is replaced at home; the
-           other region is for when home is gone. Less than the stickiness, so that the service
-           does not go home by itself; and no -INFINITY anywhere, so that it can go away. -->
+      <!-- own: The region in which the service starts, and in which a lost node is replaced. The
+           score is below the stickiness, so the service does not return by itself.
+           要変更: 通常サービスを動かすリージョンで、ノード障害もこの中で引き継ぐ。
+           スコアはスティッキネスより小さいため、サービスが自動で戻ることはない。 -->
       <rsc_location id="web-home" rsc="web">
         <rule id="web-home-rule" score="500">
           <expression id="web-home-where" attribute="region" operation="eq"
@@ -187,9 +247,12 @@
 
     <rsc_defaults>
       <meta_attributes id="defaults">
-        <!-- What runs stays where it is, whatever comes back. -->
+        <!-- A healthy service stays where it is when a node comes back or a fence device fails.
+             ノードの復帰やフェンスデバイスの失敗では、正常なサービスを移動させない。 -->
         <nvpair id="defaults-stickiness" name="resource-stickiness" value="1000"/>
-        <!-- A node on which something failed once is used again. -->
+        <!-- After this time the cluster tries again what has failed, for example in an outage of
+             the AWS API.
+             AWS の API の障害などで失敗した操作を、この時間の後に再試行する。 -->
         <nvpair id="defaults-failure" name="failure-timeout" value="60s"/>
       </meta_attributes>
     </rsc_defaults>

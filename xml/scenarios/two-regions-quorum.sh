@@ -1,16 +1,13 @@
 #!/bin/sh
 # SPDX-License-Identifier: GPL-2.0-or-later
-# Makes the configuration of two-regions-quorum.xml: four nodes, two in each of two regions, and a
-# quorum device in a third. The XML file says why each setting is there.
-#
-# Run it once, on one node of a new cluster, which is made like this:
-#
-#   pcs host auth n1 n2 n3 n4 arbiter
-#   pcs cluster setup web n1 n2 n3 n4 totem token=5000
-#   pcs cluster start --all --wait
-#   pcs quorum device add model net host=arbiter algorithm=ffsplit
-#
+# Makes the configuration of two-regions-quorum.xml with pcs. docs/sheets/two-regions-quorum.md has
+# the reasons, and docs/regions.md the steps. Run it once, on one node of a new cluster.
 # Change first: names of nodes, regions, ids of instances, addresses, and the service.
+#
+# two-regions-quorum.xml と同じ設定を pcs で作成する。
+# 設定理由は docs/ja/sheets/two-regions-quorum.md に、手順は docs/ja/regions.md にある。
+# 新しいクラスターの 1 つのノードで 1 回だけ実行する。
+# 要変更: ノード名、リージョン、インスタンス ID、アドレス、サービス。
 set -eu
 
 cib=$(mktemp)

@@ -1,35 +1,44 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!-- SPDX-License-Identifier: GPL-2.0-or-later
 
-     One cluster over two regions with two nodes in each, and a quorum device in a third region.
-     A node lost: the other one of its region takes over. A region lost: the other region takes
-     over by itself when fencing works, else when the operator confirms.
+     One cluster with two nodes in each of two regions, and a quorum device in a third.
+     2 つのリージョンに 2 ノードずつ、第三のリージョンにクォーラムデバイスを置く、1 つのクラスター。
 
-     Change what is marked "own", and load it into a new cluster:
+     docs/regions.md has the steps before and after, and docs/sheets/two-regions-quorum.md all
+     settings as a table. Change what is marked "own", and load this file into a new cluster:
+     前後の手順は docs/ja/regions.md に、全設定の一覧は docs/ja/sheets/two-regions-quorum.md にある。
+     「要変更」の箇所を変更し、新しいクラスターで次のように読み込む。
 
-         pcs cluster cib-push two-regions-quorum.xml scope=configuration
-
-     two-regions-quorum.sh makes the same by pcs, and says how the cluster itself is made. -->
+         pcs cluster cib-push two-regions-quorum.xml scope=configuration -->
 <cib crm_feature_set="3.1.0" validate-with="pacemaker-3.0" admin_epoch="0" epoch="1" num_updates="0">
   <configuration>
     <crm_config>
       <cluster_property_set id="options">
-        <!-- A side that has no quorum stops the service: the quorum device has given its vote to
-             the other side, which starts the service after fencing. Stopping takes up to a minute:
-             until the nodes miss each other (token), until they miss the device (sync_timeout, 30 s)
-             and until the service has ended. The operator confirms a lost region not before that. -->
+        <!-- The side without the vote of the quorum device stops the service. That takes up to a
+             minute: the token, the `sync_timeout` of the device (30 s), and the shutdown of the
+             service.
+             クォーラムデバイスの票を得られなかった側は、サービスを停止する。
+             token、デバイスの `sync_timeout` (30 秒)、サービスの停止処理を合わせて、最長で約 1 分かかる。 -->
         <nvpair id="options-quorum" name="no-quorum-policy" value="stop"/>
-        <!-- Without proof that a lost node is off, nothing moves. -->
+        <!-- Another node takes over only after the lost one is fenced, so the service never runs
+             twice.
+             応答しないノードをフェンシングしてから引き継ぎ、サービスの二重起動を防ぐ。 -->
         <nvpair id="options-fencing" name="stonith-enabled" value="true"/>
-        <!-- Fencing never gives up. After ten failed attempts, the default, the cluster would wait
-             for a quarter of an hour. -->
+        <!-- Fencing never gives up. By default the cluster waits a quarter of an hour after ten
+             failed attempts.
+             フェンシングを成功するまで続ける。
+             既定値では、10 回失敗すると 15 分間中断する。 -->
         <nvpair id="options-attempts" name="stonith-max-attempts" value="INFINITY"/>
+        <!-- Both nodes of a lost region are fenced at the same time.
+             失われたリージョンの 2 ノードを同時にフェンシングする。 -->
         <nvpair id="options-concurrent" name="concurrent-fencing" value="true"/>
       </cluster_property_set>
     </crm_config>
 
-    <!-- own: names, numbers (nodeid of corosync.conf) and regions of the nodes -->
     <nodes>
+      <!-- own: The names and numbers of the nodes, as in corosync.conf, and their regions for the
+           rules.
+           要変更: corosync.conf と同じノード名とノード ID、およびルールが参照するリージョン。 -->
       <node id="1" uname="n1">
         <instance_attributes id="n1-attributes">
           <nvpair id="n1-region" name="region" value="ap-northeast-1"/>
@@ -53,31 +62,47 @@
     </nodes>
 
     <resources>
-      <!-- A device for each region, since a device asks one region's API. -->
+      <!-- Each region has a device, because a device calls the API of one region.
+           デバイスは 1 つのリージョンの API だけを呼び出すため、リージョンごとに作成する。 -->
       <primitive id="fence-tokyo" class="stonith" type="fence_ec2_instance">
         <instance_attributes id="fence-tokyo-attributes">
-          <!-- own: region, and the instances of its nodes -->
+          <!-- own: The region, and the instances of its nodes. Update the map when you replace an
+               instance.
+               要変更: リージョンと、そのリージョンのノードのインスタンス。
+               インスタンスを置き換えたら、対応表も更新する。 -->
           <nvpair id="fence-tokyo-region" name="region" value="ap-northeast-1"/>
           <nvpair id="fence-tokyo-map" name="pcmk_host_map"
                   value="n1:i-0a000000000000001;n3:i-0a000000000000003"/>
-          <!-- The agent waits until EC2 says that the instance has stopped, which may take minutes. -->
+          <!-- The agent waits until EC2 says that the instance has stopped, which may take minutes.
+               エージェントは、EC2 がインスタンスの停止を報告するまで待つ。
+               数分かかることがある。 -->
           <nvpair id="fence-tokyo-timeout" name="pcmk_reboot_timeout" value="180s"/>
-          <!-- No limit: both nodes of a lost region are fenced at once. -->
+          <!-- Without a limit, the device fences both nodes of its region at the same time.
+               同時実行数を制限せず、リージョンの 2 ノードを同時にフェンシングする。 -->
           <nvpair id="fence-tokyo-limit" name="pcmk_action_limit" value="-1"/>
         </instance_attributes>
         <meta_attributes id="fence-tokyo-meta">
-          <!-- The device of a region whose API is silent fails; it is tried again by itself, and
-               fences also while its monitor fails. -->
+          <!-- The device of a region whose API is silent fails, and is tried again after this time.
+               It can fence meanwhile.
+               API が応答しないリージョンのデバイスは失敗し、この時間の後に再試行される。
+               その間もフェンシングはできる。 -->
           <nvpair id="fence-tokyo-failure" name="failure-timeout" value="10min"/>
         </meta_attributes>
         <operations>
-          <!-- Shorter than default: while a start hangs, the cluster decides nothing else. -->
+          <!-- The timeout is short, because the cluster decides nothing else while a start hangs.
+               起動が終わるまでクラスターは他の処理を始めないため、タイムアウトを短くする。 -->
           <op id="fence-tokyo-start" name="start" interval="0s" timeout="30s"/>
+          <!-- The monitor shows a device that no longer works before it is needed.
+               デバイスが使えなくなったことを、フェンシングが必要になる前に検出する。 -->
           <op id="fence-tokyo-monitor" name="monitor" interval="60s" timeout="30s"/>
         </operations>
       </primitive>
       <primitive id="fence-osaka" class="stonith" type="fence_ec2_instance">
         <instance_attributes id="fence-osaka-attributes">
+          <!-- own: The region, and the instances of its nodes. Update the map when you replace an
+               instance.
+               要変更: リージョンと、そのリージョンのノードのインスタンス。
+               インスタンスを置き換えたら、対応表も更新する。 -->
           <nvpair id="fence-osaka-region" name="region" value="ap-northeast-3"/>
           <nvpair id="fence-osaka-map" name="pcmk_host_map"
                   value="n2:i-0a000000000000002;n4:i-0a000000000000004"/>
@@ -93,22 +118,40 @@
         </operations>
       </primitive>
 
+      <!-- The members start in this order on one node, and stop in reverse.
+           メンバーは同じノードでこの順に起動し、逆の順に停止する。 -->
       <group id="web">
+        <!-- The virtual IP address. The agent leads the routes of all regions to the active node.
+             仮想 IP アドレス。
+             全リージョンのルートを稼働系ノードに向ける。 -->
         <primitive id="vip" class="ocf" provider="aws" type="transit-gateway-vip">
           <instance_attributes id="vip-attributes">
-            <!-- own: the addresses, outside the CIDRs of all VPCs -->
+            <!-- own: The addresses, the same in all regions. They lie outside the networks of all
+                 VPCs.
+                 要変更: 全リージョンで共通のアドレス。
+                 どの VPC のネットワークにも含まれないものにする。 -->
             <nvpair id="vip-ip" name="ip" value="10.1.0.10 2001:db8:200::10"/>
+            <!-- The agent turns the source/destination check off. While it is on, AWS drops all
+                 packets to the address.
+                 エージェントが送信元/送信先チェックを無効にする。
+                 有効な間は、このアドレス宛のパケットを AWS がすべて破棄する。 -->
             <nvpair id="vip-check" name="disable_source_dest_check" value="true"/>
           </instance_attributes>
           <operations>
+            <!-- The timeout that the agent recommends.
+                 エージェントが推奨するタイムアウト。 -->
             <op id="vip-start" name="start" interval="0s" timeout="180s"/>
             <op id="vip-stop" name="stop" interval="0s" timeout="30s"/>
-            <!-- Also finishes the routes of a region that comes back: within an interval. -->
+            <!-- The monitor also writes the routes of a region that comes back, within one
+                 interval.
+                 監視は、復旧したリージョンのルートも 1 間隔以内に書き換える。 -->
             <op id="vip-monitor" name="monitor" interval="5s" timeout="30s"/>
             <op id="vip-reload" name="reload-agent" interval="0s" timeout="60s"/>
           </operations>
         </primitive>
-        <!-- own: the service behind the address -->
+        <!-- own: Your service. nginx is an example.
+             要変更: 保護するサービス。
+             nginx は一例である。 -->
         <primitive id="service" class="ocf" provider="heartbeat" type="nginx">
           <instance_attributes id="service-attributes">
             <nvpair id="service-file" name="configfile" value="/srv/nginx.conf"/>
@@ -116,6 +159,10 @@
           <operations>
             <op id="service-start" name="start" interval="0s" timeout="40s"/>
             <op id="service-stop" name="stop" interval="0s" timeout="60s"/>
+            <!-- A failure is noticed within one interval. The timeout is the one that the agent
+                 recommends.
+                 障害を 1 間隔以内に検知する。
+                 タイムアウトはエージェントの推奨値。 -->
             <op id="service-monitor" name="monitor" interval="5s" timeout="30s"/>
             <op id="service-reload" name="reload" interval="0s" timeout="40s"/>
           </operations>
@@ -124,8 +171,10 @@
     </resources>
 
     <constraints>
-      <!-- The device that ends a region's nodes is monitored from the other region while that is
-           there, and is up already when the first is lost. -->
+      <!-- own: The region of the device. A device is monitored from the other region, so that it
+           already runs when its own region is lost.
+           要変更: デバイスが担当するリージョン。
+           担当リージョンが失われた時に起動済みであるよう、もう一方のリージョンでデバイスを監視する。 -->
       <rsc_location id="fence-tokyo-elsewhere" rsc="fence-tokyo">
         <rule id="fence-tokyo-rule" score="200">
           <expression id="fence-tokyo-where" attribute="region" operation="ne"
@@ -138,9 +187,10 @@
                       value="ap-northeast-3"/>
         </rule>
       </rsc_location>
-      <!-- own: the region the service is at home in. A node lost at home is replaced at home; the
-           other region is for when home is gone. Less than the stickiness, so that the service
-           does not go home by itself; and no -INFINITY anywhere, so that it can go away. -->
+      <!-- own: The region in which the service starts, and in which a lost node is replaced. The
+           score is below the stickiness, so the service does not return by itself.
+           要変更: 通常サービスを動かすリージョンで、ノード障害もこの中で引き継ぐ。
+           スコアはスティッキネスより小さいため、サービスが自動で戻ることはない。 -->
       <rsc_location id="web-home" rsc="web">
         <rule id="web-home-rule" score="500">
           <expression id="web-home-where" attribute="region" operation="eq"
@@ -151,9 +201,12 @@
 
     <rsc_defaults>
       <meta_attributes id="defaults">
-        <!-- What runs stays where it is, whatever comes back. -->
+        <!-- A healthy service stays where it is when a node comes back or a fence device fails.
+             ノードの復帰やフェンスデバイスの失敗では、正常なサービスを移動させない。 -->
         <nvpair id="defaults-stickiness" name="resource-stickiness" value="1000"/>
-        <!-- A node on which something failed once is used again. -->
+        <!-- After this time the cluster tries again what has failed, for example in an outage of
+             the AWS API.
+             AWS の API の障害などで失敗した操作を、この時間の後に再試行する。 -->
         <nvpair id="defaults-failure" name="failure-timeout" value="60s"/>
       </meta_attributes>
     </rsc_defaults>

@@ -1,33 +1,37 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!-- SPDX-License-Identifier: GPL-2.0-or-later
 
-     Two regions that only a VPN connects: a cluster in each, of two nodes that run the service and
-     two VPN gateways. This is the cluster in Tokyo.
+     A cluster with two VPN gateways in each of two regions. The operator moves the service between
+     them.
+     VPN ゲートウェイ 2 台ずつで接続し、オペレーターがリージョンを切り替える、リージョンごとのクラスター。
 
-       a node or a gateway is lost   another one of the region takes over by itself
-       a tunnel is lost              the routes to the other region move to the gateway whose tunnel
-                                     works, if there is one
-       a region is lost              nothing moves until the operator gives the ticket to the other
+     docs/regions.md has the steps before and after, and docs/sheets/vpn-tokyo.md all settings as a
+     table. Change what is marked "own", and load this file into a new cluster:
+     前後の手順は docs/ja/regions.md に、全設定の一覧は docs/ja/sheets/vpn-tokyo.md にある。
+     「要変更」の箇所を変更し、新しいクラスターで次のように読み込む。
 
-     vpn-swanctl.conf is the configuration of strongSwan on the gateways. Change what is marked "own"
-     there and here, and load this into a new cluster:
-
-         pcs cluster cib-push vpn-tokyo.xml scope=configuration
-
-     vpn.sh makes the same configuration by pcs, and has the commands for the ticket. -->
+         pcs cluster cib-push vpn-tokyo.xml scope=configuration -->
 <cib crm_feature_set="3.1.0" validate-with="pacemaker-3.0" admin_epoch="0" epoch="1" num_updates="0">
   <configuration>
     <crm_config>
       <cluster_property_set id="options">
+        <!-- Another node takes over only after the lost one is fenced, so the service never runs
+             twice.
+             応答しないノードをフェンシングしてから引き継ぎ、サービスの二重起動を防ぐ。 -->
         <nvpair id="options-fencing" name="stonith-enabled" value="true"/>
-        <!-- Fencing never gives up. After ten failed attempts, the default, the cluster would wait
-             for a quarter of an hour. -->
+        <!-- Fencing never gives up. By default the cluster waits a quarter of an hour after ten
+             failed attempts.
+             フェンシングを成功するまで続ける。
+             既定値では、10 回失敗すると 15 分間中断する。 -->
         <nvpair id="options-attempts" name="stonith-max-attempts" value="INFINITY"/>
       </cluster_property_set>
     </crm_config>
 
-    <!-- own: names and numbers (nodeid of corosync.conf) of the nodes -->
     <nodes>
+      <!-- own: The names and numbers of the nodes, as in corosync.conf. The attribute `role` marks
+           the gateways.
+           要変更: corosync.conf と同じノード名とノード ID。
+           ゲートウェイは属性 `role` で区別する。 -->
       <node id="1" uname="n1"/>
       <node id="2" uname="n3"/>
       <node id="3" uname="tokyo-gw1">
@@ -43,85 +47,133 @@
     </nodes>
 
     <resources>
+      <!-- Stops the instance of a lost node. One device fences all nodes of the VPC.
+           応答しないノードのインスタンスを停止する。
+           1 つのデバイスで、VPC 内の全ノードをフェンシングする。 -->
       <primitive id="fence" class="stonith" type="fence_ec2_instance">
         <instance_attributes id="fence-attributes">
-          <!-- The agent waits until EC2 says that the instance has stopped, which may take minutes. -->
+          <!-- The agent waits until EC2 says that the instance has stopped, which may take minutes.
+               エージェントは、EC2 がインスタンスの停止を報告するまで待つ。
+               数分かかることがある。 -->
           <nvpair id="fence-timeout" name="pcmk_reboot_timeout" value="180s"/>
         </instance_attributes>
         <meta_attributes id="fence-meta">
-          <!-- Tried again by itself after the region's API was silent. -->
+          <!-- The resource is tried again soon after an outage of the AWS API.
+               AWS の API の障害が終わると、間もなく自動で再試行する。 -->
           <nvpair id="fence-failure" name="failure-timeout" value="60s"/>
         </meta_attributes>
         <operations>
+          <!-- The start calls the API of EC2, and has time to retry.
+               起動時に EC2 の API を呼び出すため、再試行の時間を見込む。 -->
           <op id="fence-start" name="start" interval="0s" timeout="60s"/>
+          <!-- The monitor shows a device that no longer works before it is needed.
+               デバイスが使えなくなったことを、フェンシングが必要になる前に検出する。 -->
           <op id="fence-monitor" name="monitor" interval="60s" timeout="60s"/>
         </operations>
       </primitive>
 
-      <!-- Both gateways keep their tunnel up all the time. The attribute vpn-osaka of a gateway is 1
-           while its tunnel works. -->
+      <!-- Both gateways keep their tunnel up all the time. The attribute `vpn-CONNECTION` of a
+           gateway is 1 while its tunnel works.
+           両方のゲートウェイが、常にトンネルを維持する。
+           トンネルが使える間、ゲートウェイの属性 `vpn-コネクション名` は 1 になる。 -->
       <clone id="tunnel-clone">
         <primitive id="tunnel" class="ocf" provider="aws" type="ipsec-tunnel">
           <instance_attributes id="tunnel-attributes">
+            <!-- The name of the connection in the configuration of strongSwan.
+                 strongSwan の設定にあるコネクション名。 -->
             <nvpair id="tunnel-connection" name="connection" value="osaka"/>
-            <!-- own: an address that each gateway has on its loopback interface, first that of the
-                 gateways in Osaka -->
+            <!-- own: The addresses on the loopback interfaces of the gateways: in the other region,
+                 and in this one.
+                 要変更: ゲートウェイのループバックインターフェイスのアドレス。
+                 相手のリージョン、このリージョンの順。 -->
             <nvpair id="tunnel-target" name="ping_target" value="10.1.2.250"/>
             <nvpair id="tunnel-source" name="ping_source" value="10.1.1.250"/>
           </instance_attributes>
           <operations>
+            <!-- The timeout that the agent recommends.
+                 エージェントが推奨するタイムアウト。 -->
             <op id="tunnel-start" name="start" interval="0s" timeout="60s"/>
             <op id="tunnel-stop" name="stop" interval="0s" timeout="30s"/>
+            <!-- Two intervals must be shorter than the agent's `repair_time`.
+                 監視間隔の 2 倍が、エージェントの `repair_time` より短くなるようにする。 -->
             <op id="tunnel-monitor" name="monitor" interval="15s" timeout="60s"/>
             <op id="tunnel-reload" name="reload-agent" interval="0s" timeout="60s"/>
           </operations>
         </primitive>
       </clone>
 
-      <!-- The routes of this region to the other. They have no address of their own. -->
+      <!-- The routes of this region to the other one. They have no address of their own.
+           このリージョンから相手のリージョンへのルート。
+           アドレスは持たない。 -->
       <primitive id="routes" class="ocf" provider="aws" type="route-table-vip">
         <instance_attributes id="routes-attributes">
-          <!-- own: the networks of the other region -->
+          <!-- own: The networks of the other region.
+               要変更: 相手のリージョンのネットワーク。 -->
           <nvpair id="routes-networks" name="cidr_routes" value="10.2.0.0/16 10.1.2.0/24"/>
         </instance_attributes>
         <operations>
           <op id="routes-start" name="start" interval="0s" timeout="180s"/>
           <op id="routes-stop" name="stop" interval="0s" timeout="30s"/>
+          <!-- Each monitor reads the routes. An outage of the AWS API does not stop the resource.
+               監視のたびにルートを読み取る。
+               AWS の API の障害では、リソースを停止しない。 -->
           <op id="routes-monitor" name="monitor" interval="10s" timeout="30s"/>
           <op id="routes-reload" name="reload-agent" interval="0s" timeout="60s"/>
         </operations>
       </primitive>
 
-      <!-- The name comes first: when it leads to the other region, because the operator has given the
-           ticket away while this region was cut off, everything after it stops here. -->
+      <!-- The members start in this order on one node, and stop in reverse.
+           メンバーは同じノードでこの順に起動し、逆の順に停止する。 -->
       <group id="web">
+        <!-- The record is the first of the group. When it leads to the other region, everything
+             after it stops here.
+             グループの先頭に置く。
+             レコードがもう一方のリージョンを指すと、このリージョンでは後続のリソースがすべて停止する。 -->
         <primitive id="name" class="ocf" provider="aws" type="route53-record">
           <instance_attributes id="name-attributes">
-            <!-- own: name and zone, which the VPCs of all clients are associated with, and this
-                 region's address -->
+            <!-- own: The name of the service, in a private hosted zone that is associated with the
+                 VPCs of all clients.
+                 要変更: サービスのホスト名。
+                 全クライアントの VPC に関連付けたプライベートホストゾーンに置く。 -->
             <nvpair id="name-name" name="name" value="db.corp.example"/>
             <nvpair id="name-zone" name="zone" value="corp.example"/>
             <nvpair id="name-visibility" name="zone_visibility" value="private"/>
+            <!-- own: The address of the resource `vip` in each region.
+                 要変更: 各リージョンのリソース `vip` のアドレス。 -->
             <nvpair id="name-value" name="value" value="10.1.1.10"/>
           </instance_attributes>
-          <!-- When the record leads to the other region, the operator has moved the service there while
-               this one was away. The failure must not expire, or this cluster would take it back. -->
           <meta_attributes id="name-meta">
+            <!-- If the record leads to the other region, the operator has moved the service while
+                 this region was away. A restart would take it back, so the resource stops, and its
+                 failure never expires. Route 53 limits the requests of the whole account, so the
+                 interval is long.
+                 レコードがもう一方のリージョンを指すのは、このリージョンの孤立中に、オペレーターがサービスを移した場合である。
+                 再起動するとレコードを奪い返すため、リソースを停止し、失敗も自動では消去しない。
+                 Route 53 のリクエスト数の上限はアカウント全体で共有するため、監視間隔を長くする。 -->
             <nvpair id="name-failure" name="failure-timeout" value="0"/>
           </meta_attributes>
           <operations>
             <op id="name-start" name="start" interval="0s" timeout="180s"/>
             <op id="name-stop" name="stop" interval="0s" timeout="30s"/>
-            <!-- Route 53 takes five requests a second of the whole account. -->
             <op id="name-monitor" name="monitor" interval="30s" timeout="30s" on-fail="stop"/>
             <op id="name-reload" name="reload-agent" interval="0s" timeout="60s"/>
           </operations>
         </primitive>
+        <!-- The virtual IP address. The agent leads the routes of the VPC to the node that has it.
+             仮想 IP アドレス。
+             VPC のルートを、このリソースのあるノードに向ける。 -->
         <primitive id="vip" class="ocf" provider="aws" type="route-table-vip">
           <instance_attributes id="vip-attributes">
-            <!-- own: this region's address, outside the networks of all VPCs -->
+            <!-- own: Each region has an address of its own, outside the networks of all VPCs. Only
+                 the routes in the VPC of that region change; those of other regions lead there for
+                 good.
+                 要変更: リージョンごとのアドレスで、どの VPC のネットワークにも含まれないものにする。
+                 切り替えるのはそのリージョンの VPC のルートだけで、他のリージョンからのルートは固定する。 -->
             <nvpair id="vip-ip" name="ip" value="10.1.1.10"/>
-            <!-- AWS creates interfaces that refuse packets to such an address. -->
+            <!-- The agent turns the source/destination check off. While it is on, AWS drops all
+                 packets to the address.
+                 エージェントが送信元/送信先チェックを無効にする。
+                 有効な間は、このアドレス宛のパケットを AWS がすべて破棄する。 -->
             <nvpair id="vip-check" name="disable_source_dest_check" value="true"/>
           </instance_attributes>
           <operations>
@@ -131,7 +183,9 @@
             <op id="vip-reload" name="reload-agent" interval="0s" timeout="60s"/>
           </operations>
         </primitive>
-        <!-- own: the service behind the address -->
+        <!-- own: Your service. nginx is an example.
+             要変更: 保護するサービス。
+             nginx は一例である。 -->
         <primitive id="service" class="ocf" provider="heartbeat" type="nginx">
           <instance_attributes id="service-attributes">
             <nvpair id="service-file" name="configfile" value="/srv/nginx.conf"/>
@@ -139,6 +193,10 @@
           <operations>
             <op id="service-start" name="start" interval="0s" timeout="40s"/>
             <op id="service-stop" name="stop" interval="0s" timeout="60s"/>
+            <!-- A failure is noticed within one interval. The timeout is the one that the agent
+                 recommends.
+                 障害を 1 間隔以内に検知する。
+                 タイムアウトはエージェントの推奨値。 -->
             <op id="service-monitor" name="monitor" interval="5s" timeout="30s"/>
             <op id="service-reload" name="reload" interval="0s" timeout="40s"/>
           </operations>
@@ -147,6 +205,8 @@
     </resources>
 
     <constraints>
+      <!-- Only the gateways have tunnels and routes, and only the other nodes run the service.
+           トンネルとルートはゲートウェイだけに、サービスはそれ以外のノードだけに置く。 -->
       <rsc_location id="tunnel-on-gateways" rsc="tunnel-clone">
         <rule id="tunnel-rule" score="-INFINITY">
           <expression id="tunnel-where" attribute="role" operation="ne" value="gateway"/>
@@ -157,8 +217,10 @@
           <expression id="routes-where" attribute="role" operation="ne" value="gateway"/>
         </rule>
       </rsc_location>
-      <!-- The routes leave a gateway without a tunnel if the other one has a tunnel. If none has, they
-           stay: one score is higher than the stickiness, and the other one lower. -->
+      <!-- The routes leave a gateway without a tunnel only if the other one has a tunnel. For that,
+           one score is above the stickiness and one below.
+           ルートは、もう一方のゲートウェイのトンネルが使える場合にだけ移す。
+           そのため、一方のスコアはスティッキネスより大きく、もう一方は小さくする。 -->
       <rsc_location id="routes-by-tunnel" rsc="routes">
         <rule id="routes-tunnel-rule" score="1500">
           <expression id="routes-tunnel" attribute="vpn-osaka" operation="eq" value="1"/>
@@ -174,15 +236,21 @@
           <expression id="web-where" attribute="role" operation="eq" value="gateway"/>
         </rule>
       </rsc_location>
-      <!-- Without the ticket the service runs nowhere here. -->
+      <!-- The service runs only in the region with the ticket. Only the operator revokes a ticket,
+           so its loss stops the service in good order and fences nobody.
+           サービスは、チケットのあるリージョンだけで動かす。
+           チケットを取り消すのはオペレーターだけなので、その際はフェンシングせず、正常に停止する。 -->
       <rsc_ticket id="web-needs-ticket" rsc="web" ticket="web" loss-policy="stop"/>
     </constraints>
 
     <rsc_defaults>
       <meta_attributes id="defaults">
-        <!-- What runs stays where it is, whatever comes back. -->
+        <!-- A healthy service stays where it is when a node comes back or a fence device fails.
+             ノードの復帰やフェンスデバイスの失敗では、正常なサービスを移動させない。 -->
         <nvpair id="defaults-stickiness" name="resource-stickiness" value="1000"/>
-        <!-- A node on which something failed once is used again. -->
+        <!-- After this time the cluster tries again what has failed, for example in an outage of
+             the AWS API.
+             AWS の API の障害などで失敗した操作を、この時間の後に再試行する。 -->
         <nvpair id="defaults-failure" name="failure-timeout" value="60s"/>
       </meta_attributes>
     </rsc_defaults>

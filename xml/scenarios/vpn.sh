@@ -1,29 +1,16 @@
 #!/bin/sh
 # SPDX-License-Identifier: GPL-2.0-or-later
-# Makes the configuration of vpn-tokyo.xml or vpn-osaka.xml, which say why each setting is there:
+# Makes the configuration of vpn-tokyo.xml or vpn-osaka.xml with pcs. docs/sheets/vpn-tokyo.md has
+# the reasons, and docs/regions.md the steps. Run it once in each region, on one node of a new
+# cluster.
+# Change first: names of nodes, addresses, networks and the service.
+#
+# vpn-tokyo.xml または vpn-osaka.xml と同じ設定を pcs で作成する。
+# 設定理由は docs/ja/sheets/vpn-tokyo.md に、手順は docs/ja/regions.md にある。
+# リージョンごとに、新しいクラスターの 1 つのノードで 1 回だけ実行する。
+# 要変更: ノード名、アドレス、ネットワーク、サービス。
 #
 #   vpn.sh tokyo|osaka
-#
-# Run it once in each region, on one node of a new cluster, which is made like this in Tokyo:
-#
-#   pcs host auth n1 n3 tokyo-gw1 tokyo-gw2
-#   pcs cluster setup tokyo n1 n3 tokyo-gw1 tokyo-gw2
-#   pcs cluster start --all --wait
-#
-# The service runs in the region that has the ticket. First give it to a region, on a node there:
-#
-#   crm_ticket --ticket web --grant --force
-#
-# Planned move: revoke the ticket in one region, wait until the service has stopped, and grant it in
-# the other:
-#
-#   crm_ticket --ticket web --revoke --force && crm_resource --wait
-#
-# A region is lost: grant the ticket in the other one, but only if the lost region will not serve
-# clients any more. When it comes back, its service stops as soon as it sees the name of the service
-# lead elsewhere. Revoke its ticket then, and run `pcs resource cleanup name`.
-#
-# Change first: names of nodes, addresses, networks and the service.
 set -eu
 
 tokyo_networks="10.0.0.0/16 10.1.1.0/24" osaka_networks="10.2.0.0/16 10.1.2.0/24"

@@ -1,13 +1,17 @@
 #!/bin/sh
 # SPDX-License-Identifier: GPL-2.0-or-later
-# Adds the fencing levels of watchdog-ec2.xml to the configuration of watchdog.sh: EC2 first, the
-# watchdog second. The XML file says why each setting is there.
+# Makes the configuration of watchdog-ec2.xml with pcs. docs/sheets/watchdog-ec2.md has the reasons,
+# and docs/watchdog.md the steps. Run it once, on one node, after watchdog.sh: it adds only the
+# fencing levels. Keep watchdog-node.sh in the same directory, and give both the same settings.
+# Change first: the name of the service's group, web.
 #
-# Run it once, on one node. Keep watchdog-node.sh in the same directory, and give both the same settings:
+# watchdog-ec2.xml と同じ設定を pcs で作成する。
+# 設定理由は docs/ja/sheets/watchdog-ec2.md に、手順は docs/ja/watchdog.md にある。
+# フェンシングレベルだけを追加するため、watchdog.sh の後に 1 つのノードで 1 回だけ実行する。
+# 同じディレクトリに watchdog-node.sh を置き、両方に同じ設定値を指定する。
+# 要変更: サービスのグループ名 (web)。
 #
 #   watchdog-ec2.sh token=3000 nodes=2 next_level_after=10
-#
-# Change first: the name of the service's group, web.
 set -eu
 
 values=$("$(dirname "$0")/watchdog-node.sh" values "$@")

@@ -13,6 +13,11 @@
 #   next_level_after=0     seconds that EC2 gets to stop a node (watchdog-ec2.sh); 0 without EC2
 #
 # If DESTDIR is set, install writes below that directory and enables no service, as for an image.
+#
+# ウォッチドッグ (ディスクレスの sbd) を使うクラスターのタイムアウトを計算し、ノードのファイルを書き込む。
+# values は値を表示し、install は各ノードで root として sbd と Corosync の起動待ちを設定する。
+# 設定値は、全ノードと watchdog.sh、watchdog-ec2.sh で同じにする。
+# 各設定値の意味は docs/ja/watchdog.md にある。
 set -eu
 
 token=3000 nodes=2 next_level_after=0

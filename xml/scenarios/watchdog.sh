@@ -1,14 +1,17 @@
 #!/bin/sh
 # SPDX-License-Identifier: GPL-2.0-or-later
-# Makes the configuration of watchdog.xml: a service behind a Network Load Balancer, on nodes that need
-# no access to the API of AWS. The XML file says why each setting is there.
+# Makes the configuration of watchdog.xml with pcs. docs/sheets/watchdog.md has the reasons, and
+# docs/watchdog.md the steps. Run it once, on one node of a new cluster in which sbd runs on all
+# nodes. Keep watchdog-node.sh in the same directory, and give both the same settings.
+# Change first: the service, and the port of the health check.
 #
-# Run it once, on one node of a new cluster in which sbd runs on all nodes. Keep watchdog-node.sh in the
-# same directory, and give both the same settings:
+# watchdog.xml と同じ設定を pcs で作成する。
+# 設定理由は docs/ja/sheets/watchdog.md に、手順は docs/ja/watchdog.md にある。
+# 全ノードで sbd が動いている新しいクラスターの 1 つのノードで 1 回だけ実行する。
+# 同じディレクトリに watchdog-node.sh を置き、両方に同じ設定値を指定する。
+# 要変更: サービス、ヘルスチェックのポート。
 #
 #   watchdog.sh token=3000 nodes=2
-#
-# Change first: the service, and the port of the health check.
 set -eu
 
 values=$("$(dirname "$0")/watchdog-node.sh" values "$@")

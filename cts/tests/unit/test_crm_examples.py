@@ -21,8 +21,9 @@ def settings(text: str) -> Counter[str]:
 
     test_watchdog_configurations.py compares the values that a script calculates.
     """
-    # crm has a syntax of its own for the kind of an order, the score of a rule, and an alert.
+    # crm has a syntax of its own for the kind of an order, scores, and an alert.
     text = text.replace(" Optional: ", " kind=Optional ").replace(" -inf: ", " score=-INFINITY ")
+    text = re.sub(r" (-?\d+): ", r" score=\1 ", text)
     text = re.sub(r'^alert (\S+) "(\S+)"', r"id=\1 path=\2", text, flags=re.MULTILINE)
     return Counter(setting for setting in SETTING.findall(text) if "$" not in setting)
 
@@ -35,3 +36,11 @@ def test_settings_are_those_of_the_pcs_script(example: Path) -> None:
     wanted = settings(commands)
     assert wanted
     assert wanted - settings(example.read_text()) == Counter()
+
+
+@pytest.mark.parametrize("example", EXAMPLES, ids=lambda path: path.name.removesuffix(SUFFIX))
+def test_file_is_ascii(example: Path) -> None:
+    """crmsh reads it in the encoding of the locale, which is ASCII for the Python 3.6 of SLES 15 in
+    the locale C.
+    """
+    assert example.read_bytes().isascii()
