@@ -24,7 +24,7 @@ _PHRASES = {
     rf"to {_NODE}": r"\1 へ",
     r"route in (\S+)": r"\1 のルート",
     rf"Planned move: {_NODE} to {_NODE}": r"計画切り替え: \1 から \2 へ",
-    rf"Node killed: {_NODE} to {_NODE}": r"ノードの強制停止: \1 から \2 へ",
+    rf"Node killed: {_NODE} to {_NODE}": r"ノードの電源断: \1 から \2 へ",
     r"The client: (\S+) s without an answer, (\d+) of (\d+) requests lost": (
         r"クライアントの中断時間: \1 秒 (リクエスト \3 件中 \2 件が失敗)"
     ),
@@ -71,10 +71,27 @@ _PHRASES = {
     r"Seconds, shorter is better": "単位は秒。短いほど良い",
     r"Planned move": "計画切り替え",
     r"to the other node": "もう一方のノードへ",
-    r"Node killed": "ノードの強制停止",
+    r"Node killed": "ノードの電源断",
     r"with detection and fencing": "検知とフェンシングを含む",
     r"AWS API fails for 2 minutes": "AWS の API が 2 分間失敗",
     r"while the service is healthy": "サービスは正常",
+    # vpc.svg
+    r"The virtual IP address (\S+) lies outside this network": (
+        r"仮想 IP アドレス \1 は、このネットワークに含まれない"
+    ),
+    r"Availability Zone (\w), subnet (\S+)": r"アベイラビリティーゾーン \1、サブネット \2",
+    r"route table": "ルートテーブル",
+    rf"(\S+) → eni of {_NODE}": r"\1 → \2 の ENI",
+    r"security group": "セキュリティグループ",
+    r"from clients: the port of the service": "クライアントからはサービスのポートを許可",
+    rf"{_NODE}, active": r"\1 (稼働系)",
+    rf"{_NODE}, standby": r"\1 (待機系)",
+    r"([\d.]+) and ([\d.]+)": r"\1 と \2",
+    r"source/destination check off": "送信元/送信先チェック: 無効",
+    r"role: move routes, stop and start nodes": "ロール: ルートの変更、ノードの停止と起動",
+    r"VPC endpoint or NAT gateway": "VPC エンドポイントまたは NAT ゲートウェイ",
+    r"API of EC2": "EC2 の API",
+    r"((?:UDP|TCP) \d+|HTTPS|IMDSv2)": r"\1",
     # names, which stay as they are
     r"((?:→ )?(?:Transit Gateway|[a-z0-9]+(?:-[a-z0-9]+)+)|awseip|awsvip|vpcs|peers|[\d.]+)": r"\1",
     rf"({_NODE}(?:, \S+)?|VPC \S+|ClusterLabs resource-agents)": r"\1",

@@ -17,6 +17,7 @@ import pytest
 from harness import multi_region, ready_configurations
 from harness.clusters import started_on
 from harness.lab_names import lab_name
+from harness.manual import commands, run
 from harness.multi_region import ADDRESS, SCENARIOS, STALE_S, URL, AllClientsWatch
 from harness.service_watch import SETTLE_S
 from lab.cluster import wait_formed
@@ -36,6 +37,7 @@ CLUSTERS = {"tokyo": "n1", "osaka": "n2"}  # a node of each cluster
 SITES = {"tokyo": OWN_ADDRESSES[REGION], "osaka": OWN_ADDRESSES[OSAKA]}
 # After this many lost requests in a row a client counts as without service.
 MISSED = 100
+FIRST_GRANT, MOVE, FORCE, LIST, GIVE_UP = commands("docs/regions.md", "With booth")
 
 
 # --- actions of the operator ---------------------------------------------------------------------
@@ -47,10 +49,15 @@ def booth(lab: Lab, *argv: str, where: str = ARBITER, check: bool = True) -> str
     return done.stdout + done.stderr
 
 
-def grant(lab: Lab, cluster: str, *options: str) -> None:
-    """Grant the ticket to a cluster, and wait until its site has it."""
-    booth(lab, "grant", "-w", *options, "-s", SITES[cluster], TICKET)
+def grant(lab: Lab, cluster: str, block: str) -> None:
+    """Grant the ticket to a cluster with a command of the page, and wait until its site has it."""
+    run(lab, ARBITER, block)
     until(lambda: granted(lab, cluster), SETTLE_S, f"the ticket to be granted to {cluster}")
+
+
+def run_in_tokyo(lab: Lab, block: str) -> str:
+    """Run commands of the page on the node of Tokyo's site."""
+    return run(lab, started_on(lab, "booth-site", "tokyo"), block)
 
 
 def revoke(lab: Lab, cluster: str) -> None:
@@ -154,7 +161,7 @@ def regions(loaded: Lab, tmp_path: Path) -> Iterator[Regions]:
     if granted(loaded, "osaka"):
         revoke(loaded, "osaka")
     if not granted(loaded, "tokyo"):
-        grant(loaded, "tokyo")
+        grant(loaded, "tokyo", FIRST_GRANT)
     with multi_region.clients(loaded, URL, tmp_path) as records:
         tokyo, osaka = (AllClientsWatch(loaded, records, cluster=name) for name in CLUSTERS)
         osaka.wait_online()
@@ -194,9 +201,10 @@ def test_validation_finds_nothing(loaded: Lab, cluster: str) -> None:
 def test_planned_move(regions: Regions) -> None:
     """The ticket is revoked in one region and granted to the other, and the service follows."""
     first = regions.tokyo.active
-    revoke(regions.lab, "tokyo")
+    *stop, start = MOVE.splitlines()
+    run_in_tokyo(regions.lab, "\n".join(stop))
     assert regions.tokyo.active is None
-    grant(regions.lab, "osaka")
+    run_in_tokyo(regions.lab, start)
     heir = regions.osaka.wait_active_in(OSAKA)
     regions.osaka.wait_everywhere(heir)
     regions.record_outage("planned move")
@@ -233,7 +241,7 @@ def test_region_lost_moves_when_the_ticket_is_granted(regions: Regions) -> None:
     assert regions.osaka.started_in(OSAKA) == []
 
     decided = time.monotonic()
-    grant(lab, "osaka", "-F")
+    grant(lab, "osaka", FORCE)
     heir = regions.osaka.wait_active_in(OSAKA)
     regions.osaka.wait_everywhere(heir, but=REGION)
     reason = until(regions.osaka.degraded, SETTLE_S, "a monitor to miss the region")
@@ -244,11 +252,10 @@ def test_region_lost_moves_when_the_ticket_is_granted(regions: Regions) -> None:
     regions.tokyo.wait_stopped(first)
     regions.osaka.wait_everywhere(heir)
     regions.record_outage("region lost with its API", decided)
-    assert leader(lab, "tokyo") == SITES["tokyo"]
+    assert f"leader: {SITES['tokyo']}" in run_in_tokyo(lab, LIST)
     node = CLUSTERS["tokyo"]
     assert ADDRESS not in planned_for_tomorrow(lab, node)
-    revoke(lab, "tokyo")
-    lab.exec(node, "pcs", "resource", "cleanup", ADDRESS)
+    run_in_tokyo(lab, GIVE_UP)
     lab.exec(node, "crm_resource", "--wait")
     until(lambda: leader(lab, "tokyo") == SITES["osaka"], SETTLE_S, "Tokyo's site to know Osaka's")
     regions.osaka.wait_everywhere(heir)
@@ -267,7 +274,7 @@ def test_region_without_power_comes_back_without_the_ticket(regions: Regions) ->
     regions.wait_missed()
     assert regions.osaka.started_in(OSAKA) == []
     decided = time.monotonic()
-    grant(lab, "osaka", "-F")
+    grant(lab, "osaka", FORCE)
     heir = regions.osaka.wait_active_in(OSAKA)
     regions.osaka.wait_everywhere(heir)
     regions.record_outage("region's nodes lost", decided)

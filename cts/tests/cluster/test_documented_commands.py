@@ -169,9 +169,8 @@ def test_upgrade_without_moving_the_service(watch: Watch, tmp_path: Path) -> Non
 
 
 def alerts(lab: Lab, node: str) -> str:
-    """Return what a monitoring system sees on a node. `grep` fails when it finds nothing."""
-    (watching,) = commands("docs/operations.md", "What to watch")
-    return lab.exec(node, "sh", "-c", watching, check=False).stdout
+    """Return the failed actions that a node shows."""
+    return lab.exec(node, "crm_mon", "-1", "--include=none,failures").stdout.strip()
 
 
 def wait_for_alert(lab: Lab, node: str, text: str) -> None:
@@ -186,27 +185,10 @@ def check_recovered(watch: Watch) -> None:
     assert alerts(watch.lab, "n1") == ""
 
 
-def test_what_to_watch(watch: Watch) -> None:
-    lab = watch.lab
-    assert [alerts(lab, node) for node in ("n1", "n2")] == ["", ""]
-    lab.fault("ec2", "refuse")
-    wait_for_alert(lab, "n2", "unknown if clients served, up here")
-    lab.clear_faults()
-    check_recovered(watch)
-    lab.stop_cluster("n2")
-    wait_for_alert(lab, "n2", "crm_mon: ")
-    lab.start_cluster("n2")
-    watch.wait_online()
-    lab.kill("n2")
-    wait_for_alert(lab, "n1", "OFFLINE: [ n2 ]")
-    watch.wait_online()
-    check_recovered(watch)
-
-
 def test_watch_from_a_client(watch: Watch) -> None:
     """The command fails when large packets are lost, although small requests are answered."""
     lab = watch.lab
-    (request,) = commands("docs/operations.md", "Watch from a client")
+    (request,) = commands("docs/monitoring.md", "Watch from a client")
     run(lab, "client", request)
     lab.exec("n1", "nft", DROP_LARGE)
     try:

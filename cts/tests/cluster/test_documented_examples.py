@@ -80,7 +80,7 @@ EXAMPLES = [
 
 @pytest.mark.parametrize("example", EXAMPLES, ids=lambda example: Path(example.page).stem)
 def test_clients_follow_the_service(agents: Path, tmp_path: Path, example: Example) -> None:
-    (create,) = commands(example.page, example.section)
+    create = "".join(commands(example.page, example.section))
     record, access = tmp_path / "client.jsonl", example.access
     group = WatchedGroup(example.group, example.resources, example.program, access.owners)
     with cluster(agents, access.scenario) as lab:

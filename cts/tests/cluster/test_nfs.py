@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """The NFS server on a replicated disk, set up as docs/nfs.md says.
 
-The lab has no NFS server: example agents of Pacemaker act in the place of nfsserver and exportfs. The
+The lab has no NFS server: example agents of Pacemaker stand in for nfsserver and exportfs. The
 disk has a stand-in for DRBD's kernel module.
 """
 

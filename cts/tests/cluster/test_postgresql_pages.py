@@ -1,79 +1,170 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Both pages about PostgreSQL, followed in a new cluster whose interfaces check source and destination."""
+"""The first set-up on AWS, the first cluster and both pages about PostgreSQL, followed in Frankfurt.
+
+At first the nodes have no role, no routes and no cluster, and their interfaces check source and
+destination.
+"""
 
 import json
 import re
+import shlex
+from collections.abc import Iterator
+from contextlib import contextmanager
+from functools import partial
 from pathlib import Path
 
 import pytest
-from harness import multi_region, ready_configurations, replicated_postgresql
-from harness.ec2 import ROLE, Ec2
+from harness import multi_region, pcsd, ready_configurations, replicated_postgresql
+from harness.aws_daemon import allow
+from harness.clusters import logged_lab
+from harness.ec2 import Ec2
 from harness.lab_names import lab_name
-from harness.manual import commands, run
+from harness.manual import commands, instance, run
 from harness.multi_region import SCENARIOS
 from harness.postgresql_two_nodes import CASES
 from harness.replicated_postgresql import three_zones, wait_healthy, writing
+from lab import topology
 from lab.handle import Lab
 from lab.state import REPOSITORY
 
 pytestmark = [pytest.mark.long, pytest.mark.manual]
 
 PAGES = {3: "docs/postgresql.md", 2: "docs/postgresql-two-nodes.md"}
-POLICIES = ("route-table-vip", "fence_ec2_instance")
-IN_SCENARIOS = f"cd {SCENARIOS}\n"
+FRANKFURT = "eu-central-1"
+TABLES = ("private-a", "private-c", "private-d")
+
+
+def new_account(nodes):
+    """Return the scenario three-zones in Frankfurt, with nothing that the pages create."""
+    text = json.dumps(topology.SCENARIOS["three-zones"](nodes))
+    text = text.replace(f"{topology.REGION}d", f"{FRANKFURT}b").replace(topology.REGION, FRANKFURT)
+    scenario = json.loads(text)
+    for table in scenario["regions"][FRANKFURT]["vpcs"]["main"]["route_tables"].values():
+        table["routes"].clear()
+    for node in scenario["nodes"].values():
+        del node["role"]
+    return scenario
+
+
+def administrator(lab: Lab) -> str:
+    """Create a user who may do everything; return the variables with the key."""
+    iam = partial(lab.control.aws, FRANKFURT, "iam", UserName="administrator")
+    iam("CreateUser")
+    iam("PutUserPolicy", PolicyName="all", PolicyDocument=json.dumps(allow("*")))
+    key = iam("CreateAccessKey")["AccessKey"]
+    return f"AWS_ACCESS_KEY_ID={key['AccessKeyId']} AWS_SECRET_ACCESS_KEY={key['SecretAccessKey']}"
+
+
+def set_up_aws(lab: Lab) -> None:
+    blocks = [
+        *commands("docs/aws-setup.md", "VPC, subnets and instances"),
+        *commands("docs/aws-setup.md", "Routes"),
+        *commands("docs/aws-setup.md", "Source/destination check"),
+        *commands("docs/aws-setup.md", "Role"),
+        *commands("docs/aws-setup.md", "Security group"),
+        *commands("docs/aws-setup.md", "Way to the API"),
+        *commands("docs/aws-setup.md", "Instance metadata, time and names"),
+    ]
+    nodes = [instance(lab, node) for node in lab.topology.nodes]
+    tables = list(map(Ec2(lab, FRANKFURT).table, TABLES))
+    script = "".join([f"cd {REPOSITORY}/xml/iam\n", *blocks])
+    script = script.replace("i-... i-...", " ".join(nodes))
+    script = script.replace("rtb-... rtb-...", " ".join(tables))
+    shown = run(lab, "client", f"{administrator(lab)} bash -euo pipefail -c {shlex.quote(script)}")
+    assert all(f'"table": "{table}"' in shown for table in tables)
+
+
+def check_aws(lab: Lab) -> None:
+    """Check the settings that have no effect in the lab, and the limits of the role."""
+    cloud, enis = Ec2(lab, FRANKFURT), [node.enis[0] for node in lab.topology.nodes.values()]
+    groups = cloud.call("DescribeSecurityGroups")["SecurityGroups"]
+    (group,) = (each for each in groups if each["GroupName"] == "cluster-nodes")
+    ports = {(rule["IpProtocol"], rule["FromPort"]) for rule in group["IpPermissions"]}
+    assert ports == {("udp", 5405), ("tcp", 2224), ("tcp", 5432)}
+    found = cloud.call("DescribeNetworkInterfaces", NetworkInterfaceIds=[eni.id for eni in enis])
+    for eni in found["NetworkInterfaces"]:
+        assert {each["GroupName"] for each in eni["Groups"]} == {"default", "cluster-nodes"}
+        assert not eni["SourceDestCheck"]
+    (endpoint,) = cloud.call("DescribeVpcEndpoints")["VpcEndpoints"]
+    assert endpoint["ServiceName"] == f"com.amazonaws.{FRANKFURT}.ec2"
+    assert sorted(endpoint["SubnetIds"]) == sorted(eni.subnet.id for eni in enis)
+    stop = ["aws", "ec2", "stop-instances", "--dry-run", "--region", FRANKFURT, "--instance-ids"]
+    for victim, answer in (("n2", "DryRunOperation"), ("client", "UnauthorizedOperation")):
+        assert answer in lab.exec("n1", *stop, instance(lab, victim), check=False).stderr
+
+
+@contextmanager
+def first_cluster(nodes: int, agents: Path) -> Iterator[Lab]:
+    """Follow the pages up to a running cluster without resources."""
+    options = {"scenario": new_account(nodes), "with_cluster": False, "agents": agents}
+    with logged_lab(lab_name(f"pgpage{nodes}"), **options) as lab:
+        set_up_aws(lab)
+        check_aws(lab)
+        create, _fence = commands("docs/cluster.md", "A first cluster on EC2")
+        if nodes == 3:
+            create = create.replace("10.0.4.10", "10.0.4.10 n3 addr=10.0.6.10")
+            create = create.replace("n1 n2", "n1 n2 n3")
+        pcsd.start(lab, *lab.topology.nodes)
+        run(lab, "n1", create, answers=f"{pcsd.PASSWORD}\n")
+        yield lab
+
+
+def install_files(lab: Lab, node: str, block: str) -> None:
+    """The package is not installed in the lab."""
+    run(lab, node, block.replace("/usr/share/ocf-aws/scenarios", str(SCENARIOS)))
 
 
 def run_where_the_prompts_say(lab: Lab, block: str) -> None:
-    """Run lines such as `n1# COMMAND`. The client's table is created while the first database runs."""
-    for node, command in re.findall(r"^(n\d)# (.*)$", block, flags=re.MULTILINE):
-        run(lab, node, command)
+    """Run lines such as `n1# COMMAND`. The writer's table is created while the first database runs."""
+    for line in block.splitlines():
+        machine, command = re.split("[#$] ", line, maxsplit=1)
+        run(lab, machine, command)
         if command.endswith(" first"):
-            replicated_postgresql.create_table(lab, node)
+            replicated_postgresql.create_table(lab, machine)
 
 
-def prepare_aws(lab: Lab, create_route: str) -> None:
-    """Replace the lab's routes and permissions by those of the page."""
-    cloud = Ec2(lab)
-    for table in cloud.targets():
-        cloud.change_route("Delete", table)
-        run(lab, "n1", create_route, cloud.table(table), cloud.eni("n1"))
-    files = (REPOSITORY / "xml" / "iam" / f"{name}.json" for name in POLICIES)
-    lab.control.set_policy(ROLE, [json.loads(file.read_text()) for file in files])
+def check_commits_survive_the_active_node(lab: Lab, writer: replicated_postgresql.Writer) -> None:
+    (commit,) = commands(PAGES[3], "Clients")
+    run_where_the_prompts_say(lab, commit)
+    assert ready_configurations.findings(lab) == []
+    result = writer.observe("active node killed")
+    assert result.lost == []
+    assert result.victim == "n1" != result.heir
+    count = "psql 'host=10.1.0.10 user=shop password=secret' -Atc 'SELECT count(*) FROM orders'"
+    assert run(lab, "client", count) == "0\n"
+    assert ready_configurations.findings(lab) == []
 
 
 def test_three_nodes(agents: Path, tmp_path: Path) -> None:
     # The lab has no unit of PostgreSQL that the first block could disable.
-    _disable, files, create, route, load, _crm, validate, check = commands(PAGES[3], "Set-up")
-    with three_zones(lab_name("pgpage3"), agents=agents) as lab:
+    _disable, files, create, load, _crm, validate, check = commands(PAGES[3], "Set-up")
+    with first_cluster(3, agents) as lab:
         for node in lab.topology.nodes:
-            run(lab, node, IN_SCENARIOS + files)
+            install_files(lab, node, files)
         run_where_the_prompts_say(lab, create)
-        prepare_aws(lab, route)
-        run(lab, "n1", IN_SCENARIOS + load)
+        run(lab, "n1", load)
         assert wait_healthy(lab) == "n1"
         assert run(lab, "n1", check).count("streaming") == 2
         with writing(lab, tmp_path / "client.jsonl") as writer:
             writer.wait_served_by("n1")
             assert "ok: " in run(lab, "n1", validate)
-            assert ready_configurations.findings(lab) == []
-            assert writer.observe("active node killed").lost == []
+            check_commits_survive_the_active_node(lab, writer)
 
 
 def test_two_nodes(agents: Path, tmp_path: Path) -> None:
-    _disable, correct, files, create, route, load, _crm, check = commands(PAGES[2], "Set-up")
-    with three_zones(lab_name("pgpage2"), nodes=2, agents=agents) as lab:
+    _disable, correct, files, create, load, _crm, check = commands(PAGES[2], "Set-up")
+    with first_cluster(2, agents) as lab:
         for node in lab.topology.nodes:
             replicated_postgresql.mount_own_ocf_functions(lab, node)
             run(lab, node, correct)
-            run(lab, node, IN_SCENARIOS + files)
+            install_files(lab, node, files)
         run_where_the_prompts_say(lab, create)
-        prepare_aws(lab, route)
-        run(lab, "n1", IN_SCENARIOS + load)
+        run(lab, "n1", load)
         assert wait_healthy(lab) == "n1"
         with writing(lab, tmp_path / "client.jsonl") as writer:
             writer.wait_served_by("n1")
             assert "HS:sync" in run(lab, "n1", check)
-            assert ready_configurations.findings(lab) == []
+            check_commits_survive_the_active_node(lab, writer)
             assert writer.observe("planned move", CASES["planned move"].fault).lost == []
 
 
@@ -88,7 +179,7 @@ def test_script_refuses_what_cannot_work_on_two_nodes(agents: Path) -> None:
     }
     with Lab.running(lab_name("pgrefuse"), agents=agents, with_cluster=False) as lab:
         replicated_postgresql.mount_own_ocf_functions(lab, "n1")
-        run(lab, "n1", IN_SCENARIOS + files)
+        install_files(lab, "n1", files)
         for mistake, message in mistakes.items():
             run(lab, "n1", mistake)
             refused = lab.exec("n1", script, "first", check=False)
@@ -105,5 +196,5 @@ def test_pcs_and_crm_create_the_ready_configuration_of_two_nodes(agents: Path) -
         assert multi_region.of_cluster(lab) == multi_region.of_file(name)
         for section in ("alerts", "constraints", "resources", "rsc_defaults", "crm_config"):
             lab.exec("n1", "cibadmin", "--replace", "--scope", section, "-X", f"<{section}/>")
-        run(lab, "n1", IN_SCENARIOS + crm)
+        run(lab, "n1", f"cd {SCENARIOS}\n{crm}")
         assert multi_region.of_cluster(lab) == multi_region.of_file(name)

@@ -106,12 +106,12 @@ def by_the_page(agents: Path) -> Iterator[CentralServices]:
         cloud = Ec2(lab)
         n1, n2 = map(cloud.eni, NODES)
         for table in cloud.targets():
-            cloud.change_route("Delete", table)
-            run(lab, "n1", ROUTES, cloud.table(table), n1, cloud.table(table), n2)
-        on_n1, on_n2, *at_aws = ADDRESSES.splitlines()
+            run(lab, "n1", ROUTES, cloud.table(table), n2)
+        for eni in (n1, n2):  # as docs/aws-setup.md does
+            cloud.set_check(eni, on=False)
+        on_n1, on_n2 = ADDRESSES.splitlines()
         run(lab, "n1", on_n1.removeprefix("n1# "))
         run(lab, "n2", on_n2.removeprefix("n2# "))
-        run(lab, "n1", "\n".join(at_aws), n1, n2)
         sap.start_by_hand(lab, ASCS, "n1")
         sap.start_by_hand(lab, ERS, "n2")
         services = CentralServices(lab)

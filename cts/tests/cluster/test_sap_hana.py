@@ -38,6 +38,7 @@ pytestmark = [pytest.mark.long, pytest.mark.manual]
 PAGE = "docs/sap-hana.md"
 NO_START_AT_BOOT, _HOOK, _SUDO, LOAD, PROBE, MANAGE, VALIDATE = commands(PAGE, "Set-up")
 MOVE_BY_PCS, MOVE_BY_CRM, REJOIN = commands(PAGE, "Takeover")
+ADD_READ = commands(PAGE, "An address for reading")
 RHEL, SLES = 0, 1  # the lines of a block that has a command for each
 READ = "10.1.0.11"  # the page's second address
 
@@ -218,7 +219,7 @@ def test_address_for_reading(cluster: Cluster) -> None:
     cloud = Ec2(lab)
     for table in cloud.targets():
         cloud.change_route("Create", table, f"{READ}/32", cloud.eni(active))
-    run(lab, "n1", *commands(PAGE, "An address for reading"))
+    run(lab, "n1", ADD_READ[RHEL])
     wait_leads_to(lab, READ, standby)
     lab.kill(standby)
     wait_leads_to(lab, READ, active)
@@ -232,6 +233,10 @@ def test_crm_makes_the_same_configuration(cluster: Cluster) -> None:
     assert load(cluster.lab, SLES) == cluster.made_by_pcs
     manage(cluster.lab, SLES)
     cluster.wait_settled("n1")
+    cloud = Ec2(cluster.lab)
+    cloud.move_routes("n1", f"{READ}/32")
+    run(cluster.lab, "n1", ADD_READ[SLES])
+    wait_leads_to(cluster.lab, READ, "n2")
 
 
 def test_successor(cluster: Cluster) -> None:

@@ -30,7 +30,6 @@ pytestmark = pytest.mark.long
 LAB_NAME = lab_name("vpn")
 LAB_OPTIONS = {"scenario": "vpn", "nodes": 4}
 AGENT = "ipsec-tunnel"
-TICKET = "web"
 NODES = {"tokyo": "n1", "osaka": "n2"}  # a node of each cluster
 PEERS = {"tokyo": "osaka", "osaka": "tokyo"}
 CLIENT = "osaka-client"
@@ -94,7 +93,8 @@ def moves(watch: Watch) -> list[tuple[str, str]]:
 
 def ticket(lab: Lab, city: str, change: str) -> None:
     """Grant or revoke the ticket in a region, as an operator does."""
-    lab.exec(NODES[city], "crm_ticket", "--ticket", TICKET, f"--{change}", "--force")
+    grant, revoke = commands("docs/regions.md", "With a VPN")
+    run(lab, NODES[city], {"grant": grant, "revoke": revoke}[change])
     lab.exec(NODES[city], "crm_resource", "--wait")
 
 
