@@ -483,7 +483,7 @@ Resources:
             # A stack that fails deletes its instances, so the reason contains the end of the log.
             report() {
                 if [ $? -eq 0 ]; then status=SUCCESS; else status=FAILURE; fi
-                reason=$(tail -n 3 "$log" | tr -c ' -~' ' ' | tr -d '"\134' | tail -c 240)
+                reason=$(tail -n 3 "$log" | tr -c ' -~' ' ' | tr -d '"\134' | tail -c 500)
                 printf '{"Status":"%s","UniqueId":"%s","Reason":"%s: %s","Data":"%s"}' \
                     "$status" "$name" "$name" "$reason" "$name" |
                     curl -fsS --retry 10 -X PUT -H Content-Type: --data-binary @- '${SetupHandle}'

@@ -14,6 +14,7 @@ name=$1 address1=$2 address2=$3 virtual_ip=$4 secret=$5
 NGINX_CONF=/etc/nginx/cluster.conf
 # The other node may need that much longer to install its packages.
 OTHER_NODE_S=600
+MEMBERSHIP_S=30
 RESOURCES_S=180
 
 # await SECONDS WHAT COMMAND ...: repeat a command until it succeeds. The stack shows the last lines of a failure.
@@ -90,8 +91,14 @@ is_configured() {
     cibadmin --query --xpath "//primitive[@id='$1']"
 }
 
+# A new cluster of two nodes has no quorum until they have seen each other.
+has_quorum() {
+    corosync-quorumtool -s | grep 'Quorate: *Yes'
+}
+
 is_running() {
-    crm_resource --resource "$1" --locate 2>&1 | grep 'is running on'
+    # The status ends with the failed actions and their reasons.
+    crm_resource --resource "$1" --locate 2>&1 | grep 'is running on' || { crm_mon -1 | grep . && false; }
 }
 
 set_names
@@ -106,6 +113,7 @@ if [ "$name" = n1 ]; then
     create_resources
 fi
 await "$OTHER_NODE_S" "n1 to create the cluster" is_configured vip
+await "$MEMBERSHIP_S" "both nodes to join the cluster (Corosync, UDP 5405)" has_quorum
 for resource in fence vip server; do
     await "$RESOURCES_S" "the resource $resource to start" is_running "$resource"
 done

@@ -1,0 +1,59 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+# The cluster of set-up-node.sh, as variables of the Ansible role ha_cluster (Linux System Roles). The role
+# replaces the whole configuration of a cluster. Install the agents and the service on the nodes before it runs.
+#
+# Change first: the names of the nodes in pcmk_delay_base, the address, and the service.
+ha_cluster_cluster_name: web
+ha_cluster_hacluster_password: "{{ vault_hacluster_password }}"
+
+ha_cluster_cluster_properties:
+  - attrs:
+      - {name: stonith-max-attempts, value: INFINITY}
+ha_cluster_resource_defaults:
+  meta_attrs:
+    - attrs:
+        - {name: resource-stickiness, value: "100"}
+        - {name: failure-timeout, value: 60s}
+
+ha_cluster_resource_primitives:
+  - id: fence
+    agent: stonith:fence_ec2_instance
+    instance_attrs:
+      - attrs:
+          - {name: pcmk_reboot_timeout, value: 180s}
+          - {name: pcmk_delay_base, value: "n1:5s;n2:0s"}
+    operations:
+      - action: monitor
+        attrs:
+          - {name: interval, value: 60s}
+  - id: vip
+    agent: ocf:aws:route-table-vip
+    instance_attrs:
+      - attrs:
+          - {name: ip, value: 10.1.0.10}
+    operations:
+      - action: monitor
+        attrs:
+          - {name: interval, value: 10s}
+          - {name: timeout, value: 30s}
+  - id: server
+    agent: ocf:heartbeat:nginx
+    instance_attrs:
+      - attrs:
+          - {name: configfile, value: /etc/nginx/cluster.conf}
+    operations:
+      - action: monitor
+        attrs:
+          - {name: interval, value: 10s}
+          - {name: timeout, value: 30s}
+  - id: health
+    agent: ocf:aws:instance-health
+
+ha_cluster_resource_groups:
+  - id: web
+    resource_ids: [vip, server]
+ha_cluster_resource_clones:
+  - resource_id: health
+    meta_attrs:
+      - attrs:
+          - {name: allow-unhealthy-nodes, value: "true"}
