@@ -73,9 +73,12 @@ def test_pauses_that_corosync_records(machines: Lab) -> None:
 @pytest.fixture(scope="module")
 def cluster(machines: Lab) -> Lab:
     """A cluster of n1 and n2 with resource defaults and fencing."""
-    set_up, _fence = commands("docs/cluster.md", "A first cluster on EC2")
+    destroy, set_up, _fence = commands("docs/cluster.md", "A first cluster on EC2")
     (defaults,) = commands("docs/cluster.md", "Resource defaults")
     (fencing,) = commands("docs/cluster.md", "Fencing")
+    for node in ("n1", "n2"):
+        run(machines, node, destroy)
+    pcsd.start(machines, "n1", "n2")
     run(machines, "n1", set_up, answers=f"{pcsd.PASSWORD}\n")
     run(machines, "n1", defaults)
     run(machines, "n1", fencing)
@@ -85,7 +88,7 @@ def cluster(machines: Lab) -> Lab:
 
 def test_first_cluster_on_ec2(cluster: Lab) -> None:
     """A node that the operator fences comes back by itself."""
-    _set_up, fence = commands("docs/cluster.md", "A first cluster on EC2")
+    _destroy, _set_up, fence = commands("docs/cluster.md", "A first cluster on EC2")
     assert cluster.online(CLUSTER) == {"n1", "n2"}
     assert "2Node" in cluster.exec("n1", "corosync-quorumtool", "-s", check=False).stdout
     run(cluster, "n1", fence)

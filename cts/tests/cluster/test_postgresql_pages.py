@@ -7,7 +7,7 @@ destination.
 
 import json
 import re
-import shlex
+import shutil
 from collections.abc import Iterator
 from contextlib import contextmanager
 from functools import partial
@@ -25,12 +25,15 @@ from harness.postgresql_two_nodes import CASES
 from harness.replicated_postgresql import three_zones, wait_healthy, writing
 from lab import topology
 from lab.handle import Lab
+from lab.stack import DEFAULT_CLUSTER
 from lab.state import REPOSITORY
 
 pytestmark = [pytest.mark.long, pytest.mark.manual]
 
 PAGES = {3: "docs/postgresql.md", 2: "docs/postgresql-two-nodes.md"}
 FRANKFURT = "eu-central-1"
+# The page starts the AWS CLI over thirty times, which takes ten seconds each on a busy machine.
+PAGE_S = 1200
 TABLES = ("private-a", "private-c", "private-d")
 
 
@@ -46,13 +49,16 @@ def new_account(nodes):
     return scenario
 
 
-def administrator(lab: Lab) -> str:
+def administrator(lab: Lab) -> list[str]:
     """Create a user who may do everything; return the variables with the key."""
     iam = partial(lab.control.aws, FRANKFURT, "iam", UserName="administrator")
     iam("CreateUser")
     iam("PutUserPolicy", PolicyName="all", PolicyDocument=json.dumps(allow("*")))
     key = iam("CreateAccessKey")["AccessKey"]
-    return f"AWS_ACCESS_KEY_ID={key['AccessKeyId']} AWS_SECRET_ACCESS_KEY={key['SecretAccessKey']}"
+    return [
+        f"AWS_ACCESS_KEY_ID={key['AccessKeyId']}",
+        f"AWS_SECRET_ACCESS_KEY={key['SecretAccessKey']}",
+    ]
 
 
 def set_up_aws(lab: Lab) -> None:
@@ -70,7 +76,8 @@ def set_up_aws(lab: Lab) -> None:
     script = "".join([f"cd {REPOSITORY}/xml/iam\n", *blocks])
     script = script.replace("i-... i-...", " ".join(nodes))
     script = script.replace("rtb-... rtb-...", " ".join(tables))
-    shown = run(lab, "client", f"{administrator(lab)} bash -euo pipefail -c {shlex.quote(script)}")
+    bash = ["env", *administrator(lab), "bash", "-euo", "pipefail", "-c", script]
+    shown = lab.exec("client", *bash, timeout_s=PAGE_S).stdout
     assert all(f'"table": "{table}"' in shown for table in tables)
 
 
@@ -100,10 +107,13 @@ def first_cluster(nodes: int, agents: Path) -> Iterator[Lab]:
     with logged_lab(lab_name(f"pgpage{nodes}"), **options) as lab:
         set_up_aws(lab)
         check_aws(lab)
-        create, _fence = commands("docs/cluster.md", "A first cluster on EC2")
+        destroy, create, _fence = commands("docs/cluster.md", "A first cluster on EC2")
         if nodes == 3:
             create = create.replace("10.0.4.10", "10.0.4.10 n3 addr=10.0.6.10")
             create = create.replace("n1 n2", "n1 n2 n3")
+        for node in lab.topology.nodes:
+            shutil.copy(DEFAULT_CLUSTER, lab.files.node(node) / "etc-corosync")
+            run(lab, node, destroy)
         pcsd.start(lab, *lab.topology.nodes)
         run(lab, "n1", create, answers=f"{pcsd.PASSWORD}\n")
         yield lab

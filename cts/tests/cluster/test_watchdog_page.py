@@ -92,7 +92,7 @@ class Operator:
         run(self.lab, ARBITER, provide)
         if self.choice.tool == "crmsh":
             # `crm cluster init` needs ssh between the nodes, so pcs makes the usual cluster here.
-            usual, _fence = commands("docs/cluster.md", "A first cluster on EC2")
+            _destroy, usual, _fence = commands("docs/cluster.md", "A first cluster on EC2")
             self.on("n1", usual)
             self.on("n1", add)
             self.on_each(*commands("docs/watchdog.md", "Without pcs"))
