@@ -20,7 +20,8 @@
 #   make chaos       a cluster with all agents under chaos, MINUTES (5) of two nodes, then of four
 #                    with watchdogs; SEED repeats a schedule (root)
 #   make compare     ClusterLabs' agents and these, in the same cluster under the same failures, RUNS
-#                    times (3); AGENT="..." for some (root)
+#                    times (3); AGENT="..." for some; DEBIAN=sid takes theirs from that suite (root)
+#   make compare-answers  the answers of AWS that are recorded in RECORDINGS=DIR against the lab's
 #   make bench-fencing  outages when a node is killed, and who survives a split (root)
 #   make watchdog    failures in clusters that fence by watchdog, against the manual's limits (root);
 #                    SETUP="..." FAILURE="..." for some, RUNS of each, LABS at once (8), TOKEN (3000)
@@ -41,6 +42,7 @@ CONTACT  :=
 
 PREFIX   ?= /usr
 OCF_ROOT ?= $(PREFIX)/lib/ocf
+BINDIR   ?= $(PREFIX)/bin
 SBINDIR  ?= $(PREFIX)/sbin
 DATADIR  ?= $(PREFIX)/share
 MANDIR   ?= $(DATADIR)/man
@@ -247,6 +249,7 @@ man: $(MANS)
 AGENT_DIR := $(DESTDIR)$(OCF_ROOT)/resource.d/aws
 FENCE_DIR := $(DESTDIR)$(SBINDIR)
 EXAMPLES  := $(wildcard xml/*/*)
+ACCEPTANCE := ocf-aws-acceptance
 DOCS      := README.md README.ja.md COPYING cts/README.md cts/lab/README.md $(wildcard docs/*.md docs/*/*.md docs/*/*/*.md docs/images/* docs/ja/images/*)
 
 # Replace each agent by a rename: a monitor may run it at any moment. A symbolic link lets the pages
@@ -266,6 +269,12 @@ install: all man
 	    if [ -L $$f ]; then install -d $${to%/*} && cp -P --remove-destination $$f $$to; \
 	    elif [ -x $$f ]; then install -D -m 755 $$f $$to; \
 	    else install -D -m 644 $$f $$to; fi || exit; done
+	for f in cts/acceptance/*.py cts/acceptance/remote/*.py; do \
+	    install -D -m 644 $$f $(DESTDIR)$(DATADIR)/ocf-aws/$${f#cts/} || exit; done
+	install -m 755 cts/$(ACCEPTANCE) $(DESTDIR)$(DATADIR)/ocf-aws
+	install -D -m 644 -t $(DESTDIR)$(MANDIR)/man1 cts/acceptance/$(ACCEPTANCE).1
+	install -d $(DESTDIR)$(BINDIR)
+	ln -sfr $(DESTDIR)$(DATADIR)/ocf-aws/$(ACCEPTANCE) $(DESTDIR)$(BINDIR)
 	for f in $(DOCS); do install -D -m 644 $$f $(DESTDIR)$(DOCDIR)/ocf-aws/$$f || exit; done
 	ln -sfnr $(DESTDIR)$(DATADIR)/ocf-aws $(DESTDIR)$(DOCDIR)/ocf-aws/xml
 
@@ -275,6 +284,7 @@ uninstall:
 	    $(FENCE_AGENTS:%=$(DESTDIR)$(MANDIR)/ja/man8/%.8) \
 	    $(AGENTS:%=$(DESTDIR)$(MANDIR)/man7/ocf_aws_%.7) \
 	    $(AGENTS:%=$(DESTDIR)$(MANDIR)/ja/man7/ocf_aws_%.7)
+	rm -f $(DESTDIR)$(BINDIR)/$(ACCEPTANCE) $(DESTDIR)$(MANDIR)/man1/$(ACCEPTANCE).1
 	rm -rf $(DESTDIR)$(DATADIR)/ocf-aws $(DESTDIR)$(DOCDIR)/ocf-aws
 	-rmdir $(AGENT_DIR)
 
@@ -403,7 +413,7 @@ valgrind: deps
 
 C_FILES := $(wildcard common/*/*.[ch] common/*/tests/*.[ch] agents/*/*.[ch] agents/*/tests/*.[ch])
 LINTS   := lint-format lint-rules lint-tidy lint-analyzer lint-cppcheck lint-shell lint-python \
-           lint-types
+           lint-types lint-cloudformation
 
 .PHONY: $(LINTS)
 
@@ -447,6 +457,9 @@ lint-python:
 lint-types:
 	.venv/bin/python -m mypy
 
+lint-cloudformation:
+	.venv/bin/cfn-lint --include-checks I -- xml/cloudformation/cluster.yaml
+
 demo: deps
 	$(SUBMAKE) all
 	$(PYTHON_RUN) -m tools.demo
@@ -487,7 +500,12 @@ watchdog: deps
 compare: RUNS ?= 3
 compare: deps
 	$(SUBMAKE) all
-	$(PYTHON_RUN) -m tools.compare --runs $(RUNS) $(if $(AGENT),--agent $(AGENT))
+	$(PYTHON_RUN) -m tools.compare --runs $(RUNS) $(if $(AGENT),--agent $(AGENT)) \
+	    $(if $(DEBIAN),--debian $(DEBIAN))
+
+.PHONY: compare-answers
+compare-answers: deps
+	$(PYTHON_RUN) -m tools.answers "$(RECORDINGS)"
 
 # The whole fault matrix; what it has found is in $(B)/faults.
 faults: deps

@@ -51,7 +51,8 @@ stops lost EC2 instances. All are native programs and need no AWS CLI.
 
 %install
 %make_install CFLAGS="%{optflags}" LDFLAGS="%{?build_ldflags}" PREFIX=%{_prefix} \
-    OCF_ROOT=%{_prefix}/lib/ocf SBINDIR=%{_sbindir} MANDIR=%{_mandir} DOCDIR=%{_docdir}
+    OCF_ROOT=%{_prefix}/lib/ocf BINDIR=%{_bindir} SBINDIR=%{_sbindir} \
+    MANDIR=%{_mandir} DOCDIR=%{_docdir}
 
 %check
 %if %{with check}
@@ -63,7 +64,9 @@ stops lost EC2 instances. All are native programs and need no AWS CLI.
 %doc %{_docdir}/%{name}
 %dir %{_prefix}/lib/ocf/resource.d/aws
 %{_prefix}/lib/ocf/resource.d/aws/*
+%{_bindir}/ocf-aws-acceptance
 %{_sbindir}/fence_ec2_instance
+%{_mandir}/man1/ocf-aws-acceptance.1*
 %{_mandir}/man7/ocf_aws_*.7*
 %{_mandir}/man8/fence_ec2_instance.8*
 %lang(ja) %{_mandir}/ja/man7/ocf_aws_*.7*

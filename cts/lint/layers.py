@@ -17,6 +17,7 @@ LAYERS = ("base", "aws", "ocf", "vip")
 IMPORTS = {
     "lab": (),
     "lint": (),
+    "acceptance": (),
     "harness": ("lab",),
     "faults": ("harness", "lab"),
     "chaos": ("harness", "lab"),

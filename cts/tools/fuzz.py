@@ -32,7 +32,7 @@ AT_ONCE = 2 * (os.cpu_count() or 1)
 
 # Modules that parse external data.
 PARSERS = (
-    *("address", "call", "control", "credential_providers", "credentials"),
+    *("address", "anonymize", "call", "control", "credential_providers", "credentials"),
     *("deferred_store", "errors", "state", "text"),
     *("dns_name", "ec2", "ec2_addresses", "ec2_transit_gateways", "elbv2", "endpoint", "error"),
     *("fields", "hosted_zone", "http", "http_probe", "http_retry", "imds", "instance", "json"),

@@ -124,6 +124,11 @@ def test_tools_of_the_distributions_find_nothing(deb: Path, rpm: Path) -> None:
     assert " 0 errors, 0 warnings" in found
 
 
+def test_acceptance_test_runs_where_it_is_installed(root: Path, rpm_root: Path) -> None:
+    for installed in (root, rpm_root):
+        assert "--disrupt" in run(installed / "usr/bin/ocf-aws-acceptance", "--help")
+
+
 def test_links_between_installed_pages_work(root: Path) -> None:
     for page in (root / PAGES).rglob("*.md"):
         for target in re.findall(r"\]\(([^)#]+)", page.read_text()):

@@ -1,0 +1,107 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""The resources and properties of a cluster, read from its CIB."""
+
+from __future__ import annotations
+
+import re
+import xml.etree.ElementTree as ET
+from dataclasses import dataclass
+
+_DEFAULT_TIMEOUT = "20s"
+_UNITS_S = {"": 1, "ms": 0.001, "msec": 0.001, "s": 1, "sec": 1, "m": 60, "min": 60}
+_UNITS_S |= {"us": 1e-6, "usec": 1e-6, "h": 3600, "hr": 3600, "d": 86400}
+
+
+def seconds(duration: str) -> float:
+    """Convert a duration of Pacemaker, such as 10, 2min or PT1M30S."""
+    parts = re.findall(r"(-?[\d.]+)\s*([a-su-z]*)", duration.lower())
+    return sum(float(number) * _UNITS_S.get(unit, 1) for number, unit in parts)
+
+
+def is_true(value: str) -> bool:
+    return value.lower() in ("true", "yes", "on", "y", "1")
+
+
+@dataclass(frozen=True)
+class Resource:
+    """A primitive."""
+
+    id: str
+    agent: str  # the type alone, such as route-table-vip
+    is_ours: bool
+    is_fence_device: bool
+    is_cloned: bool
+    parents: list[str]  # its group and its clone
+    # All values of each parameter. With rules, the value depends on the node.
+    values: dict[str, list[str]]
+    # The interval and timeout of its most frequent monitor, added; None without a monitor.
+    notices_within_s: float | None
+    checks_volume: bool
+
+    def parameter(self, name: str, default: str = "") -> str:
+        return self.values.get(name, [default])[0]
+
+    def words(self, name: str) -> list[str]:
+        """Return the items of a list, for all nodes."""
+        return [
+            word for value in self.values.get(name, []) for word in re.findall(r"[^\s,]+", value)
+        ]
+
+
+def _pairs(element: ET.Element, path: str) -> dict[str, list[str]]:
+    found: dict[str, list[str]] = {}
+    for pair in element.iterfind(path + "/nvpair"):
+        found.setdefault(pair.attrib["name"], []).append(pair.get("value", ""))
+    return found
+
+
+class Configuration:
+    """The section "configuration" of a CIB."""
+
+    def __init__(self, text: str):
+        root = ET.fromstring(text)
+        properties = _pairs(root, "./crm_config/cluster_property_set")
+        # Pacemaker 3.0.2 has new names for the properties of fencing.
+        self._properties = {
+            name.replace("fencing-", "stonith-", 1): values[0]
+            for name, values in properties.items()
+        }
+        defaults = _pairs(root, "./op_defaults/meta_attributes")
+        self._timeout = defaults.get("timeout", [_DEFAULT_TIMEOUT])[0]
+        self._parents = {child: parent for parent in root.iter() for child in parent}
+        self.resources = [
+            self._resource(found) for found in root.iterfind("./resources//primitive")
+        ]
+        # Agents keep state in the properties and in the attributes of nodes, so those are left out.
+        self.fixed = {
+            section.tag: ET.canonicalize(ET.tostring(section), strip_text=True)
+            for section in root
+            if section.tag not in ("crm_config", "nodes")
+        }
+
+    def property(self, name: str, default: str = "") -> str:
+        return self._properties.get(name, default)
+
+    def _resource(self, element: ET.Element) -> Resource:
+        parents = [self._parents[element]]
+        while parents[-1].tag != "resources":
+            parents.append(self._parents[parents[-1]])
+        monitors = element.findall("./operations/op[@name='monitor']")
+        times = [
+            (seconds(op.attrib["interval"]), seconds(op.get("timeout", self._timeout)))
+            for op in monitors
+            if is_true(op.get("enabled", "true")) and op.get("role") != "Stopped"
+        ]
+        recurring = [(interval, timeout) for interval, timeout in times if interval > 0]
+        levels = _pairs(element, "./operations/op/instance_attributes").get("OCF_CHECK_LEVEL", [])
+        return Resource(
+            id=element.attrib["id"],
+            agent=element.get("type", ""),
+            is_ours=element.get("provider") == "aws",
+            is_fence_device=element.get("class") == "stonith",
+            is_cloned=any(parent.tag in ("clone", "master", "bundle") for parent in parents),
+            parents=[parent.attrib["id"] for parent in parents[:-1]],
+            values=_pairs(element, "./instance_attributes"),
+            notices_within_s=sum(min(recurring)) if recurring else None,
+            checks_volume=element.get("type") == "Filesystem" and "20" in levels,
+        )

@@ -1,0 +1,205 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""The acceptance test on a cluster that was built by hand: what it refuses, and what it leaves behind."""
+
+import os
+import random
+import signal
+import time
+
+import pytest
+from harness import web_group
+from harness.clusters import logged_lab, on_standby, started_on
+from harness.lab_names import lab_name
+from harness.manual import commands
+from harness.workstation import PROGRAM, connected, wait_restored
+from lab.state import until
+
+DISRUPT = ("--disrupt", "--yes", "--timeout=180")
+SEED = int(os.environ.get("SEED") or random.randrange(10**6))
+
+
+@pytest.fixture(scope="module")
+def workstation(agents, tmp_path_factory):
+    with logged_lab(lab_name("acceptance"), agents=agents) as lab:
+        lab.exec("n1", "pcs", "resource", "defaults", "update", "failure-timeout=60s")
+        web_group.create(lab)
+        with connected(lab, tmp_path_factory.mktemp("workstation")) as found:
+            yield found
+
+
+def configuration(lab):
+    return lab.exec("n1", "cibadmin", "--query", "--scope", "configuration").stdout
+
+
+def writes(lab):
+    """Return the requests that may have changed something in AWS."""
+    return [
+        request["action"]
+        for request in lab.requests()
+        if request["service"] == "ec2"
+        and not request["action"].startswith("Describe")
+        and request["code"] != "DryRunOperation"
+    ]
+
+
+def run_from_page(workstation, block):
+    """Run the page's command with the operator's settings of ssh."""
+    program = f"{PROGRAM} --ssh 'ssh -F {workstation.settings}' --output {workstation.directory}"
+    return workstation.run(block.replace("ocf-aws-acceptance", program, 1))
+
+
+def test_by_default_it_only_reads(workstation):
+    lab = workstation.lab
+    before = configuration(lab)
+    lab.clear_requests()
+    (block,) = commands("docs/acceptance-test.md", "Check without a disturbance")
+    run = run_from_page(workstation, block)
+    assert run.finish() == 0
+    assert set(run.verdicts("Checks").values()) == {"passed"}
+    assert "10.1.0.10:8080 (http)" in run.report()
+    assert run.verdicts() == {}
+    assert writes(lab) == []
+    assert configuration(lab) == before
+
+
+def test_the_service_moves_and_returns_after_a_confirmation(workstation):
+    first = started_on(workstation.lab, web_group.ADDRESS)
+    (block,) = commands("docs/acceptance-test.md", "Break the cluster")
+    run = run_from_page(workstation, block.strip() + " --case move")
+    run.read_until("Type yes")
+    run.type("yes")
+    assert run.finish() == 0
+    assert run.played() == ["web: Planned move", "web: Planned move to the first node"]
+    assert started_on(workstation.lab, web_group.ADDRESS) == first
+
+
+@pytest.mark.long
+class TestRefusals:
+    def test_without_a_confirmation(self, workstation):
+        workstation.lab.clear_requests()
+        run = workstation.start("--disrupt")
+        run.read_until("Type yes")
+        run.type("y")
+        assert run.finish() == 1
+        assert "the plan was not confirmed" in run.report()
+        assert writes(workstation.lab) == []
+
+    def test_with_a_node_in_standby(self, workstation):
+        lab = workstation.lab
+        standby = next(name for name in lab.topology.nodes if name != started_on(lab, "vip"))
+        with on_standby(lab, standby):
+            run = workstation.start(*DISRUPT)
+            assert run.finish() == 1
+        lab.exec("n1", "crm_resource", "--wait")
+        assert f"node {standby}: standby" in run.report()
+        assert run.verdicts() == {}
+
+    def test_with_a_wrong_policy(self, workstation):
+        lab = workstation.lab
+        for action in ("ReplaceRoute", "StartInstances"):
+            lab.fault("ec2", "denied", action=action, node="n2")
+        run = workstation.start(*DISRUPT)
+        code = run.finish()
+        lab.clear_faults()
+        assert code == 1
+        assert "n2: ERROR: ReplaceRoute of 10.1.0.10/32" in run.report()
+        assert "n2 cannot call ec2:StartInstances for n1: UnauthorizedOperation" in run.report()
+        assert run.verdicts() == {}
+
+    def test_with_a_client_that_gets_no_answer(self, workstation):
+        run = workstation.start(*DISRUPT, "--port=8081")
+        assert run.finish() == 1
+        assert "client gets no answer from 10.1.0.10:8081" in run.report()
+        assert run.verdicts() == {}
+
+    def test_with_a_node_left_out(self, workstation):
+        run = workstation.run(f"{PROGRAM} --ssh 'ssh -F {workstation.settings}' --language=en n1")
+        assert run.finish() == 1
+        assert "name each of the nodes n1, n2 once" in run.output
+
+    def test_with_an_unknown_resource(self, workstation):
+        run = workstation.start("--resource=db")
+        assert run.finish() == 2
+        assert "--resource db: the cluster has no such service; allowed: web" in run.output
+
+    def test_beside_another_run(self, workstation):
+        first = workstation.start(*DISRUPT, "--case=api")
+        first.read_until("without a disturbance")
+        second = workstation.start(*DISRUPT, "--case=move")
+        assert second.finish() == 1
+        assert "another acceptance test is running" in second.output
+        first.process.send_signal(signal.SIGINT)
+        assert first.finish() == 130
+
+
+@pytest.mark.long
+class TestInterruptions:
+    @pytest.fixture(autouse=True)
+    def _restored(self, workstation):
+        before = configuration(workstation.lab)
+        yield
+        wait_restored(workstation.lab)
+        assert configuration(workstation.lab) == before
+
+    def wait_cut(self, lab):
+        def has_cut():
+            tables = [lab.exec(name, "nft", "list", "tables").stdout for name in lab.topology.nodes]
+            return "ocf_aws_acceptance" in "".join(tables)
+
+        until(has_cut, 60, "the cut")
+
+    def test_ctrl_c_restores_before_it_ends(self, workstation):
+        run = workstation.start(*DISRUPT, "--case=split")
+        run.read_until("[1/1]")
+        self.wait_cut(workstation.lab)
+        run.process.send_signal(signal.SIGINT)
+        assert run.finish() == 130
+        assert workstation.lab.online() == {"n1", "n2"}
+        assert "The test has ended early: interrupted" in run.report()
+
+    def test_connection_that_falls_silent(self, workstation):
+        lab = workstation.lab
+        run = workstation.start(*DISRUPT, "--case=move")
+        run.read_until("[1/1]")
+        in_standby = "./nodes/node[@standby='true']"
+        until(lambda: lab.cluster().find(in_standby) is not None, 60, "a node to be in standby")
+        run.process.send_signal(signal.SIGSTOP)
+        try:
+            wait_restored(lab)
+        finally:
+            run.process.kill()
+            run.finish()
+
+    @pytest.mark.parametrize("case", ["isolate", "stop-times", "any", "any-2", "any-3"])
+    def test_killed_at_a_random_moment(self, workstation, case):
+        """SEED in the environment repeats the choices."""
+        choose = random.Random(f"{SEED} {case}")
+        if case.startswith("any"):
+            case = choose.choice(
+                ["move", "kill", "address", "redirect", "power-off", "split", "api"]
+            )
+        delay_s = choose.uniform(1.5, 12)
+        print(f"SEED={SEED}: {case}, killed after {delay_s:.1f} s")
+        run = workstation.start(*DISRUPT, f"--case={case}")
+        run.read_until("[1/")
+        time.sleep(delay_s)
+        run.process.kill()
+        assert run.finish() == -signal.SIGKILL
+
+    def test_cut_ends_although_the_program_on_the_node_is_killed(self, workstation):
+        lab = workstation.lab
+        run = workstation.start(*DISRUPT, "--case=metadata")
+        run.read_until("without a disturbance")
+        active = started_on(lab, web_group.ADDRESS)
+        run.process.send_signal(signal.SIGSTOP)
+        lab.exec(active, "pkill", "-KILL", "-f", "^python3 -I -c")
+        run.process.kill()
+        run.finish()
+
+        def reaches_metadata():
+            asked = ["curl", "-s", "-m", "1", "http://169.254.169.254/"]
+            return lab.exec(active, *asked, check=False).returncode == 0
+
+        assert not reaches_metadata()
+        until(reaches_metadata, 300, "the cut to end", 1)
+        lab.exec(active, "nft", "delete", "table", "inet", "ocf_aws_acceptance")

@@ -1,0 +1,234 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""The acceptance test finds the services of each ready configuration, and plays what applies."""
+
+import contextlib
+import shutil
+from dataclasses import dataclass
+
+import pytest
+from acceptance.cases import NAMES
+from harness import (
+    multi_region,
+    replicated_disk,
+    replicated_postgresql,
+    sap,
+    services,
+    stand_ins,
+    vpn,
+)
+from harness.all_agents_cluster import bring_up
+from harness.clusters import logged_lab
+from harness.ec2 import Ec2
+from harness.lab_names import lab_name
+from harness.multi_region import SCENARIOS
+from harness.stand_ins import ANY_CLONE, PROMOTABLE, Agent
+from harness.workstation import connected, wait_restored
+from lab.handle import SERVICE, Lab
+from tools.watchdog.cluster import Cluster as WatchdogCluster
+from tools.watchdog.setups import SETUPS
+
+pytestmark = pytest.mark.long
+
+# The times of EC2 do not depend on the configuration.
+CASES = [name for name in NAMES if name != "stop-times"]
+# No stand-in watches the server that answers in its place.
+WITHOUT_KILL = [name for name in CASES if name != "kill"]
+
+
+@dataclass
+class Prepared:
+    lab: Lab
+    played: int  # the number of cases that apply
+    client: str = "client"
+    cluster: str | None = None
+    options: tuple[str, ...] = ()
+    cases: tuple[str, ...] = tuple(CASES)
+
+
+def serve_at_boot(lab, port):
+    """Answer on a port of each node, for an agent whose stand-in runs no server."""
+    server = f"#!/bin/sh\nsetsid -f python3 {SERVICE} {port} >/dev/null 2>&1\n"
+    for node in lab.topology.nodes:
+        script = lab.files.node(node) / "etc-pacemaker" / "server"
+        script.write_text(server)
+        script.chmod(0o755)
+        drop_in = lab.files.node(node) / "etc-systemd-system/corosync.service.d/server.conf"
+        drop_in.write_text("[Service]\nExecStartPre=/etc/pacemaker/server\n")
+        lab.exec(node, "/etc/pacemaker/server")
+
+
+@contextlib.contextmanager
+def postgresql(name, agents):
+    with replicated_postgresql.three_zones(name, agents=agents) as lab:
+        replicated_postgresql.prepare(lab)
+        replicated_postgresql.load(lab)
+        yield Prepared(lab, 10)
+
+
+@contextlib.contextmanager
+def postgresql_two_nodes(name, agents):
+    with replicated_postgresql.three_zones(name, nodes=2, agents=agents) as lab:
+        replicated_postgresql.prepare(lab)
+        replicated_postgresql.load(lab)
+        yield Prepared(lab, 10, options=("--rejoin=/srv/postgresql-node.sh rejoin",))
+
+
+@contextlib.contextmanager
+def drbd_postgresql(name, agents):
+    with replicated_disk.two_nodes(name, agents=agents) as lab:
+        replicated_disk.set_up_postgresql(lab)
+        yield Prepared(lab, 10)
+
+
+@contextlib.contextmanager
+def nfs(name, agents):
+    with replicated_disk.two_nodes(name, agents=agents) as lab:
+        dummies = tuple(Agent("heartbeat", one, "Dummy") for one in ("nfsserver", "exportfs"))
+        stand_ins.install(lab, dummies)
+        serve_at_boot(lab, 2049)
+        replicated_disk.create_disk(lab, "nfs")
+        lab.exec("n1", "sh", "-ec", "umount /srv/nfs; drbdadm secondary nfs")
+        multi_region.load(lab, "nfs")
+        yield Prepared(lab, 9, cases=tuple(WITHOUT_KILL))
+
+
+@contextlib.contextmanager
+def sap_hana(name, agents):
+    """The nodes do not start the cluster at boot."""
+    instance = ("SID", "InstanceNumber")
+    with replicated_postgresql.three_zones(name, nodes=2, agents=agents) as lab:
+        topology = Agent("heartbeat", "SAPHanaTopology", "Dummy", instance, ANY_CLONE)
+        hana = Agent("heartbeat", "SAPHana", "Stateful", instance, PROMOTABLE)
+        stand_ins.install(lab, (topology, hana))
+        sap.add_directory(lab, "/hana")
+        serve_at_boot(lab, 30013)
+        for node in lab.topology.nodes:
+            lab.exec(node, "mkdir", "-p", "/hana/data", "/hana/log")
+            lab.exec(node, "systemctl", "disable", "pacemaker", "corosync")
+        multi_region.load(lab, "sap-hana")
+        lab.exec("n1", "pcs", "resource", "meta", "hana-clone", "maintenance=")
+        yield Prepared(lab, 9, cases=tuple(WITHOUT_KILL))
+
+
+@contextlib.contextmanager
+def sap_ascs_ers(name, agents):
+    with logged_lab(name, agents=agents) as lab:
+        lab.exec("n1", "cibadmin", "--upgrade", "--force")
+        sap.install(lab)
+        cloud = Ec2(lab)
+        for table in cloud.targets():
+            cloud.set_route(table, cloud.eni("n1"), f"{sap.ERS.address}/32")
+        hosts = "".join(f"{one.address} {one.host}\n" for one in (sap.ASCS, sap.ERS))
+        for node in lab.topology.nodes:
+            lab.exec(node, "sh", "-c", 'printf %s "$1" >>/etc/hosts', "sh", hosts)
+        multi_region.load(lab, "sap-ascs-ers")
+        yield Prepared(lab, 20)
+
+
+def web_server(configuration, played, client, **options):
+    @contextlib.contextmanager
+    def prepare(name, agents):
+        with logged_lab(name, agents=agents, **options) as lab:
+            services.nginx(lab)
+            multi_region.load(lab, configuration)
+            yield Prepared(lab, played, client)
+
+    return prepare
+
+
+def watchdog(setup, played):
+    @contextlib.contextmanager
+    def prepare(name, agents):
+        with WatchdogCluster.running(name, SETUPS[setup].layout, agents, agents.parent) as cluster:
+            balancer = cluster.lab.topology.balancers["nlb"].addresses[0]
+            yield Prepared(cluster.lab, played, options=(f"--connect={balancer}:80",))
+
+    return prepare
+
+
+@contextlib.contextmanager
+def confirm_failover(name, agents):
+    with logged_lab(name, agents=agents, scenario="regions-two-clusters", nodes=4) as lab:
+        services.nginx(lab)
+        for machine in ("arbiter", *lab.topology.nodes):
+            directory = lab.files.node(machine) / "etc-booth"
+            shutil.copyfile(SCENARIOS / "confirm-failover-booth.conf", directory / "booth.conf")
+            (directory / "booth.key").write_text("of-the-lab-only")
+            (directory / "booth.key").chmod(0o600)
+            shutil.chown(directory / "booth.key", "hacluster", "haclient")
+        lab.exec("arbiter", "systemctl", "start", "booth@booth")
+        for city, node in (("tokyo", "n1"), ("osaka", "n2")):
+            multi_region.load(lab, f"confirm-failover-{city}", node)
+        lab.exec("arbiter", "booth", "grant", "-w", "-F", "-s", "10.1.1.10", "web")
+        yield Prepared(lab, 10, "tokyo", "tokyo")
+
+
+@contextlib.contextmanager
+def vpn_gateways(name, agents):
+    with logged_lab(name, agents=agents, scenario="vpn", nodes=4) as lab:
+        services.nginx(lab)
+        vpn.configure(lab)
+        for city, node in (("tokyo", "n1"), ("osaka", "n2")):
+            multi_region.load(lab, f"vpn-{city}", node)
+        lab.exec("n1", "crm_ticket", "--ticket", "web", "--grant", "--force")
+        yield Prepared(lab, 11, "tokyo-client", "tokyo")
+
+
+def agent_of_group(group, client, played):
+    """No ready configuration has these agents."""
+
+    @contextlib.contextmanager
+    def prepare(name, agents):
+        with bring_up(name, 2, agents) as cluster:
+            cases = ("move", "move-back", "address", "redirect", "metadata")
+            yield Prepared(cluster.lab, played, client, None, (f"--resource={group}",), cases)
+
+    return prepare
+
+
+FOUR = {"nodes": 4, "quorum_device": "arbiter"}
+CONFIGURATIONS = {
+    "postgresql": postgresql,
+    "postgresql-two-nodes": postgresql_two_nodes,
+    "drbd-postgresql": drbd_postgresql,
+    "nfs": nfs,
+    "sap-hana": sap_hana,
+    "sap-ascs-ers": sap_ascs_ers,
+    "fence-aws": web_server(
+        "fence-aws", 10, "client", scenario="three-zones", fence_agent="fence_aws"
+    ),
+    "two-regions": web_server("two-regions", 10, "singapore", scenario="regions"),
+    "two-regions-quorum": web_server(
+        "two-regions-quorum", 10, "singapore", scenario="regions", **FOUR
+    ),
+    "two-regions-dns": web_server(
+        "two-regions-dns", 11, "singapore", scenario="regions-dns", **FOUR
+    ),
+    "watchdog": watchdog("two-nodes", 7),
+    "watchdog-ec2": watchdog("ec2-quick", 8),
+    "confirm-failover": confirm_failover,
+    "vpn": vpn_gateways,
+    "elastic-ip": agent_of_group("elastic", "tokyo", 4),
+    "secondary-ip": agent_of_group("secondary", "tokyo", 5),
+}
+
+
+def test_no_ready_configuration_is_left_out():
+    names = {path.stem for path in SCENARIOS.glob("*.xml")}
+    assert {name.removesuffix("-tokyo").removesuffix("-osaka") for name in names} <= {
+        *CONFIGURATIONS
+    }
+
+
+@pytest.mark.parametrize("name", CONFIGURATIONS)
+def test_configuration(name, agents, tmp_path):
+    with (
+        CONFIGURATIONS[name](lab_name(f"a{list(CONFIGURATIONS).index(name)}"), agents) as prepared,
+        connected(prepared.lab, tmp_path, prepared.client, prepared.cluster) as workstation,
+    ):
+        wait_restored(prepared.lab, prepared.cluster)
+        cases = [f"--case={case}" for case in prepared.cases]
+        run = workstation.start("--disrupt", "--yes", "--timeout=240", *cases, *prepared.options)
+        assert run.finish() == 0
+        played = [title for title in run.played() if not title.endswith("first node")]
+        assert len(played) == prepared.played
