@@ -14,11 +14,16 @@ HEADING_OR_BLOCK = re.compile(r"^#+ ([^\n]+)$|^ *```\n.*?^ *```$", re.DOTALL | r
 NOT_READ = {
     ("README.md", "Try it"): "the demo and the tests themselves",
     ("README.md", "Install"): "changes this machine; test_packages.py unpacks the packages",
+    ("docs/cloudformation.md", "Create the stack"): "needs AWS; test_cloudformation.py checks it",
+    ("docs/cloudformation.md", "Delete the stack"): "needs AWS; test_stack.py deletes the lab's",
+    ("docs/cloudformation.md", "Terraform and Ansible"): "needs AWS",
+    ("docs/cluster.md", "A first cluster with crmsh"): "needs ssh between the nodes",
+    ("docs/monitoring.md", "The agent"): "needs the CloudWatch agent",
     ("docs/platforms.md", "RHEL 9 and 10"): "needs that system",
     ("docs/platforms.md", "SLES 15 SP6"): "needs that system",
     ("docs/platforms.md", "Ubuntu 24.04 and Debian"): "changes this machine",
     ("docs/platforms.md", "Tests with the libraries of other systems"): "the tests themselves",
-    ("docs/regions.md", "When a region is lost"): "test_confirm_failover.py runs the same commands",
+    ("docs/regions.md", "When a region is lost"): "test_two_regions.py runs it with --force",
     ("docs/testing.md", "The lab"): "every test starts a lab",
     ("docs/testing.md", "Faults, crashes and chaos"): "takes hours; make check-long has samples",
 }

@@ -26,6 +26,7 @@ WITH_CONTACT = [
     f"{place}/{page}.md" for place in ("docs", "docs/ja") for page in ("support", "security-policy")
 ]
 FILES = ["Makefile", ".commit", ".gitattributes", ".gitignore", *CHANGES, *WITH_CONTACT]
+FILES += ["README.md", "README.ja.md"]
 FOLDERS = [".copr", "cts/release", "debian", "rpm"]
 # The time of the commits, and the same as a part of the version.
 DATE, STAMP = "2027-01-02T12:04:05+09:00", "20270102030405"
@@ -214,6 +215,8 @@ def test_release_refuses_a_wrong_clone(clone: Path, mistake: str, message: str) 
         ("debian/changelog", "ocf-aws "),
         ("rpm/ocf-aws.spec", "Version:"),
         ("rpm/ocf-aws.spec", r"\* "),
+        ("README.md", "ocf-aws "),
+        ("README.ja.md", r"\*\*"),
         *((page, "## ") for page in CHANGES),
     ],
 )
