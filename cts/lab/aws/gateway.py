@@ -51,6 +51,8 @@ log = logging.getLogger(__name__)
 
 _UNSIGNED = {"AssumeRoleWithWebIdentity": "sts"}
 _REQUEST_ID = re.compile(rb"<requestId>[^<]*</requestId>")
+_NO_STATE_REASON = re.compile(rb"<stateReason><code/><message/></stateReason>")
+_CONTENT_TYPES = {"ec2": "text/xml;charset=UTF-8", "route53": "text/xml"}
 _ERROR_ROOT = re.compile(rb"<Response xmlns=[^>]*>")
 
 
@@ -371,7 +373,9 @@ class Gateway:
             body = _ERROR_ROOT.sub(b"<Response>", body)
             body = body.replace(b'/doc/2016-11-15"', b'/doc/2016-11-15/"', 1)
             tail = b"<requestId>" + request_id + b"</requestId>"
-            if void:
+            body = _NO_STATE_REASON.sub(b"", body)
+            # AssociateAddress has a <return> that its service model does not name.
+            if void or (call.action == "AssociateAddress" and status == 200):
                 tail += b"<return>true</return>"
             body = _REQUEST_ID.sub(tail, body)
         body = re.sub(
@@ -387,7 +391,8 @@ class Gateway:
         ]
         kind = [value for name, value in kept if name.lower() == "content-type"]
         rest = [item for item in kept if item[0].lower() != "content-type"]
-        return status, self._headers(call, kind[0] if kind else "text/xml") + rest, body
+        content_type = _CONTENT_TYPES.get(call.service, kind[0] if kind else "text/xml")
+        return status, self._headers(call, content_type) + rest, body
 
     def _denied(self, call: Call) -> AwsError:
         """Return the error for a caller whose policies do not allow this action."""

@@ -1354,3 +1354,10 @@ def test_bad_lab_is_refused(tmp_path: Path, kind: str, machine: dict[str, Any], 
     assert text in done.stderr
     assert "Traceback" not in done.stderr
     assert not (tmp_path / "topology.json").exists()
+
+
+def test_running_instance_has_no_state_reason(aws: Aws) -> None:
+    status, headers, body = aws.post("DescribeInstances", {"InstanceId.1": aws.instance("n1")})
+    assert (status, headers["Content-Type"]) == (200, "text/xml;charset=UTF-8")
+    assert b"<name>running</name>" in body
+    assert b"stateReason" not in body
