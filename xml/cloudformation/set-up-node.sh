@@ -14,7 +14,7 @@ name=$1 address1=$2 address2=$3 virtual_ip=$4 secret=$5
 NGINX_CONF=/etc/nginx/cluster.conf
 # The other node may need that much longer to install its packages.
 OTHER_NODE_S=600
-MEMBERSHIP_S=30
+MEMBERSHIP_S=60
 RESOURCES_S=180
 
 # await SECONDS WHAT COMMAND ...: repeat a command until it succeeds. The stack shows the last lines of a failure.

@@ -74,7 +74,7 @@ def test_only_reads_are_allowed_on_all_resources():
 
 
 def test_nodes_reach_each_other_on_the_ports_of_the_manual():
-    text = section(REPOSITORY / "docs" / "cluster.md", "A first cluster on EC2")
+    text = section(REPOSITORY / "docs" / "aws-setup.md", "Security group")
     documented = re.findall(r"^\| (TCP|UDP) (\d+) \| (?:pcs|Corosync) \|", text, re.MULTILINE)
     rules = properties()["SecurityGroupIngress"].values()
     assert [(rule["IpProtocol"].upper(), str(rule["ToPort"])) for rule in rules] == documented

@@ -8,6 +8,7 @@ that is not implemented here is an error.
 from __future__ import annotations
 
 import base64
+import functools
 import ipaddress
 import itertools
 import re
@@ -40,8 +41,9 @@ def _long_form(loader: _Loader, name: str, node: yaml.Node) -> dict[str, Any]:
 _Loader.add_multi_constructor("!", _long_form)
 
 
+@functools.cache
 def load(path: Path) -> dict[str, Any]:
-    """Return the sections of a template in YAML."""
+    """Return the sections of a template in YAML. Callers must not change them."""
     return yaml.load(path.read_text(), _Loader)
 
 

@@ -63,6 +63,7 @@ def build(cloud: Cloud, topology: dict[str, Any]) -> tuple[Stack, Services]:
 
 
 def _package() -> bytes:
+    """Return a Debian package of xml/, which takes much less time than `make deb`."""
     with tempfile.TemporaryDirectory() as directory:
         tree, package = Path(directory, "tree"), Path(directory, "package.deb")
         shutil.copytree(REPOSITORY / "xml", tree / "usr" / "share" / "ocf-aws", symlinks=True)
