@@ -14,10 +14,11 @@ from pathlib import Path
 
 from acceptance import cases, checks, language, measurements, report, services
 from acceptance.cases import Case
-from acceptance.cluster import Cluster, Node
+from acceptance.cluster import Cluster, Node, at_once
 from acceptance.connection import Machine
 from acceptance.language import tr
 from acceptance.player import Player
+from acceptance.remote import recovery
 from acceptance.remote.commands import Failed
 from acceptance.results import Run, Verdict
 from acceptance.screen import Screen
@@ -165,6 +166,8 @@ def _test(
     options: argparse.Namespace, nodes: list[Machine], asker: Machine | None, run: Run
 ) -> None:
     screen = Screen()
+    if options.disrupt:
+        at_once(lambda machine: machine.call(recovery.lock), nodes)
     cluster = Cluster(nodes, options.rejoin, options.timeout)
     run.cluster = cluster.configuration.property("cluster-name")
     run.nodes = [_describe(one) for one in cluster.nodes.values()]

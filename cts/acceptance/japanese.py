@@ -142,7 +142,7 @@ JAPANESE = {
     "verdict": "判定",
     "case": "試験項目",
     "began": "開始時刻",
-    "seconds without answer": "無応答 (秒)",
+    "outage (s)": "無応答 (秒)",
     "The test has ended early: {reason}": "試験は途中で終了しました: {reason}",
     "Nothing was broken, so this report does not show that failover works.": (
         "障害試験は実施していません。この報告書は、フェイルオーバーの動作を示すものではありません。"
@@ -188,6 +188,7 @@ JAPANESE = {
     "fencing does not work, so no further case is played": (
         "フェンシングが機能していないため、以降の試験項目は実施しません"
     ),
+    "a node to be fenced": "フェンシングの完了",
     "{node} was fenced": "{node} がフェンシングされました",
     "{resource} was stopped or started": "{resource} が停止または起動されました",
     "the client has missed answers": "クライアントへの応答が途切れました",

@@ -16,13 +16,14 @@ _STYLE = """
 body { font: 14px/1.45 system-ui, sans-serif; color: #1a1a1a; max-width: 1080px; margin: 2em auto;
        padding: 0 1em; print-color-adjust: exact; -webkit-print-color-adjust: exact }
 h1 { font-size: 1.6em; margin-bottom: .2em } h2 { font-size: 1.15em; margin-top: 1.6em }
-table { border-collapse: collapse; width: 100% } tr { break-inside: avoid }
-th, td { border-bottom: 1px solid #ccc; padding: .35em .6em; text-align: left; vertical-align: top }
-th { background: #f1f1f1 } small { color: #555; display: block; overflow-wrap: anywhere }
+table { border-collapse: collapse; width: 100% }
+tbody { break-inside: avoid; border-bottom: 1px solid #ccc } th { background: #f1f1f1 }
+th, td { padding: .3em .5em; text-align: left; vertical-align: top } td:has(.verdict) { width: 5em }
+.notes { color: #555; font-size: .88em; padding-top: 0; overflow-wrap: anywhere }
 code { overflow-wrap: anywhere } .number { text-align: right; white-space: nowrap }
 .verdict { color: #fff; border-radius: 3px; padding: .1em .5em; white-space: nowrap }
 .PASSED { background: #1b7837 } .WARNING { background: #9a6700 } .FAILED { background: #b2182b }
-.SKIPPED { background: #6e6e6e } .bar { display: flex; width: 130px; height: 1.2em }
+.SKIPPED { background: #6e6e6e } .bar { display: flex; width: 110px; height: 1.2em }
 .key { display: inline-block; width: .7em; height: .7em; margin-right: .3em }
 .part0 { background: #4477aa } .part1 { background: #ee7733 } .part2 { background: #66ccee }
 .part3 { background: #aa3377 } @page { size: A4 landscape } @media print { body { font-size: 11px } }
@@ -83,31 +84,38 @@ def text(run: Run) -> str:
 # --- HTML ----------------------------------------------------------------------------------------
 
 
-def _table(title: str, heads: Iterable[str], rows: Iterable[Iterable[str]]) -> str:
-    """Heads are HTML; cells are HTML with their td."""
-    body = "".join(f"<tr>{''.join(row)}</tr>\n" for row in rows)
+def _table(title: str, heads: Iterable[str], entries: Iterable[str]) -> str:
+    """Heads are HTML, and each entry is one or two rows of HTML."""
+    body = "".join(f"<tbody>{entry}</tbody>\n" for entry in entries)
     head = "".join(f"<th>{head}</th>" for head in heads)
-    return f"<h2>{escape(title)}</h2>\n<table><tr>{head}</tr>\n{body}</table>\n" if body else ""
+    return (
+        f"<h2>{escape(title)}</h2>\n<table><thead><tr>{head}</tr></thead>\n{body}</table>\n"
+        if body
+        else ""
+    )
 
 
-def _cells(*texts: str) -> list[str]:
-    return [f"<td>{escape(text)}</td>" for text in texts]
+def _row(texts: Iterable[str]) -> str:
+    return "<tr>" + "".join(f"<td>{escape(text)}</td>" for text in texts) + "</tr>"
 
 
 def _badge(verdict: Verdict) -> str:
     return f'<span class="verdict {verdict.name}">{escape(verdict.word)}</span>'
 
 
-def _result_cells(result: Result) -> list[str]:
+def _entry(result: Result, cells: Iterable[str] = ()) -> str:
+    """Return the row of a result with more cells of HTML, and below it a row with its notes."""
+    row = [f"<td>{_badge(result.verdict)}</td>", f"<td>{escape(result.title)}</td>", *cells]
     promise = [tr("Expected: {promise}", promise=result.promise)] if result.promise else []
-    notes = "".join(f"<small>{escape(note)}</small>" for note in promise + result.notes)
-    return [f"<td>{_badge(result.verdict)}</td>", f"<td>{escape(result.title)}{notes}</td>"]
+    notes = "<br>".join(map(escape, promise + result.notes))
+    below = f'<tr><td></td><td class="notes" colspan="{len(row) - 1}">{notes}</td></tr>'
+    return f"<tr>{''.join(row)}</tr>{below if notes else ''}"
 
 
-def _case_cells(result: Result, longest_s: float) -> list[str]:
-    cells = [*_result_cells(result), *_cells(result.began.strftime("%H:%M:%S"))]
+def _times(result: Result, longest_s: float) -> list[str]:
+    cells = [f"<td>{result.began:%H:%M:%S}</td>"]
     if result.outage is None:
-        return [*cells, '<td colspan="6"></td>']
+        return [*cells, *["<td></td>"] * 6]
     parts = astuple(result.outage)
     cells.append(f'<td class="number"><b>{result.outage.total:.1f}</b></td>')
     cells += [f'<td class="number">{f"{part:.1f}" if part else ""}</td>' for part in parts]
@@ -124,16 +132,14 @@ def page(run: Run) -> str:
         f'<span class="number"><span class="key part{number}"></span>{escape(name)}</span>'
         for number, name in enumerate(_parts())
     ]
-    heads = [tr("verdict"), tr("case"), tr("began"), tr("seconds without answer"), *keys, ""]
+    heads = [tr("verdict"), tr("case"), tr("began"), tr("outage (s)"), *keys, ""]
     summary = "".join(f"<br>{escape(line)}" for line in _summary(run))
     tables = [
-        _table(tr("Cases"), heads, (_case_cells(one, longest_s) for one in run.cases)),
-        _table(tr("Checks"), [tr("verdict"), tr("check")], map(_result_cells, run.checks)),
+        _table(tr("Cases"), heads, (_entry(one, _times(one, longest_s)) for one in run.cases)),
+        _table(tr("Checks"), [tr("verdict"), tr("check")], map(_entry, run.checks)),
+        _table(tr("Measurements"), [tr("what"), tr("value")], map(_row, run.measurements)),
         _table(
-            tr("Measurements"), [tr("what"), tr("value")], (_cells(*x) for x in run.measurements)
-        ),
-        _table(
-            tr("Nodes"), run.nodes[0] if run.nodes else [], (_cells(*x.values()) for x in run.nodes)
+            tr("Nodes"), run.nodes[0] if run.nodes else [], (_row(x.values()) for x in run.nodes)
         ),
     ]
     return f"""<!DOCTYPE html>

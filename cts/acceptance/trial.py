@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import itertools
 import math
 import time
 from collections.abc import Callable, Iterable
@@ -32,6 +33,10 @@ class Broken(Exception):
 def monitor_time_s(resources: Iterable[Resource]) -> float:
     """Return the time within which a monitor of each resource has begun and ended."""
     return max((one.notices_within_s or 0 for one in resources), default=0) + MARGIN_S
+
+
+def _has_failed(view: View) -> bool:
+    return not all(failure.degraded for failure in view.status.failures)
 
 
 def split(silence: tuple[float, float], noticed: float, fenced: float, service_s: float) -> Outage:
@@ -166,10 +171,7 @@ class Trial:
         """A monitor of one of the resources fails, and the cluster starts the service again."""
 
         def failed() -> View | None:
-            for view in self._views():
-                if not all(failure.degraded for failure in view.status.failures):
-                    return view
-            return None
+            return next(filter(_has_failed, self._views()), None)
 
         view = self.wait(failed, tr("a monitor to notice the fault"), monitor_time_s(resources))
         self.noticed = view.time
@@ -177,28 +179,31 @@ class Trial:
         self._wait_served(self.noticed, lambda view: bool(self._new_actions(view.status)))
         self._forbid_fencing()
 
-    def expect_failover(self, may_stay: bool = False) -> None:
-        """The cluster gives up the active node, or with `may_stay` any node, and serves clients."""
+    def _fencing_seen_by(self, name: str) -> tuple[View, View] | None:
+        """Return the views in which a node has first missed another one, and has counted it as fenced."""
+        views = [one for one in self.record.views_of(name, self.began) if one.status.has_quorum]
         everybody = set(self.cluster.nodes)
+        since_loss = list(itertools.dropwhile(lambda one: one.status.online == everybody, views))
+        clean = [one for one in since_loss if not one.status.unclean]
+        return (since_loss[0], clean[0]) if clean else None
 
-        def accepts(view: View) -> bool:
-            moved = view.node != self.active.name
-            return view.status.online != everybody and (moved or may_stay)
+    def expect_failover(self, may_stay: bool = False) -> None:
+        """The cluster fences the active node, or with `may_stay` either side, and serves clients."""
+        survivors = [name for name in self.cluster.nodes if may_stay or name != self.active.name]
 
-        served = self._wait_served(self.began, accepts)
-        self.lost = frozenset(everybody - served.status.online)
-        views = [one for one in self.record.views_of(served.node, self.began) if one.status.nodes]
-        self.noticed = next(
-            one.time
-            for one in views
-            if one.status.online != everybody
-            or not all(failure.degraded for failure in one.status.failures)
-        )
-        self.fenced = self.noticed
-        for earlier, later in zip(views, views[1:]):
-            if earlier.status.unclean and not later.status.unclean:
-                self.fenced = later.time
+        def fenced() -> tuple[View, View] | None:
+            seen = filter(None, map(self._fencing_seen_by, survivors))
+            return min(seen, key=lambda views: views[1].time, default=None)
+
+        loss, clean = self.wait(fenced, tr("a node to be fenced"))
+        self.lost = frozenset(self.cluster.nodes.keys() - loss.status.online)
+        # A monitor with on-fail=fence fails before the node is lost.
+        failed = filter(_has_failed, self.record.views_of(loss.node, self.began))
+        self.noticed, self.fenced = min(next(failed, loss).time, loss.time), clean.time
         self.result.note(tr("the cluster has given up {nodes}", nodes=", ".join(sorted(self.lost))))
+        # The fenced node may be back so soon that it gets the service again.
+        self._wait_served(self.fenced, lambda _view: True)
+        self._require_one_owner()
 
     def expect_calm(self, for_s: float) -> None:
         """Nothing happens to the service for some time, or has happened since the fault."""
@@ -259,7 +264,7 @@ class Trial:
     def judge_time(self) -> None:
         """Compare the failover of a lost node with the limit of the manual."""
         assert self.served is not None
-        if self.served.node == self.active.name:
+        if self.active.name not in self.lost:
             return
         silence = self.record.longest_silence(self.began, time.monotonic())
         lost = min(silence[0], self.noticed) if silence else self.began

@@ -8,7 +8,8 @@ import json
 import threading
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
-from http.server import BaseHTTPRequestHandler, HTTPServer
+from http.server import BaseHTTPRequestHandler
+from socketserver import TCPServer
 from typing import Any
 
 import botocore.session
@@ -88,10 +89,8 @@ def serving(
 
         do_GET = do_POST = do_DELETE = _handle
 
-    class Server(HTTPServer):
-        def server_bind(self) -> None:
-            # HTTPServer would ask DNS for its own name.
-            self.socket.bind(self.server_address)
+    class Server(TCPServer):
+        allow_reuse_address = True
 
     namespace = str(netns.path(lab.files.netns("client")))
     with open_in_namespace(namespace, lambda: Server((address, PORT), Handler)) as server:

@@ -18,12 +18,26 @@ from acceptance.remote.status import Status
 
 # A stopped instance is started after this time even if the cluster has not fenced it.
 _FENCING_S = 60
-_LOCK = "/run/ocf-aws-acceptance.lock"
+_LOCK_FILE = "/run/ocf-aws-acceptance.lock"
 
+_lock: Optional[int] = None
 _undo: List[Callable[[], Any]] = []
 _plan: Dict[str, Any] = {}
 _stopped_since: Dict[str, float] = {}
 _one_at_a_time = threading.Lock()
+
+
+def lock() -> None:
+    """Keep other tests away from this node until the process ends."""
+    global _lock
+    if _lock is None:
+        descriptor = os.open(_LOCK_FILE, os.O_RDWR | os.O_CREAT, 0o600)
+        try:
+            fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        except BlockingIOError:
+            os.close(descriptor)
+            raise Failed("another acceptance test is running or restoring this node") from None
+        _lock = descriptor
 
 
 def arm(plan: Dict[str, Any]) -> None:
@@ -32,13 +46,7 @@ def arm(plan: Dict[str, Any]) -> None:
     `plan` has the "node" of this machine, "instances" as {node: [region, id]}, the operator's
     "rejoin" command or None, and "timeout_s".
     """
-    if not _plan:
-        lock = os.open(_LOCK, os.O_RDWR | os.O_CREAT, 0o600)  # open until this process ends
-        try:
-            fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
-        except BlockingIOError:
-            os.close(lock)
-            raise Failed("another acceptance test is running or restoring this node") from None
+    lock()
     _plan.update(plan)
 
 

@@ -123,8 +123,8 @@ class TestRefusals:
         assert "--resource db: the cluster has no such service; allowed: web" in run.output
 
     def test_beside_another_run(self, workstation):
-        first = workstation.start(*DISRUPT, "--case=api")
-        first.read_until("without a disturbance")
+        first = workstation.start("--disrupt")
+        first.read_until("Type yes")
         second = workstation.start(*DISRUPT, "--case=move")
         assert second.finish() == 1
         assert "another acceptance test is running" in second.output
