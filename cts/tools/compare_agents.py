@@ -5,14 +5,16 @@ Those of ClusterLabs are configured as their metadata and the guides of Red Hat 
 default parameters, and `aws configure` on each node.
 """
 
+import xml.etree.ElementTree as ET
 from collections.abc import Callable
 from collections.abc import Set as AbstractSet
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from harness import owners, services
 from harness.aws_daemon import allow
 from harness.ec2 import ROLE, Ec2
 from harness.service_watch import WatchedGroup
+from lab.cluster import first_cib
 from lab.handle import Lab
 from lab.topology import OWN_ADDRESSES, PUBLIC_IP, REGION, SECONDARY, ZONE
 
@@ -127,6 +129,14 @@ def configure_aws(lab: Lab) -> None:
     for node in lab.topology.nodes:
         for name, value in (("region", REGION), ("output", "text")):
             lab.exec(node, "aws", "configure", "set", f"default.{name}", value)
+
+
+def fence_by(lab: Lab, agent: str, home: str) -> None:
+    """Replace the fence devices by those that a new lab has for a fence agent."""
+    topology = replace(lab.topology, fence_agent=agent)
+    for device in ET.fromstring(first_cib(topology, topology.nodes)).iter("primitive"):
+        text = ET.tostring(device, encoding="unicode")
+        lab.exec(home, "cibadmin", "--replace", "--scope", "resources", "--xml-text", text)
 
 
 def create(lab: Lab, agents: list[tuple[Pair, Agent]], home: str) -> list[WatchedGroup]:

@@ -26,6 +26,7 @@ class Result:
     unanswered_s: float  # how long the client was without an answer
     stops: int  # how often the cluster stopped the service
     fenced: list[str]
+    calls: int  # of all nodes to the APIs of AWS, without IMDS
 
 
 # The agent of ClusterLabs and the one of this project.
@@ -62,14 +63,20 @@ def _reaction(outages: list[Result]) -> str:
 
 
 def table(pairs: list[Names], results: list[Result]) -> str:
-    """Format the values of all runs in Markdown, in seconds, one line for each agent."""
-    head = ["agent", *Event, "what the cluster does then"]
+    """Format the values of all runs in Markdown, in seconds, one line for each agent.
+
+    The calls are the fewest of all runs, because a recurring monitor may fall into a move.
+    """
+    head = ["agent", *Event, "what the cluster does then", "API calls of a move"]
     rows = []
     for agent in (name for pair in pairs for name in pair):
         found = [_of(results, agent, event) for event in Event]
         values = [sorted(result.unanswered_s for result in same) for same in found]
         cells = [", ".join(map(_shown, seconds)) for seconds in values]
-        rows.append([f"`{agent}`", *cells, _reaction(found[-1])])
+        moves, _kills, outages = found
+        reaction = _reaction(outages) if outages else ""
+        calls = str(min(move.calls for move in moves)) if moves else ""
+        rows.append([f"`{agent}`", *cells, reaction, calls])
     lines = [f"| {' | '.join(cells)} |" for cells in (head, *rows)]
     return "\n".join([lines[0], f"|{'---|' * len(head)}", *lines[1:]])
 

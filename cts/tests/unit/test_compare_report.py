@@ -12,8 +12,10 @@ def _results(agent: str, outage_s: float, **outage: object) -> list[Result]:
     """Three moves, three kills and one outage, the slowest first."""
     seen = {Event.MOVE: (8.26, 7, 0.5), Event.KILL: (17.2, 12, 9.96)}
     return [
-        Result(agent, event, seconds, 1, []) for event, times in seen.items() for seconds in times
-    ] + [Result(agent, Event.OUTAGE, outage_s, **{"stops": 0, "fenced": []} | outage)]
+        Result(agent, event, seconds, 1, [], calls)
+        for event, times in seen.items()
+        for seconds, calls in zip(times, (6, 4, 5), strict=True)
+    ] + [Result(agent, Event.OUTAGE, outage_s, **{"stops": 0, "fenced": [], "calls": 1} | outage)]
 
 
 RESULTS = [
@@ -32,11 +34,18 @@ def test_table_has_all_values_and_the_reaction_to_the_outage() -> None:
     assert rows[0][1:4] == list(Event)
     moved, killed = "0.5, 7.0, 8.3", "10.0, 12, 17"
     assert rows[2:] == [
-        ["`awseip`", moved, killed, "160", "stops the service"],
-        ["`elastic-ip`", moved, killed, "0", "nothing"],
-        ["`awsvip`", moved, killed, "170", "fences the node"],
-        ["`secondary-ip`", moved, killed, "20", "nothing"],
+        ["`awseip`", moved, killed, "160", "stops the service", "4"],
+        ["`elastic-ip`", moved, killed, "0", "nothing", "4"],
+        ["`awsvip`", moved, killed, "170", "fences the node", "4"],
+        ["`secondary-ip`", moved, killed, "20", "nothing", "4"],
     ]
+
+
+def test_fence_agents_have_no_values_for_other_events() -> None:
+    """An empty list of outages must not read as "the cluster does nothing"."""
+    names = ("fence_aws", "fence_ec2_instance")
+    results = [Result(name, Event.KILL, 12, 0, ["n2"], 9) for name in names]
+    assert table([names], results).splitlines()[2] == "| `fence_aws` |  | 12 |  |  |  |"
 
 
 def test_bars_are_as_long_as_the_medians() -> None:
