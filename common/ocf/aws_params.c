@@ -116,7 +116,8 @@ const struct param aws_params_rows[] = {
                   "省略時は AWS_CA_BUNDLE、それも無ければシステムの CA 証明書。"}},
     {.name = "record_dir",
      .type = PARAM_STRING,
-     .flags = PARAM_RELOADABLE,
+     .flags = PARAM_RELOADABLE | PARAM_TUNING,
+     .max = 1024,
      .offset = offsetof(struct aws_params, record_dir),
      .shortdesc = {"Directory for recordings of AWS requests", "AWS へのリクエストの記録先"},
      .longdesc = {"Directory to which each request to AWS and its answer are written, without "
