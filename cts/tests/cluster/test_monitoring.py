@@ -215,7 +215,8 @@ def test_mail_and_snmp_report_a_degraded_resource(lab: Lab, tool: str) -> None:
     finally:
         lab.exec("n1", "pcs", "alert", "delete", "mail", "snmp")
     assert "To: ops@corp.example" in sent("sendmail")
-    assert len(re.findall("for 'vip' on 'n1': (?:OCF_DEGRADED|.*might fail)", sent("sendmail"))) == 1
+    degraded = "for 'vip' on 'n1': (?:OCF_DEGRADED|.*might fail)"
+    assert len(re.findall(degraded, sent("sendmail"))) == 1
     assert "IAM denies" not in sent("sendmail")
     assert "-c public 10.0.2.100" in sent("snmptrap")
 
