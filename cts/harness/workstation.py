@@ -23,8 +23,6 @@ LOGIN_S, RESTORE_S = 120, 300
 _SERVER = """
 home=/run/admin
 if [ ! -d $home ]; then
-    # A real boot forgets the rules of nftables, but a node of the lab keeps its network namespace.
-    nft 'add table inet ocf_aws_acceptance; delete table inet ocf_aws_acceptance'
     install -d -o 1900 $home $home/.ssh
     echo "$1" >$home/.ssh/authorized_keys
     { cat /etc/passwd; echo "admin:*:1900:100::$home:/bin/bash"; } >/run/passwd

@@ -219,7 +219,7 @@ def create(topology: Topology) -> None:
 def configure_member(name: str, member: Member | Balancer) -> None:
     """Set the network of a node, client or balancer to that of a machine that has just booted.
 
-    Addresses and routes that software has added since are removed.
+    Addresses, routes and tables of nftables that software has added since are removed.
     """
     namespace = f"{name}-{member.name}"
     commands = ["link set lo up"]
@@ -242,6 +242,9 @@ def configure_member(name: str, member: Member | Balancer) -> None:
             if eni in _with_own_table(member):
                 commands.append(f"{route} table {_own_table(eni)}")
     ip_batch(namespace, commands)
+    for table in run(inside(namespace, ["nft", "list", "tables"])).splitlines():
+        if table != "table inet lab":
+            run(inside(namespace, ["nft", f"delete {table}"]))
 
 
 def unplug(name: str, member: Member) -> None:

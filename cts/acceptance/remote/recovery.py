@@ -122,7 +122,8 @@ def step() -> List[str]:
         return [f"no cluster runs on {_plan['node']}"]
     for name in sorted(_plan["instances"].keys() - seen.online):
         _start_instance(name, seen)
-    if seen.dc is None or "S_IDLE" not in attempt("crmadmin", "--status", seen.dc)[1]:
+    # crmadmin waits for ever if the DC has just lost its power.
+    if seen.dc is None or "S_IDLE" not in attempt("crmadmin", "-S", seen.dc, timeout_s=5)[1]:
         return seen.problems() or ["the cluster is in a transition"]
     _clean_up(seen)
     return seen.problems()

@@ -144,6 +144,13 @@ def test_killed_node_is_still_running_in_aws(machines: Lab) -> None:
         machines.exec("n2", "true")
 
 
+def test_boot_forgets_the_rules_of_the_firewall(machines: Lab) -> None:
+    machines.exec("n2", "nft", "add table inet own")
+    machines.kill("n2")
+    machines.repair()
+    assert machines.exec("n2", "nft", "list tables").stdout == "table inet lab\n"
+
+
 def test_frozen_node_continues_after_thaw(served: Lab) -> None:
     """All processes stop, the kernel still answers, and the processes continue after thaw."""
     own = served.topology.member("n1").enis[0].ip
