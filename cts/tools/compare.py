@@ -76,7 +76,8 @@ def _result(name: str, watch: Watch, event: Event) -> Result:
         fenced=watch.fenced,
         calls=sum(call["service"] != "imds" for call in watch.lab.requests()),
     )
-    say(f"{name}, {event}: {result.unanswered_s} s without an answer", sys.stderr)
+    seen = f"{result.unanswered_s} s without an answer, {result.calls} calls, {result.stops} stops"
+    say(f"{name}, {event}: {seen}", sys.stderr)
     return result
 
 

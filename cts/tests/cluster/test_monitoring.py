@@ -107,6 +107,11 @@ def check_alerts(lab: Lab, expected: set[str], node: str = "n1") -> None:
     (write,) = commands("docs/monitoring.md", "Prometheus")
     run(lab, node, in_lab(write))
     samples = exported(lab, node) + run(lab, node, f"cat /srv{TEXTFILES}/*.prom").splitlines()
+    check_rules(samples, expected, lab.files.node(node))
+
+
+def check_rules(samples: list[str], expected: set[str], directory: Path) -> None:
+    """Let promtool check that exactly the expected rules fire."""
     series = [sample.rpartition(" ") for sample in samples]
     firing = {
         "expr": 'group by (alertname) (ALERTS{alertstate="firing"})',
@@ -118,7 +123,7 @@ def check_alerts(lab: Lab, expected: set[str], node: str = "n1") -> None:
         "input_series": [{"series": name, "values": f"{value} " * 11} for name, _, value in series],
         "promql_expr_test": [firing],
     }
-    file = lab.files.node(node) / "rules-test.json"
+    file = directory / "rules-test.json"
     rules = str(FILES / "prometheus-rules.yml")
     file.write_text(json.dumps({"rule_files": [rules], "tests": [test]}))
     subprocess.run([PROGRAMS / "promtool", "test", "rules", file], check=True)
@@ -157,6 +162,13 @@ def test_only_the_script_sees_a_degraded_resource(lab: Lab) -> None:
     assert statsd(lab) == "cluster_problems:3|g\n"
     lab.clear_faults()
     wait_for_silence(lab)
+
+
+@pytest.mark.parametrize(("written_s", "expected"), [(540, set()), (0, {"ClusterCheckStale"})])
+def test_script_that_no_longer_runs(written_s: int, expected: set[str], tmp_path: Path) -> None:
+    """The rules are evaluated at second 600."""
+    sample = f'node_textfile_mtime_seconds{{file="{TEXTFILES}/cluster.prom"}} {written_s}'
+    check_rules([sample], expected, tmp_path)
 
 
 def test_silent_address(lab: Lab) -> None:
