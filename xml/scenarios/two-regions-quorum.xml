@@ -29,8 +29,10 @@
              フェンシングを成功するまで続ける。
              既定値では、10 回失敗すると 15 分間中断する。 -->
         <nvpair id="options-attempts" name="stonith-max-attempts" value="INFINITY"/>
-        <!-- Both nodes of a lost region are fenced at the same time.
-             失われたリージョンの 2 ノードを同時にフェンシングする。 -->
+        <!-- Both nodes of a lost region are fenced at the same time. Pacemaker 3 does so by
+             default.
+             失われたリージョンの 2 ノードを同時にフェンシングする。
+             Pacemaker 3 では既定の動作である。 -->
         <nvpair id="options-concurrent" name="concurrent-fencing" value="true"/>
       </cluster_property_set>
     </crm_config>

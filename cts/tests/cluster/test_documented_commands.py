@@ -173,7 +173,8 @@ def test_upgrade_without_moving_the_service(watch: Watch, tmp_path: Path) -> Non
 
 def alerts(lab: Lab, node: str) -> str:
     """Return the failed actions that a node shows."""
-    return lab.exec(node, "crm_mon", "-1", "--include=none,failures").stdout.strip()
+    shown = lab.exec(node, "crm_mon", "-1", "--include=none,failures").stdout
+    return shown.partition("Failed Resource Actions:")[2].strip()
 
 
 def wait_for_alert(lab: Lab, node: str, text: str) -> None:
