@@ -133,7 +133,7 @@ def _cannot_stop(cluster: Cluster) -> str:
 
 def _of_resources(service: Service) -> Iterator[Case]:
     repaired = tr(
-        "A monitor notices it within its interval and timeout. The service runs again, and no node is fenced."
+        "A monitor notices it within its interval and timeout, and the cluster reacts as on-fail says."
     )
     program = f"{service.program}, TCP {service.port}" if service.port else "?"
     unknown = tr("the program of the service is not known for certain; name its port with --port")

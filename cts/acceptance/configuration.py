@@ -36,6 +36,7 @@ class Resource:
     values: dict[str, list[str]]
     # The interval and timeout of its most frequent monitor, added; None without a monitor.
     notices_within_s: float | None
+    on_fail: str  # of its first monitor
     checks_volume: bool
 
     def parameter(self, name: str, default: str = "") -> str:
@@ -103,5 +104,6 @@ class Configuration:
             parents=[parent.attrib["id"] for parent in parents[:-1]],
             values=_pairs(element, "./instance_attributes"),
             notices_within_s=sum(min(recurring)) if recurring else None,
+            on_fail=monitors[0].get("on-fail", "restart") if monitors else "",
             checks_volume=element.get("type") == "Filesystem" and "20" in levels,
         )

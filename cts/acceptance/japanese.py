@@ -5,8 +5,8 @@ JAPANESE = {
     "Another node serves the clients. No action fails, and no node is fenced.": (
         "別のノードがクライアントに応答する。失敗する操作はなく、ノードはフェンシングされない。"
     ),
-    "A monitor notices it within its interval and timeout. The service runs again, and no node is fenced.": (
-        "監視操作が、監視間隔とタイムアウトの合計時間内に検知する。サービスは復旧し、ノードはフェンシングされない。"
+    "A monitor notices it within its interval and timeout, and the cluster reacts as on-fail says.": (
+        "監視操作が、監視間隔とタイムアウトの合計時間内に検知し、クラスターが on-fail の設定どおりに動作する。"
     ),
     "the program of the service is not known for certain; name its port with --port": (
         "サービスのプログラムを特定できません。--port でポートを指定してください"
@@ -189,6 +189,10 @@ JAPANESE = {
         "フェンシングが機能していないため、以降の試験項目は実施しません"
     ),
     "a node to be fenced": "フェンシングの完了",
+    "on-fail={value}: the service waits for the operator's cleanup": (
+        "on-fail={value} のため、運用者が cleanup を実行するまでサービスは復旧しません"
+    ),
+    "restored before the case: {problems}": "この項目の前に復旧しました: {problems}",
     "{node} was fenced": "{node} がフェンシングされました",
     "{resource} was stopped or started": "{resource} が停止または起動されました",
     "the client has missed answers": "クライアントへの応答が途切れました",

@@ -79,8 +79,8 @@ class Player:
             trial.wait(answered, tr("the service to answer again"))
         except Broken as error:
             trial.result.fail(str(error))
-        if trial.result.verdict == Verdict.FAILED:
-            # The outage may have ended only with the recovery.
+        if trial.result.verdict == Verdict.FAILED or (trial.noticed and not trial.served):
+            # The outage has ended only with the recovery.
             trial.time_outage()
         elif silence := trial.record.longest_silence(since, time.monotonic()):
             trial.result.note(
@@ -93,8 +93,14 @@ class Player:
 
     def play(self, case: Case, service: Service, result: Result) -> None:
         """Fill in the result of a case. Raises Failed if the test cannot go on."""
-        if problems := self.cluster.problems():
-            raise Failed(tr("the cluster is not healthy: {problems}", problems="; ".join(problems)))
+        if problems := "; ".join(self.cluster.problems()):
+            if result is self.run.cases[0]:
+                raise Failed(tr("the cluster is not healthy: {problems}", problems=problems))
+            # A monitor that began during the last case may fail after its end.
+            result.note(
+                tr("restored before the case: {problems}", problems=problems), Verdict.WARNING
+            )
+            self._restore()
         status, boots = self.cluster.status(), self._boots()
         active = self.cluster.nodes[str(service.active(status))]
         standbys = service.standbys(self.cluster, status, active)

@@ -13,8 +13,8 @@ from typing import TypeVar
 from acceptance.cluster import Cluster, Node
 from acceptance.configuration import Resource, is_true, seconds
 from acceptance.language import tr
-from acceptance.observer import Record, View
-from acceptance.remote.status import Action, Status
+from acceptance.observer import INTERVAL_S, Record, View
+from acceptance.remote.status import Action, Failure, Status
 from acceptance.results import Outage, Result, Verdict
 from acceptance.services import Service
 
@@ -33,10 +33,6 @@ class Broken(Exception):
 def monitor_time_s(resources: Iterable[Resource]) -> float:
     """Return the time within which a monitor of each resource has begun and ended."""
     return max((one.notices_within_s or 0 for one in resources), default=0) + MARGIN_S
-
-
-def _has_failed(view: View) -> bool:
-    return not all(failure.degraded for failure in view.status.failures)
 
 
 def split(silence: tuple[float, float], noticed: float, fenced: float, service_s: float) -> Outage:
@@ -87,6 +83,11 @@ class Trial:
     def _devices(self) -> set[str]:
         return {one.id for one in self.cluster.configuration.resources if one.is_fence_device}
 
+    def _failures(self, view: View) -> list[Failure]:
+        """The device of fence_aws fails without the API, which does not disturb the service."""
+        failures = view.status.failures
+        return [one for one in failures if not one.degraded and one.resource not in self._devices]
+
     def wait(
         self, condition: Callable[[], Found | None], what: str, within_s: float | None = None
     ) -> Found:
@@ -101,7 +102,7 @@ class Trial:
                 raise Broken(
                     tr("waited {seconds:.0f} s in vain for {what}", seconds=within_s, what=what)
                 )
-            time.sleep(0.25)
+            time.sleep(INTERVAL_S)
         return found
 
     def _require_one_owner(self) -> None:
@@ -149,11 +150,8 @@ class Trial:
             self.result.fail(tr("{node} was fenced", node=name))
 
     def _forbid_failures(self) -> None:
-        # The device of fence_aws fails without the API, which does not disturb the service.
-        failures = {failure for view in self._views() for failure in view.status.failures}
-        for failure in sorted(failures):
-            if not failure.degraded and failure.resource not in self._devices:
-                self.result.fail(str(failure))
+        for failure in sorted({one for view in self._views() for one in self._failures(view)}):
+            self.result.fail(str(failure))
 
     def expect_move(self) -> None:
         def has_moved(view: View) -> bool:
@@ -171,13 +169,25 @@ class Trial:
         """A monitor of one of the resources fails, and the cluster starts the service again."""
 
         def failed() -> View | None:
-            return next(filter(_has_failed, self._views()), None)
+            return next(filter(self._failures, self._views()), None)
 
         view = self.wait(failed, tr("a monitor to notice the fault"), monitor_time_s(resources))
         self.noticed = view.time
-        self.result.note(str(next(one for one in view.status.failures if not one.degraded)))
-        self._wait_served(self.noticed, lambda view: bool(self._new_actions(view.status)))
-        self._forbid_fencing()
+        failure = self._failures(view)[0]
+        self.result.note(str(failure))
+        on_fail = {one.id: one.on_fail for one in self.cluster.configuration.resources}
+        if on_fail[failure.resource] in ("stop", "block"):
+            self.result.note(
+                tr(
+                    "on-fail={value}: the service waits for the operator's cleanup",
+                    value=on_fail[failure.resource],
+                )
+            )
+        elif on_fail[failure.resource] == "fence":
+            self.expect_failover()
+        else:
+            self._wait_served(self.noticed, lambda view: bool(self._new_actions(view.status)))
+            self._forbid_fencing()
 
     def _fencing_seen_by(self, name: str) -> tuple[View, View] | None:
         """Return the views in which a node has first missed another one, and has counted it as fenced."""
@@ -198,7 +208,7 @@ class Trial:
         loss, clean = self.wait(fenced, tr("a node to be fenced"))
         self.lost = frozenset(self.cluster.nodes.keys() - loss.status.online)
         # A monitor with on-fail=fence fails before the node is lost.
-        failed = filter(_has_failed, self.record.views_of(loss.node, self.began))
+        failed = filter(self._failures, self.record.views_of(loss.node, self.began))
         self.noticed, self.fenced = min(next(failed, loss).time, loss.time), clean.time
         self.result.note(tr("the cluster has given up {nodes}", nodes=", ".join(sorted(self.lost))))
         # The fenced node may be back so soon that it gets the service again.
@@ -210,12 +220,14 @@ class Trial:
         end = time.monotonic() + for_s
 
         def ended() -> bool:
-            return time.monotonic() >= end or bool(self.record.longest_silence(self.began, end))
+            # After a disturbance, the cluster needs a moment to show the cause.
+            silence = self.record.longest_silence(self.began, end)
+            return time.monotonic() >= min(end, silence[0] + MARGIN_S if silence else end)
 
         while not ended():
             self.progress(tr("{seconds:.0f} s without a disturbance", seconds=for_s))
             self._require_one_owner()
-            time.sleep(0.25)
+            time.sleep(INTERVAL_S)
         self._forbid_fencing()
         self._forbid_failures()
         here = self.record.views_of(self.active.name, self.began)

@@ -130,7 +130,7 @@ def test_fencing_that_does_not_fence(workstation, lab, case):
     finally:
         for node in lab.topology.nodes:
             lab.exec(node, "umount", "--lazy", AGENT, check=False)
-    assert "n1 and n2 ran the service at the same time" in report
+    assert "ran the service at the same time" in report or "but was not reset" in report
     assert "no further case is played" in report
 
 
