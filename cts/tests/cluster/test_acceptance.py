@@ -28,7 +28,9 @@ def workstation(agents, tmp_path_factory):
 
 
 def configuration(lab):
-    return lab.exec("n1", "cibadmin", "--query", "--scope", "configuration").stdout
+    """Return the configuration without the time that Pacemaker writes there after a cleanup."""
+    text = lab.exec("n1", "cibadmin", "--query", "--scope", "configuration").stdout
+    return [line for line in text.splitlines() if "last-lrm-refresh" not in line]
 
 
 def writes(lab):
