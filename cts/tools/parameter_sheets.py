@@ -200,13 +200,14 @@ def commented_cib(name: str) -> str:
     return f"{declaration}\n{_xml_header(name)}{rest}"
 
 
-def commented_file(name: str, file: str) -> str:
+def commented_file(file: str) -> str:
     """Return another file of a configuration, with a new comment above each setting with a reason."""
     given: list[Reason] = []
 
     def replace(found: re.Match[str]) -> str:
         line, indent, item, _value = found.groups()
-        reason = _find_reason(name, f"{file}:{item}")
+        # Several configurations may share the file.
+        reason = next((one for one in REASONS if _matches(f"{file}:{item}", one.at)), None)
         if reason is None:
             return found[0]
         lines = [] if reason in given[-1:] else _comment(reason, len(indent) + 2)
@@ -254,7 +255,7 @@ def outputs() -> dict[Path, str]:
     for name in names():
         found[SCENARIOS / f"{name}.xml"] = commented_cib(name)
         for file in _about(name).get("files", []):
-            found[SCENARIOS / file] = commented_file(name, file)
+            found[SCENARIOS / file] = commented_file(file)
         for language, place in PLACES.items():
             found[place / "sheets" / f"{name}.md"] = sheet(name, language)
     return found

@@ -40,7 +40,7 @@ nodes="n1=10.0.2.10 n2=10.0.4.10 n3=10.0.6.10"
 # ノードとクライアントのネットワーク。
 network=10.0.0.0/16
 # The address that follows the active database.
-# 稼働系のデータベースに付いて移る仮想 IP アドレス。
+# 稼働系のデータベースに追従する仮想 IP アドレス。
 active=10.1.0.10
 # The password of the database role that replicates.
 # レプリケーション用ロールのパスワード。
@@ -129,16 +129,13 @@ write_own_settings() {
         # the kernel of a frozen node has accepted, once that node is off.
         tcp="tcp_user_timeout=2000 keepalives_idle=1 keepalives_interval=1"
         cat >>"$own/node.conf" <<E
-# Only with three nodes: standbys replicate through the virtual IP address. Commits wait for them
-# after a failover, so the settings of TCP end an attempt to connect to a node that is off or was
-# frozen.
-# 3 ノード構成だけの設定。
+# Standbys replicate through the virtual IP address. Commits wait for them after a failover, so the
+# settings of TCP end an attempt to connect to a node that is off or was frozen.
 # 待機系は仮想 IP アドレス経由でレプリケーションする。
 # フェイルオーバー後のコミットは待機系の再接続を待つため、停止またはフリーズしたノードへの接続は TCP の設定で打ち切る。
 primary_conninfo = 'host=$active user=replicator application_name=$name passfile=$own/pgpass $tcp'
-# Only with three nodes: a commit waits for one standby. All nodes have the same list, because the
-# active one is never its own standby.
-# 3 ノード構成だけの設定。
+# A commit waits for one standby. All nodes have the same list, because the active one is never its
+# own standby.
 # コミットは、いずれか 1 台の待機系を待つ。
 # 稼働系が自分の待機系になることはないため、全ノードで同じ一覧を使う。
 synchronous_standby_names = 'ANY 1 ($names)'

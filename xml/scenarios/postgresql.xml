@@ -2,7 +2,7 @@
 <!-- SPDX-License-Identifier: GPL-2.0-or-later
 
      PostgreSQL on three nodes, with an address that follows the active one.
-     3 ノードの PostgreSQL と、稼働系に付いて移るアドレス。
+     3 ノードの PostgreSQL と、稼働系に追従する仮想 IP アドレス。
 
      docs/postgresql.md has the steps before and after, and docs/sheets/postgresql.md all settings
      as a table. Change what is marked "own", and load this file into a new cluster:

@@ -25,9 +25,11 @@
         <nvpair id="cib-bootstrap-options-stonith-max-attempts" name="stonith-max-attempts"
                 value="INFINITY"/>
         <!-- When the nodes lose each other, the node with the lower priority is fenced first. A
-             takeover from the active node is delayed by as much.
+             takeover from the active node is delayed by as much, so 5 s is only a little more than
+             the other node needs to request the stop from EC2.
              ノード間の通信断では、優先度の低いノードを先にフェンシングする。
-             稼働系ノードの故障時は、引き継ぎがこの時間だけ遅れる。 -->
+             稼働系ノードの故障時は、引き継ぎがこの時間だけ遅れる。
+             そのため、残る側が EC2 に停止を要求するまでの時間より少し長い 5 秒とする。 -->
         <nvpair id="cib-bootstrap-options-priority-fencing-delay" name="priority-fencing-delay"
                 value="5s"/>
       </cluster_property_set>

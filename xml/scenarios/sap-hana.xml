@@ -270,7 +270,7 @@
                  then="hana-clone" then-action="start" symmetrical="false"/>
       <!-- The address follows the primary. Without a primary it stays on a node, where SAP's tools
            can reach it. There is no order: clients reconnect until the new primary answers.
-           アドレスはプライマリーに付いて移る。
+           アドレスはプライマリーに追従する。
            プライマリーがない間もどちらかのノードに残り、SAP のツールから接続できる。
            順序の制約はなく、クライアントは新しいプライマリーが応答するまで再接続を繰り返す。 -->
       <rsc_colocation id="vip-with-primary" rsc="vip" rsc-role="Started"

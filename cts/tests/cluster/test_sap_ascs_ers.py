@@ -24,9 +24,7 @@ from lab.state import until
 SCENARIO = "sap-ascs-ers"
 NODES = ("n1", "n2")
 # The blocks of the section. The lab's nodes have neither NFS nor SAP's systemd units.
-ROUTES, HOSTS, _FSTAB, ADDRESSES, _UNITS, LOAD, VALIDATE = commands(
-    "docs/sap-ascs-ers.md", "Set-up"
-)
+HOSTS, _FSTAB, ADDRESSES, _UNITS, LOAD, VALIDATE = commands("docs/sap-ascs-ers.md", "Set-up")
 
 
 @contextmanager
@@ -105,9 +103,10 @@ def by_the_page(agents: Path) -> Iterator[CentralServices]:
         stand_ins.remove_configuration(lab)
         cloud = Ec2(lab)
         n1, n2 = map(cloud.eni, NODES)
+        # test_postgresql_pages.py runs the commands of docs/aws-setup.md.
         for table in cloud.targets():
-            run(lab, "n1", ROUTES, cloud.table(table), n2)
-        for eni in (n1, n2):  # as docs/aws-setup.md does
+            cloud.set_route(table, n2, f"{ERS.address}/32")
+        for eni in (n1, n2):
             cloud.set_check(eni, on=False)
         on_n1, on_n2 = ADDRESSES.splitlines()
         run(lab, "n1", on_n1.removeprefix("n1# "))

@@ -138,6 +138,9 @@ def followed(choice: Choice, agents: Path, directory: Path) -> Iterator[Watch]:
             for node in choice.members:
                 lab.cut(node, "aws")
         services.nginx(lab)
+        destroy, _usual, _fence = commands("docs/cluster.md", "A first cluster on EC2")
+        for node in choice.members:
+            run(lab, node, destroy)
         pcsd.start(lab, *lab.topology.nodes)
         operator = Operator(lab, choice)
         operator.set_up_corosync()
