@@ -10,6 +10,7 @@ import shlex
 import shutil
 import signal
 import sys
+from dataclasses import replace
 from pathlib import Path
 
 from acceptance import cases, checks, language, measurements, report, services
@@ -128,15 +129,21 @@ def _plan(
 ) -> list[tuple[Service, Case]]:
     if len(cluster.nodes) < 2:
         raise Failed(tr("a failover needs two nodes"))
-    for service in found:
-        if service.target is None:
-            raise Failed(f"{service.name}: {service.silence}")
     plan = [
         (service, case)
         for service in found
         for case in cases.plan(cluster, service, options.fis_role)
         if case.name in (options.case or cases.NAMES)
-        if case.name != "stop-times" or service is found[0]
+    ]
+    # The times of EC2 are the same for all services.
+    first = next((service for service in found if service.target), None)
+    plan = [
+        (service, case) for service, case in plan if case.name != "stop-times" or service is first
+    ]
+    # Without a client's answers, no case can be judged.
+    plan = [
+        (service, case if service.target else replace(case, obstacle=service.silence))
+        for service, case in plan
     ]
     if all(case.obstacle for _service, case in plan):
         reasons = [case.obstacle for _service, case in plan]

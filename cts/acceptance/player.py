@@ -131,7 +131,7 @@ class Player:
         for number, (service, case) in enumerate(plan, 1):
             self._report(case, service, f"[{number}/{len(plan)}]")
         # With more than two nodes, the test cannot choose where a service goes.
-        service = plan[0][0]
+        service = next(service for service, case in plan if not case.obstacle)
         has_moved = service.active(self.cluster.status()) != service.active(self.cluster.first)
         if has_moved and len(self.cluster.nodes) == 2:
             title = tr("Planned move to the first node")

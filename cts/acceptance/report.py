@@ -17,7 +17,7 @@ body { font: 14px/1.45 system-ui, sans-serif; color: #1a1a1a; max-width: 1080px;
        padding: 0 1em; print-color-adjust: exact; -webkit-print-color-adjust: exact }
 h1 { font-size: 1.6em; margin-bottom: .2em } h2 { font-size: 1.15em; margin-top: 1.6em }
 table { border-collapse: collapse; width: 100% }
-tbody { break-inside: avoid; border-bottom: 1px solid #ccc } th { background: #f1f1f1 }
+tbody { break-inside: avoid; border-bottom: 1px solid #ccc } th { background: #f1f1f1; white-space: nowrap }
 th, td { padding: .3em .5em; text-align: left; vertical-align: top } td:has(.verdict) { width: 5em }
 .notes { color: #555; font-size: .88em; padding-top: 0; overflow-wrap: anywhere }
 code { overflow-wrap: anywhere } .number { text-align: right; white-space: nowrap }

@@ -16,14 +16,14 @@ from harness import (
     stand_ins,
     vpn,
 )
-from harness.all_agents_cluster import bring_up
-from harness.clusters import logged_lab
+from harness.clusters import BY_ELASTIC_IP, BY_SECONDARY_IP, logged_lab
 from harness.ec2 import Ec2
 from harness.lab_names import lab_name
 from harness.multi_region import SCENARIOS
 from harness.stand_ins import ANY_CLONE, PROMOTABLE, Agent
 from harness.workstation import connected, wait_restored
 from lab.handle import SERVICE, Lab
+from lab.topology import PUBLIC_IP, SECONDARY, SECONDARY6
 from tools.watchdog.cluster import Cluster as WatchdogCluster
 from tools.watchdog.setups import SETUPS
 
@@ -122,7 +122,8 @@ def sap_ascs_ers(name, agents):
         for node in lab.topology.nodes:
             lab.exec(node, "sh", "-c", 'printf %s "$1" >>/etc/hosts', "sh", hosts)
         multi_region.load(lab, "sap-ascs-ers")
-        yield Prepared(lab, 20)
+        # Each instance has several programs, so none is killed.
+        yield Prepared(lab, 18)
 
 
 def web_server(configuration, played, client, **options):
@@ -174,14 +175,18 @@ def vpn_gateways(name, agents):
         yield Prepared(lab, 11, "tokyo-client", "tokyo")
 
 
-def agent_of_group(group, client, played):
+def by_agent(access, played, *parameters):
     """No ready configuration has these agents."""
 
     @contextlib.contextmanager
     def prepare(name, agents):
-        with bring_up(name, 2, agents) as cluster:
-            cases = ("move", "move-back", "address", "redirect", "metadata")
-            yield Prepared(cluster.lab, played, client, None, (f"--resource={group}",), cases)
+        with logged_lab(name, agents=agents, scenario=access.scenario) as lab:
+            group = ["op", "monitor", "interval=10s", "timeout=30s", "--group", "web"]
+            create = ["pcs", "resource", "create"]
+            lab.exec("n1", "pcs", "resource", "defaults", "update", "failure-timeout=60s")
+            lab.exec("n1", *create, "address", f"ocf:aws:{access.agent}", *parameters, *group)
+            lab.exec("n1", *create, "server", *services.nginx(lab).pcs, *group)
+            yield Prepared(lab, played)
 
     return prepare
 
@@ -208,8 +213,8 @@ CONFIGURATIONS = {
     "watchdog-ec2": watchdog("ec2-quick", 8),
     "confirm-failover": confirm_failover,
     "vpn": vpn_gateways,
-    "elastic-ip": agent_of_group("elastic", "tokyo", 4),
-    "secondary-ip": agent_of_group("secondary", "tokyo", 5),
+    "elastic-ip": by_agent(BY_ELASTIC_IP, 9, f"public_ip={PUBLIC_IP}"),
+    "secondary-ip": by_agent(BY_SECONDARY_IP, 10, f"ip={SECONDARY} {SECONDARY6}"),
 }
 
 
