@@ -23,7 +23,7 @@ from harness.multi_region import SCENARIOS
 from harness.stand_ins import ANY_CLONE, PROMOTABLE, Agent
 from harness.workstation import connected, wait_restored
 from lab.handle import SERVICE, Lab
-from lab.topology import PUBLIC_IP, SECONDARY, SECONDARY6
+from lab.topology import PUBLIC_IP, SECONDARY
 from tools.watchdog.cluster import Cluster as WatchdogCluster
 from tools.watchdog.setups import SETUPS
 
@@ -214,7 +214,7 @@ CONFIGURATIONS = {
     "confirm-failover": confirm_failover,
     "vpn": vpn_gateways,
     "elastic-ip": by_agent(BY_ELASTIC_IP, 9, f"public_ip={PUBLIC_IP}"),
-    "secondary-ip": by_agent(BY_SECONDARY_IP, 10, f"ip={SECONDARY} {SECONDARY6}"),
+    "secondary-ip": by_agent(BY_SECONDARY_IP, 10, f"ip={SECONDARY} 2001:db8:100:2::6"),
 }
 
 
