@@ -17,8 +17,8 @@ AGENT = "/usr/sbin/fence_ec2_instance"
 # It answers everything like the real agent, but only claims to have fenced.
 PRETENDING_AGENT = f"""
 cp {AGENT} /run/fence_ec2_instance
-cat >/run/pretender <<'E'
-#!/bin/sh
+echo '#!/bin/sh' >/run/pretender
+cat >>/run/pretender <<'E'
 options=$(cat)
 case $options in *action=reboot* | *action=off*) exit 0 ;; esac
 echo "$options" | /run/fence_ec2_instance "$@"
