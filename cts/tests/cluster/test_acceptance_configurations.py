@@ -122,8 +122,8 @@ def sap_ascs_ers(name, agents):
         for node in lab.topology.nodes:
             lab.exec(node, "sh", "-c", 'printf %s "$1" >>/etc/hosts', "sh", hosts)
         multi_region.load(lab, "sap-ascs-ers")
-        # Each instance has several programs, so none is killed.
-        yield Prepared(lab, 18)
+        # ASCS has several programs, so none of them is killed.
+        yield Prepared(lab, 19)
 
 
 def web_server(configuration, played, client, **options):
