@@ -99,12 +99,11 @@ def test_first_cluster_on_ec2(cluster: Lab) -> None:
 @pytest.fixture(scope="module")
 def service(cluster: Lab) -> Lab:
     """The virtual IP address of README.md, with PostgreSQL."""
-    create_route, create, _validate = commands("README.md", "Set up a virtual IP address")
+    create, _validate = commands("README.md", "Set up a virtual IP address")
     prepare_services(cluster)
     cloud = Ec2(cluster)
     for table in cloud.targets():
-        cloud.change_route("Delete", table)
-        run(cluster, "n1", create_route, cloud.table(table), cloud.eni("n2"))
+        cloud.set_route(table, cloud.eni("n2"))
     run(cluster, "n1", create)
     return cluster
 
@@ -127,7 +126,7 @@ def watch(service: Lab, tmp_path: Path) -> Iterator[Watch]:
 
 def test_virtual_ip_address(watch: Watch) -> None:
     """The client is served, and the check finds nothing to mend on either node."""
-    _create_route, _create, validate = commands("README.md", "Set up a virtual IP address")
+    _create, validate = commands("README.md", "Set up a virtual IP address")
     for node in ("n1", "n2"):
         found = run(watch.lab, node, validate)
         assert "ok: settings of the cluster" in found
@@ -205,9 +204,8 @@ def test_watch_from_a_client(watch: Watch) -> None:
 def test_route_table_is_added_and_removed(watch: Watch) -> None:
     """The monitor checks the new table, and reports its loss until the operator accepts that."""
     lab, cloud = watch.lab, Ec2(watch.lab)
-    create_route, *_others = commands("README.md", "Set up a virtual IP address")
     (accept,) = commands("docs/agents/route-table-vip.md", "Removing a route table")
-    run(lab, "n1", create_route, cloud.table("public"), cloud.eni("n1"))
+    cloud.set_route("public", cloud.eni("n1"))
     cloud.set_route("public", cloud.eni("n2"))
     wait_for_alert(lab, "n1", "some clients not served")
     cloud.set_route("public", cloud.eni("n1"))

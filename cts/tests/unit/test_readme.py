@@ -160,6 +160,19 @@ def test_policy_is_linked_with_all_its_actions(agent: str, language: str) -> Non
     assert set(re.findall(r"`([a-z0-9]+:[A-Za-z0-9]+)`", row)) == allowed
 
 
+@in_each_language
+@of_each_agent
+def test_recommended_timeouts_are_those_of_the_metadata(agent: str, language: str) -> None:
+    title = {"en": "Recommended timeouts", "ja": "推奨タイムアウト"}[language]
+    lines = section(pages(language)["parameters.md"], title).splitlines()
+    (row,) = [line for line in lines if f"`{agent}`" in line]
+    start, stop, monitor = (
+        metadata(agent).find(f".//action[@name='{name}']") for name in ("start", "stop", "monitor")
+    )
+    times = [start.get("timeout"), stop.get("timeout"), *map(monitor.get, ("interval", "timeout"))]
+    assert re.findall(r"`(\d+s)`", row) == times
+
+
 def test_each_page_is_there_in_both_languages() -> None:
     english, japanese = map(pages, LANGUAGES)
     assert english.keys() == japanese.keys()
