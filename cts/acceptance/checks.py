@@ -85,11 +85,9 @@ def _role(cluster: Cluster) -> Result:
         if caller is not target
     ]
 
-    def answer(call: tuple[Node, Node, str]) -> str:
-        caller, target, action = call
-        return dry_run(caller, target.region, action, {"InstanceId.1": target.instance})
-
-    for (caller, target, action), code in zip(calls, at_once(answer, calls)):
+    # One after the other, because EC2 allows only five starts at once.
+    for caller, target, action in calls:
+        code = dry_run(caller, target.region, action, {"InstanceId.1": target.instance})
         if code != ALLOWED:
             result.fail(
                 tr(

@@ -18,6 +18,7 @@ from typing import Any, Dict, Optional, Tuple
 from acceptance.remote.commands import Failed, read
 
 TIMEOUT_S = 5
+_PAUSES_S = (0.5, 1, 2, 4)
 _METADATA_URL = "http://169.254.169.254"
 # Pacemaker passes the variables of these files to the agents.
 _ENVIRONMENT_FILES = ("/etc/default/pacemaker", "/etc/sysconfig/pacemaker")
@@ -134,7 +135,12 @@ def _call(service: str, region: str, action: str, kind: str, text: str) -> Tuple
 def ec2(region: str, action: str, parameters: Dict[str, str]) -> Tuple[str, str]:
     """Return EC2's error code, which is empty after a success, and its XML without namespaces."""
     form = urllib.parse.urlencode(dict(parameters, Action=action, Version="2016-11-15"))
-    code, text = _call("ec2", region, "POST /", "application/x-www-form-urlencoded", form)
+    # EC2 reports throttling with status 503. All calls of the test may be repeated.
+    for pause_s in (*_PAUSES_S, 0):
+        code, text = _call("ec2", region, "POST /", "application/x-www-form-urlencoded", form)
+        if code < 500:
+            break
+        time.sleep(pause_s)
     error = re.search("<Code>(.*?)</Code>", text)
     if code == 200:
         return "", re.sub(r' xmlns="[^"]*"', "", text)

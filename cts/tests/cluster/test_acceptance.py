@@ -40,7 +40,7 @@ def writes(lab):
         for request in lab.requests()
         if request["service"] == "ec2"
         and not request["action"].startswith("Describe")
-        and request["code"] != "DryRunOperation"
+        and request["code"] not in ("DryRunOperation", "RequestLimitExceeded")
     ]
 
 
@@ -51,9 +51,11 @@ def run_from_page(workstation, block):
 
 
 def test_by_default_it_only_reads(workstation):
+    """Throttling is no finding."""
     lab = workstation.lab
     before = configuration(lab)
     lab.clear_requests()
+    lab.fault("ec2", "throttle", action="StartInstances", count=2)
     (block,) = commands("docs/acceptance-test.md", "Check without a disturbance")
     run = run_from_page(workstation, block)
     assert run.finish() == 0
