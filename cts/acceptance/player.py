@@ -27,6 +27,8 @@ class Player:
     asker: Machine
     run: Run
     screen: Screen
+    # The test repairs a cluster only after it has begun to break it.
+    has_begun: bool = False
 
     def _boots(self) -> dict[str, str]:
         nodes = self.cluster.nodes
@@ -54,13 +56,6 @@ class Player:
             for view in trial.record.views_of(trial.standby.name)[-1:]:
                 problems = view.status.problems() if view.status.nodes else []
                 trial.result.notes += [one for one in problems if one not in trial.result.notes]
-        except KeyboardInterrupt:
-            trial.result.skip(tr("interrupted"))
-            self.screen.say(
-                tr("Restoring the cluster. After another Ctrl-C the nodes do it alone.")
-            )
-            self._restore()
-            raise
         trial.time_outage()
 
     def _check_fencing(self, trial: Trial, boots: dict[str, str]) -> None:
@@ -94,7 +89,7 @@ class Player:
     def play(self, case: Case, service: Service, result: Result) -> None:
         """Fill in the result of a case. Raises Failed if the test cannot go on."""
         if problems := "; ".join(self.cluster.problems()):
-            if result is self.run.cases[0]:
+            if not self.has_begun:
                 raise Failed(tr("the cluster is not healthy: {problems}", problems=problems))
             # A monitor that began during the last case may fail after its end.
             result.note(
@@ -107,6 +102,7 @@ class Player:
         if not standbys:
             result.fail(tr("no other node may run {name}", name=service.name))
             return
+        self.has_begun = True
         self.cluster.arm()
         with observing(self.cluster, self.asker, service) as record:
             trial = Trial(
@@ -148,6 +144,15 @@ class Player:
                 self.play(case, service, result)
         except Failed as error:
             result.fail(str(error))
+            raise
+        except KeyboardInterrupt:
+            if result.verdict != Verdict.FAILED:
+                result.skip(tr("interrupted"))
+            if self.has_begun:
+                self.screen.say(
+                    tr("Restoring the cluster. After another Ctrl-C the nodes do it alone.")
+                )
+                self._restore()
             raise
         finally:
             self.screen.result(result)

@@ -165,7 +165,7 @@ log_directory = '/var/log/postgresql'
 # 再起動はクラスターが行う。
 restart_after_crash = off
 # A standby may miss this much and still catch up.
-# 待機系の遅れがこの量までなら、複製し直さずに追い付ける。
+# 待機系の遅れがこの量までなら、再同期せずに追い付ける。
 wal_keep_size = 1GB
 # The active database ends the connection of a silent standby after this time.
 # 稼働系は、応答しない待機系との接続をこの時間で切る。

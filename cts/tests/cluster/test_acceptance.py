@@ -161,6 +161,13 @@ class TestInterruptions:
         assert workstation.lab.online() == {"n1", "n2"}
         assert "The test has ended early: interrupted" in run.report()
 
+    def test_case_that_is_interrupted_in_its_recovery_has_not_passed(self, workstation):
+        run = workstation.start(*DISRUPT, "--case=move")
+        run.read_until("restoring:")
+        run.process.send_signal(signal.SIGINT)
+        assert run.finish() == 130
+        assert run.verdicts() == {"web: Planned move": "skipped"}
+
     def test_connection_that_falls_silent(self, workstation):
         lab = workstation.lab
         run = workstation.start(*DISRUPT, "--case=move")
