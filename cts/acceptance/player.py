@@ -38,6 +38,7 @@ class Player:
         def progress(problem: str) -> None:
             self.screen.progress(tr("restoring: {problem}", problem=problem))
 
+        self.screen.next_phase()
         if problems := self.cluster.restore(progress):
             raise Failed(
                 tr(

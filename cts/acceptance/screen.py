@@ -28,6 +28,10 @@ class Screen:
             self.say(f"    {time.strftime('%H:%M:%S')} {text}")
             self._shown, self._shown_at = text, time.monotonic()
 
+    def next_phase(self) -> None:
+        """Show the next progress at once."""
+        self._shown, self._shown_at = "", 0
+
     def result(self, result: Result) -> None:
         self.say("\n".join(report.lines(result)))
-        self._shown, self._shown_at = "", 0
+        self.next_phase()
