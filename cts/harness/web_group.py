@@ -4,11 +4,13 @@
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
+from typing import Any
 
 from lab.handle import SERVICE_PORT, Lab
 from lab.topology import VIP
 
 from harness import owners, services
+from harness.clusters import logged_lab
 from harness.service_watch import Watch, WatchedGroup
 
 GROUP, ADDRESS, PROGRAM = "web", "vip", "service"
@@ -25,6 +27,15 @@ def create(lab: Lab) -> None:
     lab.exec("n1", "pcs", "resource", "create", ADDRESS, *address, *monitor)
     program = services.node_name(PROGRAM, SERVICE_PORT).pcs
     lab.exec("n1", "pcs", "resource", "create", PROGRAM, *program, *monitor, "--wait=60")
+
+
+@contextmanager
+def in_new_lab(name: str, **options: Any) -> Iterator[Lab]:
+    """Run a lab with the group. Its cluster uses a node again after a failed start."""
+    with logged_lab(name, **options) as lab:
+        lab.exec("n1", "pcs", "resource", "defaults", "update", "failure-timeout=60s")
+        create(lab)
+        yield lab
 
 
 @contextmanager

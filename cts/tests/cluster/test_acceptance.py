@@ -8,7 +8,7 @@ import time
 
 import pytest
 from harness import web_group
-from harness.clusters import logged_lab, on_standby, started_on
+from harness.clusters import on_standby, started_on
 from harness.lab_names import lab_name
 from harness.manual import commands
 from harness.workstation import PROGRAM, connected, wait_restored
@@ -20,11 +20,11 @@ SEED = int(os.environ.get("SEED") or random.randrange(10**6))
 
 @pytest.fixture(scope="module")
 def workstation(agents, tmp_path_factory):
-    with logged_lab(lab_name("acceptance"), agents=agents) as lab:
-        lab.exec("n1", "pcs", "resource", "defaults", "update", "failure-timeout=60s")
-        web_group.create(lab)
-        with connected(lab, tmp_path_factory.mktemp("workstation")) as found:
-            yield found
+    with (
+        web_group.in_new_lab(lab_name("acceptance"), agents=agents) as lab,
+        connected(lab, tmp_path_factory.mktemp("workstation")) as found,
+    ):
+        yield found
 
 
 def configuration(lab):

@@ -6,7 +6,7 @@ from functools import partial
 
 import pytest
 from harness import web_group
-from harness.clusters import logged_lab, started_on
+from harness.clusters import started_on
 from harness.ec2 import Ec2
 from harness.lab_names import lab_name
 from harness.workstation import connected, wait_restored
@@ -30,11 +30,11 @@ mount --bind /run/pretender {AGENT}
 
 @pytest.fixture(scope="module")
 def workstation(agents, tmp_path_factory):
-    with logged_lab(lab_name("acceptance_faults"), agents=agents) as lab:
-        lab.exec("n1", "pcs", "resource", "defaults", "update", "failure-timeout=60s")
-        web_group.create(lab)
-        with connected(lab, tmp_path_factory.mktemp("workstation")) as found:
-            yield found
+    with (
+        web_group.in_new_lab(lab_name("acceptance_faults"), agents=agents) as lab,
+        connected(lab, tmp_path_factory.mktemp("workstation")) as found,
+    ):
+        yield found
 
 
 @pytest.fixture(scope="module")

@@ -3,7 +3,7 @@
 
 import pytest
 from harness import fault_injection, web_group
-from harness.clusters import logged_lab, started_on
+from harness.clusters import started_on
 from harness.ec2 import Ec2
 from harness.lab_names import lab_name
 from harness.manual import commands, instance, run
@@ -16,9 +16,7 @@ ROLE = "arn:aws:iam::123456789012:role/fis"
 
 @pytest.fixture(scope="module")
 def workstation(agents, tmp_path_factory):
-    with logged_lab(lab_name("acceptance_fis"), agents=agents, volumes=["data"]) as lab:
-        lab.exec("n1", "pcs", "resource", "defaults", "update", "failure-timeout=60s")
-        web_group.create(lab)
+    with web_group.in_new_lab(lab_name("acceptance_fis"), agents=agents, volumes=["data"]) as lab:
         run(lab, "n1", *commands("docs/volumes.md", "A volume on each node"))
         # sudo removes the environment, so the variable is where Pacemaker's agents have theirs.
         address = lab.topology.member("client").enis[0].ip
