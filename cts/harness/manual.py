@@ -52,6 +52,13 @@ def run(lab: Lab, where: str, block: str, *ids: str, answers: str = "") -> str:
     return done.stdout
 
 
+def run_by_prompt(lab: Lab, block: str, answers: str = "") -> None:
+    """Run a block in which each line begins with the prompt of its machine, such as "n1# "."""
+    for line in block.splitlines():
+        where, _, command = line.partition("# ")
+        run(lab, where, command, answers=answers)
+
+
 def instance(lab: Lab, name: str) -> str:
     """Return the id of a node's instance."""
     found = lab.topology.member(name).instance

@@ -38,6 +38,11 @@ def start(lab: Lab, *names: str) -> None:
         until(partial(_answers, lab, name), START_TIMEOUT_S, f"pcsd on {name} to answer", 0.2)
 
 
+def authenticate(lab: Lab, where: str, *names: str) -> None:
+    """Let pcs on one machine reach others."""
+    lab.exec(where, "pcs", "host", "auth", "-u", "hacluster", "-p", PASSWORD, *names)
+
+
 def _answers(lab: Lab, name: str) -> bool:
     asked = ["curl", "-sk", "-o", "/dev/null", "https://localhost:2224/"]
     return lab.exec(name, *asked, check=False).returncode == 0

@@ -7,21 +7,20 @@ booth. Clients in all three regions send requests during the tests.
 
 import datetime
 import re
-import shutil
 import time
 from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
 import pytest
-from harness import multi_region, ready_configurations
+from harness import multi_region, pcsd, ready_configurations
 from harness.clusters import started_on
 from harness.lab_names import lab_name
-from harness.manual import commands, run
+from harness.manual import commands, run, run_by_prompt
 from harness.multi_region import ADDRESS, SCENARIOS, STALE_S, URL, AllClientsWatch
 from harness.service_watch import SETTLE_S
 from lab.cluster import wait_formed
-from lab.handle import SYSTEMCTL, Lab
+from lab.handle import Lab
 from lab.state import until
 from lab.topology import OSAKA, OWN_ADDRESSES, REGION
 
@@ -37,7 +36,7 @@ CLUSTERS = {"tokyo": "n1", "osaka": "n2"}  # a node of each cluster
 SITES = {"tokyo": OWN_ADDRESSES[REGION], "osaka": OWN_ADDRESSES[OSAKA]}
 # After this many lost requests in a row a client counts as without service.
 MISSED = 100
-FIRST_GRANT, MOVE, FORCE, LIST, GIVE_UP = commands("docs/regions.md", "With booth")
+SET_UP, FIRST_GRANT, MOVE, FORCE, LIST, GIVE_UP = commands("docs/regions.md", "With booth")
 
 
 # --- actions of the operator ---------------------------------------------------------------------
@@ -102,17 +101,13 @@ def meaning(configuration: str) -> list[str]:
 
 @pytest.fixture(scope="module")
 def lab(unconfigured: Lab) -> Lab:
-    """Two unconfigured clusters. All machines that run booth have its configuration and key."""
+    """Two unconfigured clusters and the arbitrator, with booth set up as the page says."""
     lab = unconfigured
-    lab.exec(ARBITER, "booth-keygen", str(KEY))
-    key = lab.files.node(ARBITER) / "etc-booth" / KEY.name
-    for name in (ARBITER, *lab.topology.nodes):
-        directory = lab.files.node(name) / "etc-booth"
-        shutil.copyfile(SCENARIOS / f"{SCENARIO}-booth.conf", directory / CONFIGURATION.name)
-        if name != ARBITER:
-            shutil.copy(key, directory)
-        shutil.chown(directory / KEY.name, "hacluster", "haclient")
-    lab.exec(ARBITER, str(SYSTEMCTL), "start", "booth@booth")
+    pcsd.start(lab, ARBITER, *lab.topology.nodes)
+    # `pcs host auth` is a part of creating a cluster, which the lab has done without pcs.
+    for cluster, node in CLUSTERS.items():
+        pcsd.authenticate(lab, node, *lab.topology.cluster(cluster))
+    run_by_prompt(lab, SET_UP, answers=f"{pcsd.PASSWORD}\n")
     return lab
 
 
@@ -172,6 +167,14 @@ def regions(loaded: Lab, tmp_path: Path) -> Iterator[Regions]:
 
 
 # --- tests ---------------------------------------------------------------------------------------
+
+
+def test_all_machines_have_the_ready_file_and_one_key(lab: Lab) -> None:
+    ready = meaning((SCENARIOS / f"{SCENARIO}-booth.conf").read_text())
+    machines = (ARBITER, *lab.topology.nodes)
+    for name in machines:
+        assert meaning(lab.exec(name, "cat", str(CONFIGURATION)).stdout) == ready, name
+    assert len({lab.exec(name, "sha256sum", str(KEY)).stdout for name in machines}) == 1
 
 
 @pytest.mark.parametrize("cluster", CLUSTERS)
