@@ -28,7 +28,7 @@ from lab.cluster import FENCE_AGENTS
 from lab.handle import Lab
 from lab.state import LabError, clean_up_on_sigterm
 
-from tools import compare_release, compare_report
+from tools import compare_release, compare_report, debian_archive
 from tools.compare_agents import PAIRS, Agent, Pair, configure_aws, create, fence_by
 from tools.compare_report import Event, Result
 from tools.platforms.toolchain import PlatformError
@@ -179,7 +179,7 @@ def main() -> int:
     pairs = [by_name[name] for name in arguments.agent]
     release = OUTPUT / "release"
     if arguments.debian:
-        versions = compare_release.unpack(arguments.debian, release)
+        versions = debian_archive.unpack(arguments.debian, compare_release.PACKAGES, release)
     else:
         versions = compare_release.installed("resource-agents", "fence-agents")
     versions += compare_release.installed("awscli", "python3-boto3", "pacemaker")
