@@ -39,3 +39,10 @@ def section(page: Path, title: str) -> str:
     begin, level, _title = headings[found[0]]
     end = next((line for line, deep, _ in headings[found[0] + 1 :] if deep <= level), len(lines))
     return "\n".join(lines[begin + 1 : end]) + "\n"
+
+
+def cell(text: str, row: str, column: str) -> list[str]:
+    """Return the commands in a cell of a text's first table. `row` is how the row begins."""
+    head, *rows = [line[2:-2].split(" | ") for line in text.splitlines() if line.startswith("| ")]
+    (found,) = [cells for cells in rows if cells[0].startswith(row)]
+    return re.findall("`([^`]+)`", found[head.index(column)])

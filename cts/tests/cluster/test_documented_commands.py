@@ -170,6 +170,20 @@ def test_upgrade_without_moving_the_service(watch: Watch, tmp_path: Path) -> Non
     assert watch.fenced == []
 
 
+def test_parameter_changes_after_a_probe_has_found_the_resource(watch: Watch) -> None:
+    """A plain `pcs resource update` would restart the service."""
+    lab = watch.lab
+    (change,) = commands("docs/operations.md", "Changing parameters")
+    lab.exec("n1", "pcs", "resource", "refresh", "vip")
+    lab.exec("n1", "crm_resource", "--wait")
+    for value in ("repair", ""):
+        run(lab, "n1", change.replace("=repair", f"={value}"))
+        lab.exec("n1", "crm_resource", "--wait")
+        configured = lab.exec("n1", "pcs", "resource", "config", "vip").stdout
+        assert ("on_drift=repair" in configured) == bool(value)
+    assert watch.operations == []
+
+
 def alerts(lab: Lab, node: str) -> str:
     """Return the failed actions that a node shows."""
     shown = lab.exec(node, "crm_mon", "-1", "--include=none,failures").stdout

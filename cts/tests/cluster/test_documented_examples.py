@@ -14,7 +14,7 @@ import pytest
 from harness import clusters, owners, services, vpn
 from harness.agent_runner import Runner
 from harness.aws_daemon import allow
-from harness.clusters import BY_ELASTIC_IP, BY_NAME, BY_ROUTE, BY_SECONDARY_IP, Access
+from harness.clusters import BY_ELASTIC_IP, BY_NAME, BY_SECONDARY_IP, Access
 from harness.ec2 import ROLE, ROUTE, Ec2
 from harness.lab_names import lab_name
 from harness.manual import commands, instance, prepare_services, run
@@ -74,7 +74,6 @@ EXAMPLES = [
     Example("docs/agents/elastic-ip.md", "Example", BY_ELASTIC_IP, ["eip", "web"], **_SITE),
     Example("docs/agents/secondary-ip.md", "Example", BY_SECONDARY_IP, ["address", "postgres"]),
     Example("docs/agents/route53-record.md", "Example", BY_NAME, ["postgres", "record"]),
-    Example("docs/cluster.md", "crmsh", BY_ROUTE, ["vip", "postgres"]),
 ]
 
 

@@ -17,7 +17,6 @@ NOT_READ = {
     ("docs/cloudformation.md", "Create the stack"): "needs AWS; test_cloudformation.py checks it",
     ("docs/cloudformation.md", "Delete the stack"): "needs AWS; test_stack.py deletes the lab's",
     ("docs/cloudformation.md", "Terraform and Ansible"): "needs AWS",
-    ("docs/cluster.md", "A first cluster with crmsh"): "needs ssh between the nodes",
     ("docs/monitoring.md", "The agent"): "needs the CloudWatch agent",
     ("docs/platforms.md", "RHEL 9 and 10"): "needs that system",
     ("docs/platforms.md", "SLES 15 SP6"): "needs that system",
