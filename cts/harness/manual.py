@@ -1,13 +1,17 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Runs the commands of the manual's pages on the machines of a lab, as an operator does."""
 
+import json
 import re
 import subprocess
+from functools import partial
 
 from lab.handle import Lab
 from lab.state import REPOSITORY
+from lab.topology import REGION
 
 from harness import services
+from harness.aws_daemon import allow
 from harness.pages import blocks, section
 
 _PLACEHOLDER = re.compile(r"(?:arn:[a-z:]+:|[a-z-]+-)\.\.\.")
@@ -57,6 +61,18 @@ def run_by_prompt(lab: Lab, block: str, answers: str = "") -> None:
     for line in block.splitlines():
         where, _, command = line.partition("# ")
         run(lab, where, command, answers=answers)
+
+
+def administrator(lab: Lab, region: str = REGION) -> list[str]:
+    """Create a user who may do everything; return the variables with the key."""
+    iam = partial(lab.control.aws, region, "iam", UserName="administrator")
+    iam("CreateUser")
+    iam("PutUserPolicy", PolicyName="all", PolicyDocument=json.dumps(allow("*")))
+    key = iam("CreateAccessKey")["AccessKey"]
+    return [
+        f"AWS_ACCESS_KEY_ID={key['AccessKeyId']}",
+        f"AWS_SECRET_ACCESS_KEY={key['SecretAccessKey']}",
+    ]
 
 
 def instance(lab: Lab, name: str) -> str:

@@ -5,8 +5,16 @@ import re
 import textwrap
 from pathlib import Path
 
+from lab.state import REPOSITORY
+
 BLOCK = re.compile(r"^( *)```\n(.*?)^\1```$", flags=re.DOTALL | re.MULTILINE)
 HEADING = re.compile(r"^(#+) (.*)$")
+
+
+def english_pages() -> list[Path]:
+    """Return the README and the English pages that are written by hand."""
+    docs = REPOSITORY / "docs"
+    return [REPOSITORY / "README.md", *docs.glob("*.md"), *docs.glob("agents/*.md")]
 
 
 def without_blocks(text: str) -> str:

@@ -10,16 +10,14 @@ import re
 import shutil
 from collections.abc import Iterator
 from contextlib import contextmanager
-from functools import partial
 from pathlib import Path
 
 import pytest
 from harness import multi_region, pcsd, ready_configurations, replicated_postgresql
-from harness.aws_daemon import allow
 from harness.clusters import logged_lab
 from harness.ec2 import Ec2
 from harness.lab_names import lab_name
-from harness.manual import commands, instance, run
+from harness.manual import administrator, commands, instance, run
 from harness.multi_region import SCENARIOS
 from harness.postgresql_two_nodes import CASES
 from harness.replicated_postgresql import three_zones, wait_healthy, writing
@@ -49,18 +47,6 @@ def new_account(nodes):
     return scenario
 
 
-def administrator(lab: Lab) -> list[str]:
-    """Create a user who may do everything; return the variables with the key."""
-    iam = partial(lab.control.aws, FRANKFURT, "iam", UserName="administrator")
-    iam("CreateUser")
-    iam("PutUserPolicy", PolicyName="all", PolicyDocument=json.dumps(allow("*")))
-    key = iam("CreateAccessKey")["AccessKey"]
-    return [
-        f"AWS_ACCESS_KEY_ID={key['AccessKeyId']}",
-        f"AWS_SECRET_ACCESS_KEY={key['SecretAccessKey']}",
-    ]
-
-
 def set_up_aws(lab: Lab) -> None:
     blocks = [
         *commands("docs/aws-setup.md", "VPC, subnets and instances"),
@@ -76,7 +62,7 @@ def set_up_aws(lab: Lab) -> None:
     script = "".join([f"cd {REPOSITORY}/xml/iam\n", *blocks])
     script = script.replace("i-... i-...", " ".join(nodes))
     script = script.replace("rtb-... rtb-...", " ".join(tables))
-    bash = ["env", *administrator(lab), "bash", "-euo", "pipefail", "-c", script]
+    bash = ["env", *administrator(lab, FRANKFURT), "bash", "-euo", "pipefail", "-c", script]
     shown = lab.exec("client", *bash, timeout_s=PAGE_S).stdout
     assert all(f'"table": "{table}"' in shown for table in tables)
 

@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Each command in README.md and docs/ is run from its page by a test, or is listed here."""
+"""Each block of commands in README.md and docs/ is run from its page by a test, or is listed here."""
 
 import re
 from pathlib import Path
 
+from harness.pages import english_pages
 from lab.state import REPOSITORY
 
 TESTS = REPOSITORY / "cts" / "tests"
@@ -50,11 +51,9 @@ def sections_with_commands(page: Path) -> list[str]:
 
 def test_all_commands_of_the_manual_are_run_or_listed() -> None:
     """A test names the page and the heading, as in commands("docs/cluster.md", "Fencing")."""
-    pages = [REPOSITORY / "README.md", *(REPOSITORY / "docs").glob("*.md")]
-    pages += (REPOSITORY / "docs" / "agents").glob("*.md")
     sections = {
         (str(page.relative_to(REPOSITORY)), heading)
-        for page in pages
+        for page in english_pages()
         for heading in sections_with_commands(page)
     }
     tests = "".join(path.read_text() for path in TESTS.glob("cluster/*.py"))
