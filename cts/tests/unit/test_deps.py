@@ -59,8 +59,8 @@ def test_packages_are_installed_once(tmp_path: Path, unknown: str, wanted: str) 
         (tmp_path / name).write_text(f"#!/bin/sh\n{text}\n")
         (tmp_path / name).chmod(0o755)
     (tmp_path / "os-release").write_text("ID=debian\n")
-    (tmp_path / ".venv" / "sbd").mkdir(parents=True)
-    (tmp_path / ".venv" / "monitoring").mkdir()
+    for unpacked in ("sbd", "monitoring", "csync2"):
+        (tmp_path / ".venv" / unpacked).mkdir(parents=True)
     (tmp_path / "cts").mkdir()
     shutil.copy(REPOSITORY / "cts" / "deps", tmp_path / "cts")
     for folder in ("cts", ".venv"):
