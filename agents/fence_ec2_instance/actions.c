@@ -216,9 +216,7 @@ run_monitor(struct fence *f, struct err *e)
      * attribute.
      */
     operator_tidy(f->deadline);
-    if (cib_read(
-            deadline_in(&clock_system, NULL, deadline_left_ms(f->deadline), f->deadline.cancel_fd),
-            &c, e) < 0) {
+    if (cib_read(f->deadline, &c, e) < 0) {
         log_info("fencing is not tried: %s", e->text);
     } else {
         late_stop_check_all(f, &c);

@@ -3,6 +3,7 @@
 #include "fence.h"
 
 #include "ocf/actions.h"
+#include "ocf/cib.h"
 
 #include <stdio.h>
 #include <sys/param.h>
@@ -22,6 +23,12 @@
 
 /* A read that times out with less time than this says nothing about the health of the API. */
 #define FAIR_READ_MS 2000
+
+struct deadline
+fence_cluster_deadline(const struct fence *f)
+{
+    return f->options->waits ? deadline_in(&clock_system, NULL, CIB_LIMIT_MS, -1) : f->deadline;
+}
 
 struct deadline
 fence_limit_request(struct fence *f)

@@ -184,6 +184,14 @@ void operator_tidy(struct deadline d);
 
 #define FENCE_PAUSE_AFTER_ERROR_MS 1000
 
+/*!
+ * \brief Return the deadline for a call of Pacemaker's tools
+ *
+ * The deadline of `off`, `reboot` and `on` limits only the wait for EC2. These actions must still
+ * ban the node or ask an operator after it, so each such call gets a time limit of its own.
+ */
+struct deadline fence_cluster_deadline(const struct fence *f);
+
 /*! \brief Set and return the deadline for the next request, including its retries. */
 struct deadline fence_limit_request(struct fence *f);
 

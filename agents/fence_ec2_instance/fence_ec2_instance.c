@@ -13,7 +13,6 @@
 #include "base/process.h"
 #include "base/version.h"
 #include "fence.h"
-#include "ocf/cib.h"
 
 #include <errno.h>
 #include <signal.h>
@@ -85,7 +84,7 @@ run_action(const struct fence_options *o, int cancel_fd)
     if (deadline_sleep(f.deadline, delay_ms) < 0) {
         return FENCE_EXIT_FAILED;
     }
-    if (cluster_nodes_read(deadline_in(&clock_system, NULL, CIB_LIMIT_MS, -1), &f.nodes, &e) < 0) {
+    if (cluster_nodes_read(fence_cluster_deadline(&f), &f.nodes, &e) < 0) {
         log_info("the nodes of the cluster are not known: %s", e.text);
     }
     cache_open(&f.ctx.cache, getenv("HA_RSCTMP"));

@@ -29,38 +29,33 @@
  */
 #define REQUEST_LIFETIME_S 300
 
-static struct deadline
-cib_deadline(void)
-{
-    return deadline_in(&clock_system, NULL, CIB_LIMIT_MS, -1);
-}
-
 /* --- the constraint ------------------------------------------------------------------------- */
 
 static int
-change_constraint(const char *operation, const char *xml, struct err *e)
+change_constraint(const struct fence *f, const char *operation, const char *xml, struct err *e)
 {
     const char *const argv[] = {"cibadmin",   operation, "--scope=constraints",
                                 "--xml-text", xml,       NULL};
     OCF_BUF struct buf output = BUF_INIT(CIB_OUTPUT_MAX);
 
-    return cib_ask(argv, cib_deadline(), &output, e);
+    return cib_ask(argv, fence_cluster_deadline(f), &output, e);
 }
 
 static void
-delete_ban(const char *id)
+delete_ban(const struct fence *f, const char *id)
 {
     OCF_BUF struct buf xml = BUF_INIT(CIB_OUTPUT_MAX);
     struct err e = {0};
 
     buf_addf(&xml, "<rsc_location id=\"%s\"/>", id);
-    if (change_constraint("--delete", buf_str(&xml), &e) < 0) {
+    if (change_constraint(f, "--delete", buf_str(&xml), &e) < 0) {
         log_warning("the constraint %s remains until the next monitor: %s", id, e.text);
     }
 }
 
 static int
-create_ban(const struct cib *c, const char *id, const char *node, struct err *e)
+create_ban(const struct fence *f, const struct cib *c, const char *id, const char *node,
+           struct err *e)
 {
     /* Pacemaker compares the pattern with the ids of top-level resources. "!" inverts it. */
     OCF_FREE const struct xml_node **devices =
@@ -75,7 +70,7 @@ create_ban(const struct cib *c, const char *id, const char *node, struct err *e)
         buf_addf(&xml, "%s%s", i == 0 ? "" : "|", cib_attribute(devices[i], "id"));
     }
     buf_adds(&xml, ")$\"/>");
-    return change_constraint("--create", buf_str(&xml), e);
+    return change_constraint(f, "--create", buf_str(&xml), e);
 }
 
 /* Return the agent's constraints as a NULL-terminated array, which the caller must free. */
@@ -87,13 +82,13 @@ select_bans(const struct cib *c)
 
 /* Delete the constraints of earlier stops of the node, because the latest action decides. */
 static void
-delete_earlier_bans(const struct cib *c, const char *node)
+delete_earlier_bans(const struct fence *f, const struct cib *c, const char *node)
 {
     OCF_FREE const struct xml_node **bans = select_bans(c);
 
     for (size_t i = 0; bans[i] != NULL; i++) {
         if (cib_is(bans[i], "node", node)) {
-            delete_ban(cib_attribute(bans[i], "id"));
+            delete_ban(f, cib_attribute(bans[i], "id"));
         }
     }
 }
@@ -118,12 +113,12 @@ parse_ban(const struct xml_node *ban, struct late_stop *ret)
 
 /* Check whether a monitor, a later action or an operator has deleted the constraint. */
 static bool
-is_ban_deleted(const struct late_stop *s)
+is_ban_deleted(const struct fence *f, const struct late_stop *s)
 {
     OCF_CLEANUP(cib_done) struct cib c = {0};
     struct err e = {0};
 
-    return s->is_banned && cib_read(cib_deadline(), &c, &e) == 0 &&
+    return s->is_banned && cib_read(fence_cluster_deadline(f), &c, &e) == 0 &&
            xml_select(c.root, "constraints/*[@id='%s']", s->ban) == NULL;
 }
 
@@ -135,13 +130,13 @@ is_ban_deleted(const struct late_stop *s)
  * there. Pacemaker fences such a node again, and that action lifts the ban.
  */
 static bool
-is_down_for_cluster(const char *node)
+is_down_for_cluster(const struct fence *f, const char *node)
 {
     static const char *const argv[] = {"cibadmin", "--query", "--scope=status", NULL};
     OCF_XML struct xml_document *x = NULL;
     struct err e = {0};
 
-    return cib_ask_xml(argv, cib_deadline(), &x, &e) == 0 &&
+    return cib_ask_xml(argv, fence_cluster_deadline(f), &x, &e) == 0 &&
            xml_select(xml_root(x, "status"),
                       "*[@uname='%s'][@expected='member' or @in_ccm='true' or @in_ccm > 0]",
                       node) == NULL;
@@ -187,7 +182,7 @@ has_ended(struct fence *f, const char *node, const struct late_stop *s)
     if (f->target.state == EC2_INSTANCE_RUNNING) {
         return deadline_wall_s(f->deadline) - REQUEST_LIFETIME_S > (int64_t)s->requested_s;
     }
-    if (!fence_is_off(f->target.state) || (s->ban[0] != '\0' && !is_down_for_cluster(node))) {
+    if (!fence_is_off(f->target.state) || (s->ban[0] != '\0' && !is_down_for_cluster(f, node))) {
         return false;
     }
     return f->target.state == EC2_INSTANCE_TERMINATED || !s->restarts || restart(f, node);
@@ -201,7 +196,7 @@ try_to_finish(struct fence *f, const char *node, const struct late_stop *s)
     }
     if (s->ban[0] != '\0') {
         log_notice("%s may run resources again: EC2 is no longer stopping %s", node, s->instance);
-        delete_ban(s->ban);
+        delete_ban(f, s->ban);
     }
     return true;
 }
@@ -228,7 +223,8 @@ late_stop_begin(struct fence *f)
                    fence_action_names[f->options->action], s->instance,
                    (unsigned long long)s->requested_s);
     /* A write that times out while Corosync forms a new membership still takes effect later. */
-    s->is_banned = cib_read(cib_deadline(), &c, &e) == 0 && create_ban(&c, s->ban, node, &e) == 0;
+    s->is_banned = cib_read(fence_cluster_deadline(f), &c, &e) == 0 &&
+                   create_ban(f, &c, s->ban, node, &e) == 0;
     if (!s->is_banned) {
         fence_print(f, LOG_ERR,
                     "%s may take a service before EC2 stops it (%s): pcs node standby %s", node,
@@ -237,7 +233,7 @@ late_stop_begin(struct fence *f)
     }
     fence_print(f, LOG_WARNING, "%s runs no service until then, by the constraint %s", node,
                 s->ban);
-    delete_earlier_bans(&c, node);
+    delete_earlier_bans(f, &c, node);
 }
 
 void
@@ -246,8 +242,8 @@ late_stop_forget(const struct fence *f)
     OCF_CLEANUP(cib_done) struct cib c = {0};
     struct err e = {0};
 
-    if (fence_is_for_cluster(f) && cib_read(cib_deadline(), &c, &e) == 0) {
-        delete_earlier_bans(&c, f->target.node.name);
+    if (fence_is_for_cluster(f) && cib_read(fence_cluster_deadline(f), &c, &e) == 0) {
+        delete_earlier_bans(f, &c, f->target.node.name);
     }
 }
 
@@ -255,7 +251,8 @@ void
 late_stop_wait(struct fence *f)
 {
     while (deadline_sleep(f->deadline, POLL_MS) == 0) {
-        if (is_ban_deleted(&f->late_stop) || try_to_finish(f, f->target.node.name, &f->late_stop)) {
+        if (is_ban_deleted(f, &f->late_stop) ||
+            try_to_finish(f, f->target.node.name, &f->late_stop)) {
             return;
         }
     }

@@ -83,7 +83,7 @@ operator_ask_to_confirm(struct fence *f, const char *problem, uint64_t patience_
                        "if %s is certainly down: pcs stonith confirm %s (%.200s)", node, node,
                        problem);
         ocf_time_note(&f->ctx, request.text);
-        node_attribute_try(request.text, value);
+        node_attribute_try(request.text, value, fence_cluster_deadline(f));
     }
 }
 
@@ -98,7 +98,7 @@ operator_end_attempts(struct fence *f)
     }
     ocf_entry_drop(&f->ctx, name_of(FIRST, f->target.node.name).text);
     if (ocf_time_since(&f->ctx, request.text, &ago_ms)) {
-        node_attribute_try(request.text, NULL);
+        node_attribute_try(request.text, NULL, fence_cluster_deadline(f));
         ocf_entry_drop(&f->ctx, request.text);
     }
 }
@@ -123,7 +123,7 @@ time_of(const char *text)
 
 /* Return when an operator last confirmed that the node is down, in seconds since 1970, or 0. */
 static int64_t
-last_confirmed_s(const char *node)
+last_confirmed_s(const char *node, struct deadline d)
 {
     /* Without --verbose, only the last action of each kind is shown. */
     const char *const argv[] = {"stonith_admin", "--history",       node,
@@ -132,7 +132,7 @@ last_confirmed_s(const char *node)
     OCF_FREE const struct xml_node **events = NULL;
     int64_t last_s = 0;
 
-    if (cib_ask_xml(argv, deadline_in(&clock_system, NULL, CIB_LIMIT_MS, -1), &x, NULL) < 0) {
+    if (cib_ask_xml(argv, d, &x, NULL) < 0) {
         return 0;
     }
     events = xml_select_all(xml_root(x, NULL), "list/*[@delegate='a human']");
@@ -151,7 +151,7 @@ operator_has_confirmed(struct fence *f)
         return false;
     }
     f->asked_ms = now_ms;
-    if (last_confirmed_s(f->options->nodename) + BEFORE_S < f->begun_s) {
+    if (last_confirmed_s(f->options->nodename, fence_cluster_deadline(f)) + BEFORE_S < f->begun_s) {
         return false;
     }
     operator_end_attempts(f);
@@ -176,7 +176,7 @@ operator_show_stopped(const struct fence *f, const char *node, const char *insta
                    node, reason,
                    is_key ? "allow kms:CreateGrant for the key of its disks, then " : "", instance);
     if (f->options->by_pacemaker && node[0] != '\0') {
-        node_attribute_try(name_of(RESTART, node).text, value);
+        node_attribute_try(name_of(RESTART, node).text, value, fence_cluster_deadline(f));
     }
 }
 
@@ -190,7 +190,8 @@ operator_show_stopped(const struct fence *f, const char *node, const char *insta
 
 /* For each NODE that meets `condition`, delete the attribute `prefix` + NODE on all nodes. */
 static void
-delete_if(const struct xml_node *status, const char *prefix, const char *condition)
+delete_if(const struct xml_node *status, const char *prefix, const char *condition,
+          struct deadline d)
 {
     OCF_FREE const struct xml_node **pairs =
         xml_select_all(status,
@@ -201,7 +202,7 @@ delete_if(const struct xml_node *status, const char *prefix, const char *conditi
     for (size_t i = 0; pairs[i] != NULL; i++) {
         const struct xml_node *owner = xml_select(pairs[i], "ancestor::node_state");
 
-        node_attribute_delete(cib_attribute(owner, "uname"), cib_attribute(pairs[i], "name"));
+        node_attribute_delete(cib_attribute(owner, "uname"), cib_attribute(pairs[i], "name"), d);
     }
 }
 
@@ -216,6 +217,6 @@ operator_tidy(struct deadline d)
         log_info("the state of the cluster is not known: %s", e.text);
         return;
     }
-    delete_if(xml_root(x, "status"), REQUEST, IS_BACK " or " IS_DOWN);
-    delete_if(xml_root(x, "status"), RESTART, IS_BACK);
+    delete_if(xml_root(x, "status"), REQUEST, IS_BACK " or " IS_DOWN, d);
+    delete_if(xml_root(x, "status"), RESTART, IS_BACK, d);
 }

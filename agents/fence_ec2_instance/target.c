@@ -284,7 +284,8 @@ record(const struct fence *f, const struct cluster_node *node, const struct ec2_
      * configuration.
      */
     if (f->options->by_pacemaker && strcmp(node->instance, i->id) != 0 &&
-        node_attribute_set_permanent(node->name, CLUSTER_NODE_INSTANCE, i->id, &e) < 0) {
+        node_attribute_set_permanent(node->name, CLUSTER_NODE_INSTANCE, i->id, f->deadline, &e) <
+            0) {
         log_warning("%s", e.text);
     }
     /*

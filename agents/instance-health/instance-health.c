@@ -130,7 +130,7 @@ announce(const struct ocf_ctx *ctx, const struct event *event)
     const char *health = health_of[event->urgency];
     OCF_BUF struct buf text = BUF_INIT(NODE_ATTRIBUTE_MAX);
     struct err e = {0};
-    int rc = node_attribute_set(ANNOUNCED_ATTRIBUTE, health, &e);
+    int rc = node_attribute_set(ANNOUNCED_ATTRIBUTE, health, ctx->deadline, &e);
 
     ocf_time_note(ctx, EVENT_KEY);
     buf_adds(&text, event->text);
@@ -144,12 +144,12 @@ announce(const struct ocf_ctx *ctx, const struct event *event)
     if (event->urgency == EVENT_DUE) { /* otherwise we could log the same event for days */
         log_notice("AWS has announced: %s", buf_str(&text));
     }
-    node_attribute_try(EVENT_ATTRIBUTE, buf_str(&text));
+    node_attribute_try(EVENT_ATTRIBUTE, buf_str(&text), ctx->deadline);
     if (rc < 0) {
         log_warning("cannot find out whether other nodes could run the services: %s", e.text);
         return;
     }
-    node_attribute_try(HEALTH_ATTRIBUTE, health);
+    node_attribute_try(HEALTH_ATTRIBUTE, health, ctx->deadline);
 }
 
 /*
@@ -161,10 +161,10 @@ withdraw(const struct ocf_ctx *ctx)
 {
     uint64_t ago_ms = 0;
 
-    node_attribute_try(HEALTH_ATTRIBUTE, HEALTHY);
+    node_attribute_try(HEALTH_ATTRIBUTE, HEALTHY, ctx->deadline);
     if (ctx->operation != OCF_OP_MONITOR || ocf_time_since(ctx, EVENT_KEY, &ago_ms)) {
-        node_attribute_try(EVENT_ATTRIBUTE, NULL);
-        node_attribute_try(ANNOUNCED_ATTRIBUTE, NULL);
+        node_attribute_try(EVENT_ATTRIBUTE, NULL, ctx->deadline);
+        node_attribute_try(ANNOUNCED_ATTRIBUTE, NULL, ctx->deadline);
         ocf_entry_drop(ctx, EVENT_KEY);
         ocf_entry_drop(ctx, RETURN_KEY);
     }
@@ -248,7 +248,7 @@ release_local(struct ocf_ctx *ctx, struct err *e)
 {
     (void)e;
     active_marker_remove(ctx);
-    node_attribute_try(EVENT_ATTRIBUTE, NULL);
+    node_attribute_try(EVENT_ATTRIBUTE, NULL, ctx->deadline);
     readiness_forget(ctx);
     reach_forget(ctx);
     return 0;

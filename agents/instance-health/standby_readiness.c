@@ -71,10 +71,11 @@ validate(const char *resource, struct deadline d, struct buf *output, struct err
 
 /*
  * Validate a resource, and store the result in the node attribute ready-RESOURCE. Returns an error
- * only if the validation shows that this node could not take over the resource.
+ * only if the validation shows that this node could not take over the resource. `d` limits only the
+ * validation, so that a late result is still stored.
  */
 static int
-check_resource(const char *resource, struct deadline d, struct err *why)
+check_resource(const struct ocf_ctx *ctx, const char *resource, struct deadline d, struct err *why)
 {
     OCF_BUF struct buf output = BUF_INIT(OUTPUT_MAX);
     char name[NODE_ATTRIBUTE_MAX];
@@ -91,7 +92,7 @@ check_resource(const char *resource, struct deadline d, struct err *why)
     }
     (void)snprintf(name, sizeof(name), "ready-%s", resource);
     if (exit_code == 0) {
-        node_attribute_try(name, "1");
+        node_attribute_try(name, "1", ctx->deadline);
         return 0;
     }
     if (printed == NULL) {
@@ -102,7 +103,7 @@ check_resource(const char *resource, struct deadline d, struct err *why)
     }
     log_warning("this node could not take over %s: %s", resource, reason);
     (void)snprintf(value, sizeof(value), "0: %s", reason);
-    node_attribute_try(name, value);
+    node_attribute_try(name, value, ctx->deadline);
     /* Store the agent's advice separately, so that it survives if the exit reason is shortened. */
     advice = strstr(reason, "; ");
     (void)err_set(why, ERR_CONFLICT, "%s: %.*s", resource,
@@ -130,7 +131,7 @@ forget_others(const struct xml_node *resources, struct deadline d)
         const char *name = cib_attribute(pairs[i], "name");
 
         if (xml_select(resources, "(" RESOURCES ")[@id='%s']", name + strlen("ready-")) == NULL) {
-            node_attribute_try(name, NULL);
+            node_attribute_try(name, NULL, d);
         }
     }
 }
@@ -151,7 +152,7 @@ readiness_check(const struct ocf_ctx *ctx, struct err *why)
     forget_others(c.resources, d);
     resources = xml_select_all(c.resources, RESOURCES);
     for (size_t i = 0; resources[i] != NULL; i++) {
-        if (check_resource(cib_attribute(resources[i], "id"), d, is_ready ? why : &e) < 0) {
+        if (check_resource(ctx, cib_attribute(resources[i], "id"), d, is_ready ? why : &e) < 0) {
             is_ready = false;
         }
     }

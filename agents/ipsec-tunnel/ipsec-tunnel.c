@@ -11,6 +11,7 @@
 
 #include <errno.h>
 #include <stdio.h>
+#include <sys/param.h>
 
 #define LOOK_MS 5000  /* time limit for a query to the IPsec daemon */
 #define UP_MS   10000 /* time limit for initiating or terminating the connection */
@@ -137,12 +138,13 @@ find_child(const struct ocf_ctx *ctx, struct connection *ret, struct err *e)
 
 /* Set or delete the node attribute of the tunnel. */
 static void
-set_attribute(const struct params *p, const char *value)
+set_attribute(const struct ocf_ctx *ctx, const char *value)
 {
+    const struct params *p = ctx->params;
     char name[NODE_ATTRIBUTE_MAX];
 
     (void)snprintf(name, sizeof(name), "vpn-%s", p->connection);
-    node_attribute_try(name, value);
+    node_attribute_try(name, value, ctx->deadline);
 }
 
 /*
@@ -177,7 +179,9 @@ check_tunnel(const struct ocf_ctx *ctx, const struct connection *c, struct err *
     uint64_t ago_ms = 0;
     int answers = 0;
 
-    TRY(c->daemon->check(c, deadline_cap(ctx->deadline, LOOK_MS), why));
+    /* If the daemon hangs, time must be left to set the node attribute. */
+    TRY(c->daemon->check(
+        c, deadline_cap(ctx->deadline, MIN(LOOK_MS, deadline_left_ms(ctx->deadline) / 2)), why));
     if (p->ping_target.family == 0) {
         return 0;
     }
@@ -256,7 +260,6 @@ advise_on_peer(const struct ocf_ctx *ctx, struct err *why)
 static enum ocf_state
 supervise(const struct ocf_ctx *ctx, uint64_t repair_time_ms, struct err *why)
 {
-    const struct params *p = ctx->params;
     struct connection c;
     bool is_found = find_connection(ctx, &c, why) == 0;
     int rc = is_found ? check_tunnel(ctx, &c, why) : why->code;
@@ -270,13 +273,13 @@ supervise(const struct ocf_ctx *ctx, uint64_t repair_time_ms, struct err *why)
         if (!ocf_time_since(ctx, DOWN_SINCE, &down_ms)) {
             ocf_time_note(ctx, DOWN_SINCE);
         }
-        set_attribute(p, down_ms >= repair_time_ms ? "0" : "repairing");
+        set_attribute(ctx, down_ms >= repair_time_ms ? "0" : "repairing");
     }
     if (rc >= 0 || (is_found && repair(ctx, &c))) {
         bool had_given_up = ocf_time_since(ctx, DOWN_SINCE, &down_ms) && down_ms >= repair_time_ms;
 
         ocf_entry_drop(ctx, DOWN_SINCE);
-        set_attribute(p, had_given_up ? "repairing" : "1");
+        set_attribute(ctx, had_given_up ? "repairing" : "1");
         return OCF_ACTIVE;
     }
     if (why->advice[0] == '\0') {
@@ -333,7 +336,7 @@ release_local(struct ocf_ctx *ctx, struct err *e)
     if (p->connection == NULL) { /* a stop runs even if the parameters are invalid */
         return 0;
     }
-    set_attribute(p, NULL);
+    set_attribute(ctx, NULL);
     if (find_child(ctx, &c, &ignored) == 0 &&
         c.daemon->change(&c, IPSEC_TERMINATE, NULL, deadline_cap(ctx->deadline, UP_MS), &ignored) <
             0) {

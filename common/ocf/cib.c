@@ -8,11 +8,19 @@
 #include "ocf/actions.h"
 
 #include <stdio.h>
+#include <sys/param.h>
+
+struct deadline
+cib_deadline(struct deadline action)
+{
+    return deadline_in(&clock_system, NULL, MIN(deadline_left_ms(action), CIB_LIMIT_MS),
+                       action.cancel_fd);
+}
 
 int
 cib_ask(const char *const argv[], struct deadline d, struct buf *output, struct err *e)
 {
-    int rc = program_run(argv, NULL, deadline_cap(d, CIB_LIMIT_MS), output, e);
+    int rc = program_run(argv, NULL, cib_deadline(d), output, e);
 
     return rc > 0 ? err_set(e, ERR_SYSTEM, "%s finds no cluster (exit code %d)", argv[0], rc) : rc;
 }

@@ -13,10 +13,15 @@
 #define CIB_LIMIT_MS 5000
 
 /*!
- * \brief Run a program that queries the cluster. The time limit is CIB_LIMIT_MS
+ * \brief Return the deadline for one of Pacemaker's tools: CIB_LIMIT_MS from now, or the deadline
+ * of the action if that is earlier. The result uses clock_system, as program_run() requires
+ */
+struct deadline cib_deadline(struct deadline action);
+
+/*!
+ * \brief Run a program that queries the cluster, until cib_deadline() of \p d at the latest
  *
  * \param[in]     argv    the program and its arguments; ends with NULL
- * \param[in]     d       must use clock_system
  * \param[in,out] output  the program's output is appended, even if the program fails
  *
  * \return 0; -ERR_SYSTEM if the exit code is not 0; other errors as program_run()

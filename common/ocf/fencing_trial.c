@@ -319,7 +319,7 @@ read_nodes(struct trial *t, struct err *e)
     OCF_FREE const struct xml_node **remote =
         xml_select_all(t->cib->resources, ".//*[@provider='pacemaker'][@type='remote']");
 
-    TRY(cluster_nodes_read(deadline_in(&clock_system, NULL, LIMIT_MS, -1), &t->nodes, e));
+    TRY(cluster_nodes_read(t->deadline, &t->nodes, e));
     for (size_t i = 0; remote[i] != NULL; i++) {
         struct cluster_node new = {0};
 
@@ -444,8 +444,11 @@ show_problem(struct trial *t, const char *node, char *line, bool is_new, bool is
         problem[0] == '\0' ? NULL : result_join(problem + 1, advice, text, sizeof(text));
     struct err e = {0};
 
-    if (is_new && node_attribute_set_permanent(node, ATTRIBUTE, value, &e) < 0) {
+    if (is_new && node_attribute_set_permanent(node, ATTRIBUTE, value, t->ctx->deadline, &e) < 0) {
         log_info("%s", e.text);
+        if (e.code == -ERR_TIMEOUT || e.code == -ERR_CANCELLED) {
+            cache_drop(&t->ctx->cache, CACHE_KEY); /* the next trial sets the attribute */
+        }
     }
     if (!is_validation || value == NULL) {
         return;

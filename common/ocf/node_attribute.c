@@ -21,10 +21,9 @@ struct change {
 };
 
 static struct change
-change_of(const char *node, const char *name, const char *value)
+change_of(const char *node, const char *name, const char *value, struct deadline d)
 {
-    struct change c = {.action = "--delete",
-                       .deadline = deadline_in(&clock_system, NULL, CIB_LIMIT_MS, -1)};
+    struct change c = {.action = "--delete", .deadline = cib_deadline(d)};
 
     (void)snprintf(c.node, sizeof(c.node), "--node=%s", node);
     (void)snprintf(c.name, sizeof(c.name), "--name=%s", name);
@@ -39,10 +38,10 @@ int
 node_attribute_write(const char *name, const char *value, bool is_absent, struct deadline d,
                      struct err *e)
 {
-    const struct change c = change_of("", name, value);
+    const struct change c = change_of("", name, value, d);
     const char *const update[] = {"attrd_updater", c.name, c.action, NULL};
     const char *const refresh[] = {"attrd_updater", c.name, "--refresh", NULL};
-    int rc = program_run(update, NULL, d, NULL, e);
+    int rc = program_run(update, NULL, c.deadline, NULL, e);
 
     /*
      * When pacemaker-controld crashes, the attributes of the node are removed from the CIB, but
@@ -50,7 +49,7 @@ node_attribute_write(const char *name, const char *value, bool is_absent, struct
      * value, so ask it to write the attributes to the CIB again.
      */
     if (rc == 0 && is_absent) {
-        rc = program_run(refresh, NULL, d, NULL, e);
+        rc = program_run(refresh, NULL, c.deadline, NULL, e);
     }
     if (rc > 0) {
         return err_set(e, ERR_SYSTEM,
@@ -60,9 +59,9 @@ node_attribute_write(const char *name, const char *value, bool is_absent, struct
 }
 
 int
-node_attribute_set(const char *name, const char *value, struct err *e)
+node_attribute_set(const char *name, const char *value, struct deadline d, struct err *e)
 {
-    const struct change c = change_of("", name, value);
+    const struct change c = change_of("", name, value, d);
     const char *const query[] = {"crm_attribute", "--query", "--lifetime=reboot",
                                  "--quiet",       c.name,    NULL};
     OCF_BUF struct buf shown = BUF_INIT(2 * NODE_ATTRIBUTE_MAX);
@@ -83,19 +82,19 @@ node_attribute_set(const char *name, const char *value, struct err *e)
 }
 
 void
-node_attribute_try(const char *name, const char *value)
+node_attribute_try(const char *name, const char *value, struct deadline d)
 {
     struct err e = {0};
 
-    if (node_attribute_set(name, value, &e) < 0) {
+    if (node_attribute_set(name, value, d, &e) < 0) {
         log_warning("%s", e.text);
     }
 }
 
 void
-node_attribute_delete(const char *node, const char *name)
+node_attribute_delete(const char *node, const char *name, struct deadline d)
 {
-    const struct change c = change_of(node, name, NULL);
+    const struct change c = change_of(node, name, NULL, d);
     const char *const argv[] = {"attrd_updater", c.node, c.name, c.action, NULL};
     struct err e = {0};
     int rc = program_run(argv, NULL, c.deadline, NULL, &e);
@@ -108,9 +107,10 @@ node_attribute_delete(const char *node, const char *name)
 }
 
 int
-node_attribute_set_permanent(const char *node, const char *name, const char *value, struct err *e)
+node_attribute_set_permanent(const char *node, const char *name, const char *value,
+                             struct deadline d, struct err *e)
 {
-    const struct change c = change_of(node, name, value);
+    const struct change c = change_of(node, name, value, d);
     const char *const argv[] = {"crm_attribute", c.node,   "--lifetime=forever",
                                 c.name,          c.action, NULL};
     int rc = program_run(argv, NULL, c.deadline, NULL, e);

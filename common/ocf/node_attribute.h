@@ -5,7 +5,10 @@
 #include "base/deadline.h"
 #include "base/error.h"
 
-/* Attributes of the cluster's nodes. `crm_mon -A` shows them, and location rules can use them. */
+/*
+ * Attributes of the cluster's nodes. `crm_mon -A` shows them, and location rules can use them.
+ * Each function returns by cib_deadline() of `d`, which is the deadline of the action.
+ */
 
 #define NODE_ATTRIBUTE_MAX 512 /* buffer size for a name or a value */
 
@@ -19,22 +22,22 @@
  *
  * \return 0, or a negative code if Pacemaker's attrd_updater fails
  */
-int node_attribute_set(const char *name, const char *value, struct err *e) OCF_MUST_CHECK;
+int node_attribute_set(const char *name, const char *value, struct deadline d,
+                       struct err *e) OCF_MUST_CHECK;
 
 /*!
  * \brief As node_attribute_set(), for a caller that has already compared the value with the CIB
  *
  * \param[in] is_absent  true if the attribute is missing from the CIB
- * \param[in] d          must use clock_system
  */
 int node_attribute_write(const char *name, const char *value, bool is_absent, struct deadline d,
                          struct err *e) OCF_MUST_CHECK;
 
 /*! \brief As node_attribute_set(), but log a failure as a warning. */
-void node_attribute_try(const char *name, const char *value);
+void node_attribute_try(const char *name, const char *value, struct deadline d);
 
 /*! \brief Delete a transient attribute of the given node. A failure is only logged. */
-void node_attribute_delete(const char *node, const char *name);
+void node_attribute_delete(const char *node, const char *name, struct deadline d);
 
 /*!
  * \brief Set a permanent attribute of any node. The attribute survives restarts of the node and of
@@ -43,6 +46,6 @@ void node_attribute_delete(const char *node, const char *name);
  * \param[in] value  the new value; NULL deletes the attribute
  */
 int node_attribute_set_permanent(const char *node, const char *name, const char *value,
-                                 struct err *e) OCF_MUST_CHECK;
+                                 struct deadline d, struct err *e) OCF_MUST_CHECK;
 
 #endif
