@@ -9,16 +9,26 @@ import itertools
 import math
 import re
 import time
+from collections import defaultdict
 from collections.abc import Iterator
 from dataclasses import dataclass
+from pathlib import Path
 
+from lab import volume
 from lab.handle import Lab
+from lab.node import LIKE_HOST, path_in
 
 # "Nov 21 20:05:20.123 n1 pacemaker-controld  [31] (function) \tnotice: text"
 _LOG_LINE = re.compile(r"(\w{3} \d\d [\d:]{8}\.\d{3}) (\S+) \S+\s*\[\d+\] \(\w+\)\s+\w+: (.*)")
 _OPERATION = re.compile(r"Result of (start|stop) operation for (\S+) on (\S+): (\w+)")
-_REQUESTED = re.compile(r"Requesting local execution of start operation for (\S+) on (\S+)")
-_DISCARDED = re.compile(r"Discarding attempt to perform action start on (\S+) in state")
+_REQUESTED = re.compile(r"Requesting local execution of (\w+) operation for (\S+) on (\S+)")
+_DISCARDED = re.compile(r"Discarding attempt to perform action (\w+) on (\S+) in state")
+# The results that undo an action. A probe says "ok" of an instance that is not promoted.
+_ON = r"operation for (?P<resource>\S+) on (?P<node>\S+):"
+_ENDS = {
+    "start": re.compile(rf"Result of (?:stop(?=.*: ok)|probe(?=.*: not running)) {_ON}"),
+    "promote": re.compile(rf"Result of (?:stop|demote|probe) {_ON} (?:ok|not running)"),
+}
 _FENCED = re.compile(r"Operation '(?:reboot|off)' targeting (\S+) by (\S+) for .*: OK")
 _LOST = re.compile(r"Node (\S+) state is now lost")
 # Each failure has an attribute of its own, with the second in which it happened.
@@ -167,36 +177,38 @@ def operations(lab: Lab) -> list[Operation]:
     ]
 
 
-def _accepted_starts(lab: Lab, resource: str) -> list[tuple[float, str, str]]:
-    """Return the starts of a resource, except those that a node refused because it had to join
-    again.
-    """
-    begun: list[tuple[float, str, str]] = []
-    for t, node, text in _log(lab):
-        if (found := _REQUESTED.search(text)) and found.group(1) == resource:
-            begun.append((t, "begin", found.group(2)))
-        elif (found := _DISCARDED.search(text)) and found.group(1) == resource:
-            refused = max(i for i, (_, _, where) in enumerate(begun) if where == node)
-            del begun[refused]
-    return begun
-
-
 def active_periods(lab: Lab, resource: str) -> list[ActivePeriod]:
     """Return the periods in which nodes may have had a resource active, ordered by their end."""
-    begun = _accepted_starts(lab, resource)
-    stopped = [
-        (operation.t, "end", operation.node)
-        for operation in operations(lab)
-        if (operation.action, operation.resource, operation.result) == ("stop", resource, "ok")
-    ]
+    return all_active_periods(lab, "start").get(resource, [])
+
+
+def all_active_periods(lab: Lab, action: str) -> dict[str, list[ActivePeriod]]:
+    """Return the periods of each resource in which it may have been started (the action "start"),
+    or promoted ("promote").
+    """
+    turns: dict[str, list[tuple[float, str, str]]] = defaultdict(list)
+    for t, node, text in _log(lab):
+        if (found := _REQUESTED.search(text)) and found[1] == action:
+            turns[found[2]].append((t, "begin", found[3]))
+        elif (found := _DISCARDED.search(text)) and found[1] == action:
+            # The node has refused the request, because it had to join again.
+            own = [turn for turn in turns[found[2]] if turn[1:] == ("begin", node)]
+            if own:
+                turns[found[2]].remove(own[-1])
+        elif (found := _ENDS[action].search(text)) is not None:
+            turns[found["resource"]].append((t, "end", found["node"]))
     off = [
         (event["t"], "end", event["node"])
         for event in lab.files.events()
         if event["kind"] == "kill" or (event["kind"] == "power" and event["state"] == "off")
     ]
+    return {resource: _periods(sorted([*own, *off])) for resource, own in turns.items()}
+
+
+def _periods(turns: list[tuple[float, str, str]]) -> list[ActivePeriod]:
     since: dict[str, float] = {}
     found = []
-    for t, what, node in sorted([*begun, *stopped, *off]):
+    for t, what, node in turns:
         if what == "begin":
             since.setdefault(node, t)
         elif node in since:
@@ -274,6 +286,13 @@ def messages(lab: Lab, part: str) -> list[tuple[float, str]]:
     return [(t, node) for t, node, _text in _log(lab, re.compile(re.escape(part)))]
 
 
+def node_directory(lab: Lab, name: str, directory: str) -> Path:
+    """Return one of node.LIKE_HOST. On a root volume it has files only while the node is running."""
+    if lab.files.volume(name, volume.ROOT).exists() and lab.is_running(name):
+        return path_in(lab.files, name, LIKE_HOST[directory])
+    return lab.files.node(name) / directory
+
+
 def _log(lab: Lab, relevant: re.Pattern[str] = _TOLD) -> Iterator[tuple[float, str, str]]:
     """Return (time, node, text) of the relevant lines in all nodes' Pacemaker logs, in order of
     time. Lines of one node with the same time keep their order.
@@ -282,8 +301,8 @@ def _log(lab: Lab, relevant: re.Pattern[str] = _TOLD) -> Iterator[tuple[float, s
     to_monotonic = time.monotonic() - now
     lines = []
     for name in lab.topology.nodes:
-        log = lab.files.node(name) / "log" / "pacemaker" / "pacemaker.log"
-        for line in log.read_text(errors="replace").splitlines():
+        log = node_directory(lab, name, "log") / "pacemaker" / "pacemaker.log"
+        for line in log.read_text(errors="replace").splitlines() if log.exists() else ():
             found = _LOG_LINE.match(line) if relevant.search(line) else None
             if found:
                 stamp, node, text = found.groups()

@@ -53,6 +53,9 @@ def _flatten(snapshot: dict[str, Any]) -> dict[Key, tuple[dict[str, Any], Any]]:
                 if what == "eni" and item["node"] and item["device_index"] == 0:
                     label = {"what": "instance", "node": item["node"]}
                     found["instance", item["node"]] = (label, item["instance_state"])
+                elif what == "eni" and item["device_index"] == 0:
+                    label = {"what": "other-instance", "id": item["instance"]}
+                    found["other-instance", item["instance"]] = (label, item["instance_state"])
                 _add_routes(found, "route", region, item)
                 for table in item.get("tables", []):
                     rest = {"name": table["name"], "associations": table["associations"]}

@@ -311,6 +311,7 @@ class Gateway:
                 answer = status, headers, body
         else:
             cause = {"node": call.node, "service": call.service, "action": call.action}
+            cause["program"] = call.request.header("User-Agent") or ""
             with self._cloud.change(cause), self._cloud.ledger.delayed(effect.insync_s):
                 answer = self._moto(call)
         return self._finish(call, operation.output_shape is None, *answer)

@@ -1,13 +1,42 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Fixtures for the ready configurations. A module defines LAB_NAME, LAB_OPTIONS and SCENARIO."""
+"""The audit that ends each test, and fixtures for the ready configurations.
 
-from collections.abc import Iterator
+A test that breaks a promise of the audit on purpose has the marker `breaks(PROMISE)`. A module that
+uses the fixtures defines LAB_NAME, LAB_OPTIONS and SCENARIO.
+"""
+
+from collections.abc import Generator, Iterator
 from pathlib import Path
 
 import pytest
 from harness import multi_region, services
+from harness.audited_labs import AuditedLabs
 from harness.clusters import logged_lab
 from lab.handle import Lab
+
+AUDITED = AuditedLabs()
+
+
+@pytest.fixture(scope="session", autouse=True)
+def _audited_labs() -> Iterator[None]:
+    with pytest.MonkeyPatch.context() as patch:
+        AUDITED.follow(patch)
+        yield
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_runtest_setup(item: pytest.Item) -> None:
+    AUDITED.begin([promise for mark in item.iter_markers("breaks") for promise in mark.args])
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_runtest_call(item: pytest.Function) -> Generator[None, None, None]:
+    """Fail a test that has passed if the audit finds a violation."""
+    # A test of another folder may have started the session's lab.
+    AUDITED.add(value for value in item.funcargs.values() if isinstance(value, Lab))
+    yield
+    if found := AUDITED.violations():
+        pytest.fail("\n".join(["the audit has failed", *found]), pytrace=False)
 
 
 @pytest.fixture(scope="module")

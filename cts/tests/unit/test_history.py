@@ -29,7 +29,11 @@ def recorded(directory: Path, log: list[tuple[float, str, str]], events: list[di
                 stamp = moment.strftime("%b %d %H:%M:%S.%f")[:-3]
                 line = f"{stamp} {node} pacemaker-controld  [9] (f) \tnotice: {text}\n"
                 lines.write(line.format(node))
-    files = SimpleNamespace(node=lambda name: directory / name, events=lambda: events)
+    files = SimpleNamespace(
+        node=lambda name: directory / name,
+        volume=lambda name, kind: directory / name / kind,
+        events=lambda: events,
+    )
     return SimpleNamespace(topology=SimpleNamespace(nodes=dict.fromkeys(NODES)), files=files)
 
 
