@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any
 
 from lab import clock, cluster, lifecycle, netns, node, power, tables, volume, watchdog
-from lab.aws.client import Control, ControlError
+from lab.aws.client import PREDECESSORS, Control, ControlError
 from lab.aws.instance_events import KINDS as EVENT_KINDS
 from lab.handle import Lab
 from lab.state import (
@@ -209,7 +209,7 @@ def _volume_release(arguments: argparse.Namespace) -> None:
 
 
 def _power(arguments: argparse.Namespace) -> None:
-    power.switch(*_running(arguments), arguments.node, arguments.how)
+    power.switch(*_running(arguments), arguments.node, arguments.how, arguments.instance)
 
 
 def _settings(arguments: argparse.Namespace) -> None:
@@ -262,6 +262,31 @@ def _instance(arguments: argparse.Namespace) -> None:
     state, topology = _running(arguments)
     topology.member(arguments.node)
     Control(state.dir).make_instance(arguments.node, arguments.kind)
+
+
+def _lab(arguments: argparse.Namespace) -> Lab:
+    state, _ = _running(arguments)
+    return Lab(state.name)
+
+
+def _launch(arguments: argparse.Namespace) -> None:
+    print(_lab(arguments).launch(arguments.node, arguments.address, dict(arguments.tags)))
+
+
+def _terminate(arguments: argparse.Namespace) -> None:
+    _lab(arguments).terminate(arguments.which)
+
+
+def _replace(arguments: argparse.Namespace) -> None:
+    print(_lab(arguments).replace(arguments.node, arguments.predecessor, arguments.snapshot))
+
+
+def _snapshot(arguments: argparse.Namespace) -> None:
+    print(_lab(arguments).snapshot(arguments.node))
+
+
+def _restore(arguments: argparse.Namespace) -> None:
+    _lab(arguments).restore(arguments.node, arguments.snapshot)
 
 
 def _requests(arguments: argparse.Namespace) -> None:
@@ -515,10 +540,29 @@ def _parser() -> argparse.ArgumentParser:
         "kind",
     )
 
+    launch = add("launch", _launch, "create an instance without a machine beside a node", "node")
+    launch.add_argument("--address", help="its private address, default a free one of the subnet")
+    launch.add_argument(
+        "--tag", dest="tags", action="append", default=[], type=_pair, metavar="KEY=VALUE"
+    )
+    terminate = add("terminate", _terminate, "terminate an instance, and free its addresses")
+    terminate.add_argument("which", metavar="NODE|ID")
+    replace = add("replace", _replace, "boot a node on a new instance", "node")
+    replace.add_argument(
+        "--predecessor",
+        choices=PREDECESSORS,
+        default=PREDECESSORS[0],
+        help="state of the old instance, default %(default)s",
+    )
+    replace.add_argument("--snapshot", help="boot from this snapshot instead of the node's disks")
+    add("snapshot", _snapshot, "save the disks of a node, and print the snapshot's name", "node")
+    add("restore", _restore, "boot a node from a snapshot, on its instance", "node", "snapshot")
+
     internal = commands.add_parser("_power")
     internal.set_defaults(run=_power)
     internal.add_argument("how", choices=("shutdown", "off", "on", "reset"))
     internal.add_argument("node")
+    internal.add_argument("instance", nargs="?")
     return parser
 
 

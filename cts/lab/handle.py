@@ -9,11 +9,11 @@ import sys
 import xml.etree.ElementTree as ET
 from collections import Counter
 from collections.abc import Callable, Collection, Iterator
-from functools import cached_property, partial
+from functools import partial
 from pathlib import Path
 from typing import Any
 
-from lab import clock, cluster, lifecycle, netns, node, power, route_trace, stack, volume
+from lab import clock, cluster, lifecycle, netns, node, power, rebuild, route_trace, stack, volume
 from lab.aws.client import Control
 from lab.aws.settings import Settings
 from lab.state import CLEAN_ENV, LabError, State, until
@@ -116,7 +116,9 @@ class Lab:
         lifecycle.down(self.files)
 
     def repair(self) -> None:
-        """End all faults, cuts and freezes, and start all machines that are off."""
+        """End all faults, cuts and freezes, and start all machines that are off. A machine whose
+        instance is terminated stays off.
+        """
         self.clear_faults()
         self.heal()
         for name in self.topology.nodes:
@@ -127,6 +129,8 @@ class Lab:
         self.control.settings(**{name: getattr(Settings, name) for name in names})
         for name, member in self.topology.members.items():
             state = until(partial(self._settled, name), SWITCH_TIMEOUT_S, f"AWS to switch {name}")
+            if state == "terminated":
+                continue
             if state == "stopped":
                 started = {"InstanceIds": [member.instance]}
                 self.control.aws(member.region, "ec2", "StartInstances", **started)
@@ -139,7 +143,7 @@ class Lab:
 
     def _settled(self, name: str) -> str | None:
         state = self.instance_state(name)
-        return state if state in ("running", "stopped") else None
+        return state if state in ("running", "stopped", "terminated") else None
 
     def collect(self, directory: Path) -> None:
         """Copy all logs and records to a directory, where they outlive the lab. The logs on a root
@@ -147,6 +151,8 @@ class Lab:
         """
         shutil.rmtree(directory, ignore_errors=True)
         for file in self.files.dir.rglob("*"):
+            if file.is_relative_to(self.files.snapshots):
+                continue
             if file.is_file() and (file.suffix in COLLECTED or file.name == "messages"):
                 copy = directory / file.relative_to(self.files.dir)
                 copy.parent.mkdir(parents=True, exist_ok=True)
@@ -158,8 +164,9 @@ class Lab:
                 shutil.copytree(logs, directory / "nodes" / name / "log", dirs_exist_ok=True)
         (directory / "requests.json").write_text(json.dumps(self.requests(), indent=1))
 
-    @cached_property
+    @property
     def topology(self) -> Topology:
+        """The lab as it is now: replace() changes the instance and interfaces of a node."""
         return Topology.load(self.files)
 
     # --- commands inside the machines ---
@@ -265,14 +272,12 @@ class Lab:
         return route_trace.follow(self.state(), destination)
 
     def instance_state(self, name: str) -> str:
-        """Return the instance state of a node, such as "running"; machines outside AWS are always
-        running.
+        """Return the state of a node's instance, or of the one with an id, such as "running".
+        Machines outside AWS are always running.
         """
-        member = self.topology.member(name)
-        if member.instance is None:
+        if name in self.topology.members and self.topology.member(name).instance is None:
             return "running"
-        enis = self.state()["regions"][member.region]["enis"]
-        return next(eni["instance_state"] for eni in enis if eni["instance"] == member.instance)
+        return self.control.instance_state(rebuild.instance_of(self.files, name))
 
     def requests(self) -> list[dict[str, Any]]:
         """Return every call to AWS and to the metadata service since the last clear_requests()."""
@@ -305,6 +310,34 @@ class Lab:
     def clear_faults(self, rule_id: int | None = None) -> None:
         """Remove one fault rule, or all."""
         self.control.clear_faults(rule_id)
+
+    # --- instances that come and go ---
+
+    def launch(
+        self, like: str, address: str | None = None, tags: dict[str, str] | None = None
+    ) -> str:
+        """Create an instance without a machine in the subnet of a node; returns its id."""
+        return self.control.launch(like, address, tags)
+
+    def terminate(self, which: str) -> None:
+        """Terminate the instance of a node, or the one with an id. Its addresses are free again."""
+        rebuild.terminate(self.files, which)
+
+    def replace(
+        self, name: str, predecessor: str = "terminated", snapshot: str | None = None
+    ) -> str:
+        """Boot a node on a new instance without tags, which has the node's addresses; returns its
+        id. The old instance is "terminated", or stays "stopped" with its tags and other addresses.
+        """
+        return rebuild.replace(self.files, name, predecessor, snapshot)
+
+    def snapshot(self, name: str) -> str:
+        """Save the disks of a node, for restore() or replace(); returns the snapshot's name."""
+        return rebuild.snapshot(self.files, name)
+
+    def restore(self, name: str, snapshot: str) -> None:
+        """Boot a node from a snapshot on the same instance. A stopped instance stays stopped."""
+        rebuild.restore(self.files, name, snapshot)
 
     # --- failures ----
 

@@ -121,6 +121,8 @@ def route_changes(lab: Lab, destination: str) -> list[RouteChange]:
     owners = {
         eni.id: member.name for member in lab.topology.members.values() for eni in member.enis
     }
+    replacements = [event for event in lab.files.events() if event["kind"] == "replace"]
+    owners |= {eni: event["node"] for event in replacements for eni in event["old_enis"]}
 
     def owner(route: dict | None) -> str | None:
         return owners.get(route["target"]) if route and route["state"] == "active" else None

@@ -231,6 +231,7 @@ def configure_member(name: str, member: Member | Balancer) -> None:
     for eni in member.enis:
         # Setting the link down removes these routes too, and IPv6 renews the link-local address.
         commands += [f"link set {eni.device} down", f"addr flush dev {eni.device}"]
+        commands += [f"link set {eni.device} address {eni.mac}"]
         commands += [f"addr add {address} dev {eni.device}" for address in eni.addresses]
         commands += [f"link set {eni.device} up"]
         for gateway in eni.subnet.gateways[: len(eni.addresses)]:

@@ -42,12 +42,15 @@ def shut_down(state: State, topology: Topology, name: str) -> None:
         state.event("shutdown", node=name)
 
 
-def switch(state: State, topology: Topology, name: str, how: str) -> None:
+def switch(
+    state: State, topology: Topology, name: str, how: str, instance: str | None = None
+) -> None:
     """Switch a node: "shutdown" presses the power button, "off" takes the power away, "on" boots,
-    "reset" does both.
+    "reset" does both. With `instance`, a node that has another instance by now is left alone.
     """
-    with _locked(state, topology, name):
-        _switch(state, topology, name, how)
+    with locked(state, topology, name):
+        if instance in (None, Topology.load(state).member(name).instance):
+            switch_locked(state, name, how)
 
 
 def switch_by_watchdog(
@@ -56,21 +59,24 @@ def switch_by_watchdog(
     """Switch a node as its watchdog does. `boot` is process 1 at the time when the watchdog was
     started: a node that has lost its power since then is left alone.
     """
-    with _locked(state, topology, name):
+    with locked(state, topology, name):
         if boot.alive:
             state.event("watchdog", node=name, cause=cause)
-            _switch(state, topology, name, how)
+            switch_locked(state, name, how)
 
 
 @contextlib.contextmanager
-def _locked(state: State, topology: Topology, name: str) -> Iterator[None]:
+def locked(state: State, topology: Topology, name: str) -> Iterator[None]:
     """Wait for other switches of a node. Otherwise a reset could boot a node that EC2 has stopped."""
     with open(state.node(topology.member(name).name) / "power.lock", "wb") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         yield
 
 
-def _switch(state: State, topology: Topology, name: str, how: str) -> None:
+def switch_locked(state: State, name: str, how: str) -> None:
+    """Like switch(), for a caller that holds the node's lock."""
+    # The node may have got other interfaces while the caller waited for the lock.
+    topology = Topology.load(state)
     if how == "shutdown":
         shut_down(state, topology, name)
     if how in ("off", "reset"):
@@ -83,7 +89,7 @@ def _switch(state: State, topology: Topology, name: str, how: str) -> None:
 
 def kill(state: State, topology: Topology, name: str) -> None:
     """Take the power from a node without telling AWS: EC2 still reports it as running."""
-    with _locked(state, topology, name):
+    with locked(state, topology, name):
         _require_running(state, topology, name)
         state.event("kill", node=name)
         off(state, topology, name)

@@ -6,7 +6,7 @@ import json
 import os
 import select
 import signal
-from collections.abc import Iterator
+from collections.abc import Callable, Collection, Iterator
 from dataclasses import asdict, dataclass
 from pathlib import Path
 
@@ -58,6 +58,22 @@ class Process:
         except ProcessLookupError:
             return True
 
+    @property
+    def waits_in_kernel(self) -> bool:
+        """Return whether the process is in an uninterruptible wait, such as for a volume."""
+        try:
+            return _stat(self.pid)[0] == "D"
+        except ProcessLookupError:
+            return False
+
+    @property
+    def name(self) -> str:
+        """The first 15 characters of the program's name; empty if the process has ended."""
+        try:
+            return (PROC / str(self.pid) / "comm").read_text().rstrip("\n")
+        except (FileNotFoundError, ProcessLookupError):
+            return ""
+
     def signal(self, number: int) -> None:
         """Send a signal to this process, never to a later one with the same pid."""
         with self._pidfd() as pidfd:
@@ -107,25 +123,49 @@ def in_namespace(kind: str, inodes: set[int]) -> list[Process]:
     return found
 
 
-def freeze(first: Process) -> None:
-    """Stop every process of the pid namespace that has this process 1."""
-    inodes = {(PROC / str(first.pid) / "ns" / "pid").stat().st_ino}
+def stop(find: Callable[[], list[Process]], in_kernel_too: bool = False) -> None:
+    """Stop the processes that a function returns, and wait until they have stopped. With
+    `in_kernel_too` it is enough that a process stops when its system call returns.
+    """
 
     def all_stopped() -> bool:
         # The next round finds processes that were forked meanwhile.
-        running = [process for process in in_namespace("pid", inodes) if not process.stopped]
+        running = [process for process in find() if not process.stopped]
         for process in running:
             process.signal(signal.SIGSTOP)
-        return not running
+        return all(in_kernel_too and process.waits_in_kernel for process in running)
 
     until(all_stopped, FREEZE_TIMEOUT_S, "all processes to stop", interval_s=0.005)
 
 
-def thaw(first: Process) -> None:
+def _sharing(kind: str, first: Process) -> list[Process]:
+    return in_namespace(kind, {(PROC / str(first.pid) / "ns" / kind).stat().st_ino})
+
+
+def freeze(first: Process) -> None:
+    """Stop every process of the pid namespace that has this process 1."""
+    stop(lambda: _sharing("pid", first))
+
+
+def thaw(first: Process, but: Collection[Process] = ()) -> None:
     """Undo freeze()."""
-    inodes = {(PROC / str(first.pid) / "ns" / "pid").stat().st_ino}
-    for process in in_namespace("pid", inodes):
-        process.signal(signal.SIGCONT)
+    # nsenter stops itself when its command is stopped, and is outside the pid namespace.
+    for process in dict.fromkeys([*_sharing("pid", first), *_sharing("net", first)]):
+        if process not in but:
+            process.signal(signal.SIGCONT)
+
+
+@contextlib.contextmanager
+def paused(first: Process, but: Collection[str]) -> Iterator[None]:
+    """Stop the processes of a pid namespace for a with statement, except programs with these names.
+    Processes that were stopped before stay stopped.
+    """
+    stopped_before = [process for process in _sharing("net", first) if process.stopped]
+    try:
+        stop(lambda: [item for item in _sharing("pid", first) if item.name not in but], True)
+        yield
+    finally:
+        thaw(first, stopped_before)
 
 
 def _stat(pid: int) -> list[str]:

@@ -131,6 +131,11 @@ class State:
         """The files of boothd; only in a lab with several clusters."""
         return self.dir / "booth"
 
+    @property
+    def snapshots(self) -> Path:
+        """The directory with a subdirectory for each snapshot."""
+        return self.dir / "snapshots"
+
     def node(self, node: str) -> Path:
         """The directory of one node or client."""
         return self.dir / "nodes" / node

@@ -9,7 +9,7 @@ import ipaddress
 import json
 from collections.abc import Callable
 from dataclasses import dataclass
-from functools import cached_property
+from functools import cached_property, lru_cache
 from typing import Any
 
 from lab.aws.balancer_dns import CROSS_ZONE
@@ -833,8 +833,10 @@ class Topology:
 
     @classmethod
     def load(cls, state: State) -> "Topology":
-        """Read topology.json; it exists after the daemon has created everything."""
-        return cls.from_document(json.loads(state.topology_json.read_text()))
+        """Read topology.json. It exists after the daemon has created everything, and changes when a
+        node gets a new instance.
+        """
+        return _parsed(state.topology_json.read_text())
 
     @classmethod
     def from_document(cls, document: dict[str, Any]) -> "Topology":
@@ -976,6 +978,11 @@ class Topology:
                 f"lab '{self.name}' has no node '{name}'; it has {', '.join(self.machines)}"
             )
         return self.machines[name]
+
+
+@lru_cache(maxsize=16)
+def _parsed(text: str) -> Topology:
+    return Topology.from_document(json.loads(text))
 
 
 def namespace_parts(document: dict[str, Any]) -> list[str]:

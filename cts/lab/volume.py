@@ -133,6 +133,11 @@ def power_off(state: State, node: str) -> None:
         (state.volume(node, kind) / LIMIT).unlink(missing_ok=True)
 
 
+def servers(state: State, node: str) -> list[Process]:
+    """Return the running servers of a node's volumes."""
+    return [server for kind in kinds_of(state, node) if (server := _server(state, node, kind))]
+
+
 def _server(state: State, node: str, kind: str) -> Process | None:
     return Process.recorded(state.volume(node, kind) / SERVER)
 

@@ -17,7 +17,12 @@ from moto.core.responses import ActionResult, EmptyResult
 from moto.ec2.models.elastic_ip_addresses import ElasticAddress
 from moto.ec2.models.elastic_network_interfaces import NetworkInterface, NetworkInterfaceBackend
 from moto.ec2.responses import EC2Response
-from moto.ec2.utils import add_tag_specification, generic_filter, random_eip_association_id
+from moto.ec2.utils import (
+    add_tag_specification,
+    generate_dns_from_ip,
+    generic_filter,
+    random_eip_association_id,
+)
 
 from lab.aws import ec2_corrections
 from lab.aws.errors import AwsError
@@ -385,9 +390,34 @@ def _wanted(response: EC2Response, names: tuple[str, str]) -> tuple[list[str], i
     return addresses, count
 
 
-def _in_subnet(interface: NetworkInterface) -> list[NetworkInterface]:
-    enis = interface.ec2_backend.enis.values()
-    return [other for other in enis if other.subnet.id == interface.subnet.id]
+def _in_subnet(subnet: Any) -> list[NetworkInterface]:
+    return [eni for eni in subnet.ec2_backend.enis.values() if eni.subnet.id == subnet.id]
+
+
+def holders(subnet: Any) -> dict[str, NetworkInterface]:
+    """Return the interfaces of a subnet by their private IPv4 addresses."""
+    return {ip: eni for eni in _in_subnet(subnet) for ip in private_addresses(eni)}
+
+
+def free_address(subnet: Any, avoided: set[str]) -> str:
+    """Return an IPv4 address of a subnet that no interface has. Raises AwsError."""
+    return _free(ipaddress.ip_network(subnet.cidr_block), {*holders(subnet), *avoided}, 1)[0]
+
+
+def require_usable(subnet: Any, address: str) -> None:
+    """Raise AwsError unless an interface of a subnet may have this IPv4 address."""
+    _check_range([_parse(address, ipaddress.IPv4Address)], ipaddress.ip_network(subnet.cidr_block))
+
+
+def renumber(interface: NetworkInterface, address: str) -> None:
+    """Give an interface another primary address, which keeps its Elastic IP, and no IPv6 address."""
+    old, *secondary = private_addresses(interface)
+    if (elastic := associations(interface).get(old)) is not None:
+        elastic.lab_private_ip = address
+    interface.private_ip_address = address
+    interface.private_dns_name = generate_dns_from_ip(address)
+    interface.ipv6_addresses = []
+    _set_private(interface, [address, *secondary])
 
 
 def _assign_private_ip_addresses(response: EC2Response) -> ActionResult:
@@ -396,15 +426,15 @@ def _assign_private_ip_addresses(response: EC2Response) -> ActionResult:
     )
     wanted, count = _wanted(response, ("PrivateIpAddresses", "SecondaryPrivateIpAddressCount"))
     network = ipaddress.ip_network(interface.subnet.cidr_block)
-    holders = {ip: eni for eni in _in_subnet(interface) for ip in private_addresses(eni)}
+    taken = holders(interface.subnet)
     if count:
-        addresses = _free(network, set(holders), count)
+        addresses = _free(network, set(taken), count)
     else:
         addresses = [_parse(item, ipaddress.IPv4Address) for item in wanted]
         _check_range(addresses, network)
-        _check_move(addresses, holders, response._get_param("AllowReassignment") is True)
+        _check_move(addresses, taken, response._get_param("AllowReassignment") is True)
     for address in addresses:
-        _move_private(address, holders.get(address), interface)
+        _move_private(address, taken.get(address), interface)
     assigned = [{"PrivateIpAddress": address} for address in addresses]
     result = {"NetworkInterfaceId": interface.id, "AssignedPrivateIpAddresses": assigned}
     return ActionResult(result)
@@ -477,7 +507,7 @@ def _assign_ipv6_addresses(response: EC2Response) -> ActionResult:
     )
     wanted, count = _wanted(response, ("Ipv6Addresses", "Ipv6AddressCount"))
     network = _ipv6_network(interface)
-    holders = {ip: eni for eni in _in_subnet(interface) for ip in ipv6_addresses(eni)}
+    holders = {ip: eni for eni in _in_subnet(interface.subnet) for ip in ipv6_addresses(eni)}
     if count:
         addresses = _free(network, set(holders), count)
     else:

@@ -9,8 +9,13 @@ import socket
 from pathlib import Path
 from typing import Any
 
+from lab.state import LabError
 
-class ControlError(RuntimeError):
+# The states in which a replaced instance can stay.
+PREDECESSORS = ("terminated", "stopped")
+
+
+class ControlError(LabError, RuntimeError):
     """The daemon refused a request or cannot be reached; the text gives the reason."""
 
 
@@ -98,6 +103,26 @@ class Control:
         Instance: "spot" of a one-time request, "spot-fleet" or "spot-persistent".
         """
         self._call("POST", "/instance", {"node": node, "kind": kind})
+
+    def instance_state(self, instance: str) -> str:
+        """Return the true state of the instance with an id."""
+        return self._call("GET", "/instance", {"instance": instance})["state"]
+
+    def launch(
+        self, like: str, address: str | None = None, tags: dict[str, str] | None = None
+    ) -> str:
+        """Create an instance without a machine in the subnet of a machine; returns its id."""
+        document = {"node": like, "address": address, "tags": tags or {}}
+        return self._call("POST", "/launch", document)["instance"]
+
+    def terminate(self, instance: str) -> None:
+        """Terminate an instance at once, and delete its interfaces. This switches no machine."""
+        self._call("DELETE", "/instance", {"instance": instance})
+
+    def replace(self, node: str, predecessor: str, dry_run: bool = False) -> str:
+        """Give a node a new instance; returns its id. This switches no machine."""
+        document = {"node": node, "predecessor": predecessor, "dry_run": dry_run}
+        return self._call("POST", "/replace", document)["instance"]
 
     def open_dns(
         self, vpc: str | None, netns: str | None, addresses: list[str], port: int = 53

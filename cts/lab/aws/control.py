@@ -15,7 +15,8 @@ from typing import TYPE_CHECKING, Any
 
 from botocore.exceptions import BotoCoreError, ClientError
 
-from lab.aws import dns, policy, purchase, seed, transit_gateways
+from lab.aws import dns, instances, policy, purchase, seed, transit_gateways
+from lab.aws.client import PREDECESSORS
 from lab.aws.cloud import ACCOUNT, is_read
 from lab.aws.endpoints import SERVICES
 from lab.aws.errors import AwsError
@@ -83,6 +84,10 @@ class Control:
             ("POST", "/event"): self._announce_event,
             ("DELETE", "/event"): self._withdraw_event,
             ("POST", "/instance"): self._instance,
+            ("GET", "/instance"): self._instance_state,
+            ("DELETE", "/instance"): self._terminate,
+            ("POST", "/launch"): self._launch,
+            ("POST", "/replace"): self._replace,
             ("POST", "/policy"): self._policy,
             ("POST", "/owner"): self._owner,
             ("POST", "/role"): self._role,
@@ -217,6 +222,47 @@ class Control:
             backend = cloud.backend("ec2", self._daemon.machines[node]["region"])
             purchase.make(backend, self._daemon.imds[node].instance(), str(kind))
         return {}
+
+    def _listed(self, document: dict[str, Any]) -> Any | None:
+        """Return the instance of a request; None for one that has ended and is no longer listed."""
+        self._fields(document, "instance")
+        wanted = self._text(document, "instance")
+        instance = self._daemon.turnover.find(wanted)
+        if instance is None and wanted not in instances.Terminated.forgotten:
+            raise _bad("instance", wanted, "the id of an instance of this lab")
+        return instance
+
+    def _instance_state(self, document: dict[str, Any]) -> Any:
+        with self._daemon.context.cloud.lock:
+            instance = self._listed(document)
+            return {"state": "terminated" if instance is None else instance.state}
+
+    def _terminate(self, document: dict[str, Any]) -> Any:
+        if (instance := self._listed(document)) is not None:
+            self._daemon.turnover.terminate(instance)
+        return {}
+
+    def _launch(self, document: dict[str, Any]) -> Any:
+        self._fields(document, "node", "address", "tags")
+        address = None if document.get("address") is None else self._text(document, "address")
+        tags = document.get("tags", {})
+        if not isinstance(tags, dict) or not all(isinstance(item, str) for item in tags.values()):
+            raise _bad("tags", tags, "an object whose values are text")
+        return {"instance": self._daemon.turnover.launch(self._node(document), address, tags)}
+
+    def _replace(self, document: dict[str, Any]) -> Any:
+        self._fields(document, "node", "predecessor", "dry_run")
+        node, predecessor = self._node(document), document.get("predecessor")
+        if predecessor not in PREDECESSORS:
+            raise _bad("predecessor", predecessor, ", ".join(PREDECESSORS))
+        if "resource" in self._daemon.machines[node]:
+            raise _bad("node", node, "a node that is not an instance of a stack")
+        dry_run = bool(document.get("dry_run"))
+        with self._daemon.context.cloud.lock:
+            instance = self._daemon.turnover.replace(node, predecessor == "stopped", dry_run)
+            if not dry_run:
+                self._daemon.follow_instance(node)
+        return {"instance": instance}
 
     def _open_dns(self, document: dict[str, Any]) -> Any:
         self._fields(document, "vpc", "netns", "addresses", "port")

@@ -44,6 +44,7 @@ from lab.aws.lab_json import LabError
 from lab.aws.power import Power
 from lab.aws.seed import Seeder, stacks
 from lab.aws.sts import Issuer, Sts
+from lab.aws.turnover import Turnover
 
 log = logging.getLogger(__name__)
 
@@ -103,6 +104,7 @@ class Daemon:
             for name, machine in self.topology.get(group, {}).items()
             if "instance" in machine
         }
+        self.turnover = Turnover(cloud, self.topology, self.machines)
         home = cloud.regions[0]
         store, authorizer = CredentialStore(cloud, home), Authorizer(cloud, home)
         self.context = Context(
@@ -173,7 +175,8 @@ class Daemon:
     def switch(self, node: str, how: str) -> bool:
         """Switch a machine on or off; see lab.power.switch()."""
         command = [sys.executable, "-m", "lab.cli", "--lab", self.topology["name"]]
-        done = subprocess.run([*command, "_power", how, node], check=False)
+        instance = self.machines[node]["instance"]
+        done = subprocess.run([*command, "_power", how, node, instance], check=False)
         return done.returncode == 0
 
     def runs(self, node: str) -> bool:
@@ -207,6 +210,11 @@ class Daemon:
             if self._dataplane is not None:
                 self._dataplane.apply(self.context.cloud.snapshot())
         return {}
+
+    def follow_instance(self, node: str) -> None:
+        """Show the new instance of a node in its metadata and in topology.json."""
+        self.imds[node].move_to(self.machines[node]["instance"])
+        _write_json(self.state_dir / "topology.json", self.topology)
 
     def follow_settings(self) -> None:
         """Apply settings and faults that change how AWS's state is read."""

@@ -45,6 +45,7 @@ from lab.aws.faults import Effect
 from lab.aws.httpd import Reply, Request
 from lab.aws.power import Power
 from lab.aws.quotas import Quotas, group_of
+from lab.aws.request_log import loggable
 from lab.aws.sts import Sts
 
 log = logging.getLogger(__name__)
@@ -66,6 +67,7 @@ class Call:
     region: str = ""
     action: str = ""
     params: dict[str, str] = field(default_factory=dict)
+    logged: dict[str, str] = field(default_factory=dict)  # as sent; checks may change `params`
     authorization: auth.Authorization | None = None
     request_id: str = field(default_factory=lambda: str(uuid.uuid4()))
     code: str | None = None
@@ -136,6 +138,7 @@ class Gateway:
             region=call.region or None,
             service=call.service or None,
             action=call.action or None,
+            parameters=call.logged,
             quota=call.quota if call.service else None,
             status=reply.status if reply.delivery in ("whole", "reset") else 0,
             code=call.code,
@@ -208,6 +211,7 @@ class Gateway:
         request = call.request
         host = (request.header("Host") or "").rsplit(":", 1)[0].lower()
         call.params = self._read_params(request)
+        call.logged = loggable(call.params)
         call.action = call.params.get("Action", "")
         endpoint = self.endpoint(host)
         if endpoint is not None:

@@ -21,6 +21,7 @@ from lab.aws.context import Context
 from lab.aws.faults import IMDS_ADDRESS, IMDS_ADDRESS6, ROLE_LIFETIME_S, Effect
 from lab.aws.httpd import Reply, Request, Server, listen
 from lab.aws.instance_events import InstanceEvents
+from lab.aws.launch import IMAGE
 from lab.aws.netns_sockets import open_in_namespace
 from lab.aws.sts import credential_document, role_principal
 from lab.aws.times import iso_time
@@ -29,7 +30,6 @@ _MAX_TTL_S = 21600
 _TOKEN_PATH = "/latest/api/token"
 # Role credentials of an instance are replaced this long before they expire.
 _RENEW_S = 600.0
-_IMAGE = "ami-0123456789abcdef0"
 Tree = dict[str, Any]
 
 
@@ -146,6 +146,12 @@ class Imds:
             self.instance(), self._region, self.role(), self._context.now(), validity, expire_old
         )
 
+    def move_to(self, instance_id: str) -> None:
+        """Serve another instance, which has neither the tokens nor the events of the old one."""
+        self._instance_id = instance_id
+        self._tokens = {}
+        self.events.withdraw(None)
+
     def _start(self, where: Where) -> None:
         listeners = open_in_namespace(
             where.netns, lambda: [listen(address, where.port) for address in where.addresses]
@@ -255,6 +261,9 @@ class Imds:
         with self._cloud.lock:
             role = None if without_role else self.role()
             with self._cloud.as_of(self._region, lag_s):
+                backend = self._cloud.backend("ec2", self._region)
+                is_new = backend.get_instance_by_id(self._instance_id) is None
+            with self._cloud.as_of(self._region, 0 if is_new else lag_s):
                 instance, meta = self.instance(), self._network()
             if role is not None:
                 meta["iam"] = self._iam(instance, role)
@@ -263,7 +272,7 @@ class Imds:
                 "accountId": ACCOUNT,
                 "architecture": "x86_64",
                 "availabilityZone": meta["placement"]["availability-zone"],
-                "imageId": _IMAGE,
+                "imageId": IMAGE,
                 "instanceId": instance.id,
                 "instanceType": instance.instance_type,
                 "pendingTime": iso_time(instance.launch_time.timestamp()),
@@ -284,7 +293,7 @@ class Imds:
         nics = sorted(instance.nics.items())
         macs = {nic.mac_address: _interface(backend, nic, index) for index, nic in nics}
         meta: Tree = {
-            "ami-id": _IMAGE,
+            "ami-id": IMAGE,
             "instance-id": instance.id,
             "instance-life-cycle": instance.__dict__.get("instance_lifecycle") or "on-demand",
             "instance-type": instance.instance_type,

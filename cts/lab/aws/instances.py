@@ -5,18 +5,30 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable
-from typing import Any
+from typing import Any, ClassVar
 
 from moto.ec2.models.instances import Instance, InstanceBackend
+
+# States with their codes.
+STOPPED = ("stopped", 80)
+TERMINATED = ("terminated", 48)
 
 
 class Terminated:
     """The instances that were terminated; EC2 lists them for about an hour."""
 
     listed_s: float = 3600.0
+    forgotten: ClassVar[set[str]] = set()  # the ids of those that are no longer listed
 
 
-def end(instance: Instance) -> None:
+def set_state(instance: Instance, state: tuple[str, int]) -> None:
+    """Set the name and the code of an instance's state."""
+    instance._state.name, instance._state.code = state
+    if state == TERMINATED:
+        _end(instance)
+
+
+def _end(instance: Instance) -> None:
     """Let a terminated instance lose its interfaces, which moto does not do."""
     for interface in list(instance.nics.values()):
         instance.detach_eni(interface)
@@ -44,6 +56,7 @@ def _listed(
         for name, reservation in list(backend.reservations.items()):
             ends = [item.__dict__.get("lab_ended") for item in reservation.instances]
             if ends and all(when is not None and when <= since for when in ends):
+                Terminated.forgotten.update(item.id for item in reservation.instances)
                 del backend.reservations[name]
         return original(backend, filters)
 

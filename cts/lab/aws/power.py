@@ -12,9 +12,10 @@ from typing import Any, Protocol
 
 from moto.ec2.models.instances import StateReason
 
-from lab.aws import instances, purchase
+from lab.aws import purchase
 from lab.aws.cloud import Cloud
 from lab.aws.errors import AwsError
+from lab.aws.instances import STOPPED, TERMINATED, set_state
 from lab.aws.settings import Settings
 
 log = logging.getLogger(__name__)
@@ -33,13 +34,11 @@ class _Action:
     refused: tuple[str, ...]
 
 
-_STOPPED = ("stopped", 80)
-_TERMINATED = ("terminated", 48)
 _GONE = ("shutting-down", "terminated")
 _ACTIONS = {
-    "StopInstances": _Action("off", ("stopping", 64), _STOPPED, ("stopped",), _GONE),
+    "StopInstances": _Action("off", ("stopping", 64), STOPPED, ("stopped",), _GONE),
     "TerminateInstances": _Action(
-        "off", ("shutting-down", 32), _TERMINATED, ("stopped", "terminated"), ()
+        "off", ("shutting-down", 32), TERMINATED, ("stopped", "terminated"), ()
     ),
     "StartInstances": _Action(
         "on", ("pending", 0), ("running", 16), ("running",), ("stopping", *_GONE)
@@ -77,15 +76,9 @@ class Machines(Protocol):
         """
 
 
-def _set(instance: Any, state: tuple[str, int]) -> None:
-    instance._state.name, instance._state.code = state
-    if state == _TERMINATED:
-        instances.end(instance)
-
-
 def _finish(instance: Any, action: _Action, failure: str | None) -> None:
     """Set the state after an action; an instance whose start has failed is stopped again."""
-    _set(instance, action.after if failure is None else _STOPPED)
+    set_state(instance, action.after if failure is None else STOPPED)
     if failure is not None:
         instance.state_reason = StateReason(f"{failure}: {START_FAILURES[failure]}", failure)
 
@@ -157,7 +150,7 @@ class Power:
             self._skipped.discard(instance.id)
             _finish(instance, action, failure)
             return
-        _set(instance, action.during)
+        set_state(instance, action.during)
         self._latest[instance.id] = cause["action"]
         if before == action.during != action.after:
             return  # the machine is being switched already
@@ -193,6 +186,8 @@ class Power:
         if instance_id in self._skipped:
             lasts, began = "stopping_without_os_s", time.monotonic()
             self._skipped.discard(instance_id)
+        if instance_id not in self._cloud.owners:
+            return  # the instance has lost its machine meanwhile
         if failure is None and not machines.switch(node, action.what):
             # The machine may still be running, so the instance must not be reported as stopped.
             log.error("%s: switching %s %s failed", cause["action"], node, action.what)
@@ -202,7 +197,8 @@ class Power:
         with self._cloud.change(cause):
             instance = self._cloud.backend("ec2", region).get_instance_by_id(instance_id)
             # An instance may be terminated while it stops.
-            if instance is not None and self._latest[instance_id] == cause["action"]:
+            is_latest = self._latest[instance_id] == cause["action"]
+            if instance is not None and is_latest and instance_id in self._cloud.owners:
                 _finish(instance, action, failure)
 
     def _is_over(self, setting: str, began: float) -> bool:

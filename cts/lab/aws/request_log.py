@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import re
 import threading
 import time
 from collections import deque
@@ -14,6 +15,20 @@ from lab.aws.httpd import Reply, Request
 _MAX_ENTRIES = 200_000
 # How long a reader waits for answers that are being sent.
 _SETTLE_S = 1.0
+_SECRET = re.compile(
+    "(Identity|Security-?)Token|TokenCode|Password|Secret|Signature$|Credential|UserData|"
+    "PrivateKey|SharedKey|Assertion",
+    re.IGNORECASE,
+)
+
+
+def loggable(params: dict[str, str]) -> dict[str, str]:
+    """Return the parameters of a request for its entry, without the values of secrets."""
+    return {
+        name: "(hidden)" if _SECRET.search(name) else value
+        for name, value in params.items()
+        if name not in ("Action", "Version")
+    }
 
 
 class RequestLog:
@@ -33,6 +48,7 @@ class RequestLog:
         entry = {
             "t": request.started,
             "wall": request.wall,
+            "parameters": {},
             **details,
             "bytes_in": request.size,
             "bytes_out": 0,
@@ -58,7 +74,7 @@ class RequestLog:
         now = time.monotonic()
         entry = dict.fromkeys(("region", "service", "action", "quota", "fault"))
         entry |= {"t": now, "wall": time.time(), "node": node, "status": 0, "tls_new": True}
-        entry |= {"code": f"TLS: {error}", "bytes_in": 0, "bytes_out": 0}
+        entry |= {"code": f"TLS: {error}", "parameters": {}, "bytes_in": 0, "bytes_out": 0}
         with self._changed:
             self._entries.append({**entry, "started": now, "ended": now})
 

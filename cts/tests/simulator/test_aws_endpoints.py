@@ -1249,6 +1249,19 @@ def test_request_has_ended_when_its_answer_is_there(aws: Aws) -> None:
     assert all(map(operator.le, ended, answered))
 
 
+def test_requests_have_their_parameters_without_secrets(aws: Aws, ec2: Any) -> None:
+    described(ec2, aws.instance("n2"))
+    token = aws.control.web_identity("someone", "sts")
+    asked = {"RoleArn": f"{ROLES}/none", "RoleSessionName": "logged", "WebIdentityToken": token}
+    aws.post("AssumeRoleWithWebIdentity", asked, service="sts")
+    aws.imds_token()
+    assert [entry["parameters"] for entry in aws.control.requests()] == [
+        {"InstanceId.1": aws.instance("n2")},
+        asked | {"WebIdentityToken": "(hidden)"},
+        {},
+    ]
+
+
 def test_requests_and_round_trips_are_counted(aws: Aws) -> None:
     client = aws.client()
     client.describe_vpcs()

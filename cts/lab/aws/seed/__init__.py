@@ -4,20 +4,17 @@
 from __future__ import annotations
 
 import copy
-import ipaddress
 import json
 import re
 from typing import Any
 
-from lab.aws import ec2_corrections, policy
+from lab.aws import ec2_corrections, launch, policy
 from lab.aws.cloud import ACCOUNT, Cloud
 from lab.aws.endpoints import Endpoint
 from lab.aws.lab_json import LabError, lookup, need
 from lab.aws.seed import hosted_zones, load_balancers, transit_gateways
 from lab.state import REPOSITORY
 
-_IMAGE = "ami-0123456789abcdef0"
-_TYPE = "t3.micro"
 _TRUST = {
     "Version": "2012-10-17",
     "Statement": [
@@ -184,63 +181,16 @@ class Seeder:
 
     def _machine(self, name: str, machine: dict[str, Any]) -> None:
         region = machine["region"]
-        ec2 = self._ec2(region)
         vpcs = lookup(self._topology["regions"], region, f"{name}: region")["vpcs"]
         vpc = lookup(vpcs, machine["vpc"], f"{name}: vpc")
-        primary = {key: machine.get(key) for key in ("subnet", "ip", "ip6")}
-        machine["enis"] = []
-        for index, wanted in enumerate([primary, *machine.get("extra_enis", [])]):
-            subnet = lookup(vpc["subnets"], wanted["subnet"], f"{name}: subnet")
-            options = {}
-            if wanted.get("ip6"):
-                options["Ipv6Addresses"] = [{"Ipv6Address": wanted["ip6"]}]
-            label = name if index == 0 else f"{name}:{index}"
-            eni = ec2.create_network_interface(
-                SubnetId=subnet["id"],
-                PrivateIpAddress=wanted["ip"],
-                TagSpecifications=self._tag("network-interface", label),
-                **options,
-            )["NetworkInterface"]
-            self._enis[label] = eni["NetworkInterfaceId"]
-            if index == 0:
-                self._enis[f"{name}:0"] = eni["NetworkInterfaceId"]
-            if not wanted.get("source_dest_check", machine.get("source_dest_check", True)):
-                ec2.modify_network_interface_attribute(
-                    NetworkInterfaceId=eni["NetworkInterfaceId"], SourceDestCheck={"Value": False}
-                )
-            network = ipaddress.ip_network(subnet["cidr"])
-            machine["enis"].append(
-                {
-                    "id": eni["NetworkInterfaceId"],
-                    "mac": eni["MacAddress"],
-                    "device_index": index,
-                    "interface": f"eth{index}",
-                    "subnet": wanted["subnet"],
-                    "subnet_id": subnet["id"],
-                    "ip": wanted["ip"],
-                    "ip6": wanted.get("ip6"),
-                    "cidr": subnet["cidr"],
-                    "cidr6": subnet.get("cidr6"),
-                    "gateway": str(network.network_address + 1),
-                }
-            )
-        profile = {}
+        machine["enis"] = launch.interfaces(self._cloud, vpc, name, machine)
+        enis = [eni["id"] for eni in machine["enis"]]
+        self._enis |= {name: enis[0]} | {f"{name}:{index}": eni for index, eni in enumerate(enis)}
         if machine.get("role"):
             self._role(region, machine["role"])
-            profile = {"IamInstanceProfile": {"Name": machine["role"]}}
-        with ec2_corrections.instance_id(machine.get("instance")):
-            instance = ec2.run_instances(
-                ImageId=_IMAGE,
-                InstanceType=_TYPE,
-                MinCount=1,
-                MaxCount=1,
-                NetworkInterfaces=[
-                    {"DeviceIndex": eni["device_index"], "NetworkInterfaceId": eni["id"]}
-                    for eni in machine["enis"]
-                ],
-                TagSpecifications=self._tag("instance", name),
-                **profile,
-            )["Instances"][0]["InstanceId"]
+        instance = launch.instance(
+            self._cloud, region, enis, {"Name": name}, machine.get("role"), machine.get("instance")
+        )
         machine["instance"] = instance
         self._cloud.owners[instance] = name
 
