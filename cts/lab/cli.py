@@ -57,6 +57,8 @@ def _up(arguments: argparse.Namespace) -> None:
         fence_agent=arguments.fence_agent,
         watchdog=arguments.watchdog,
         volumes=arguments.volumes,
+        node_names=arguments.node_names,
+        node_hosts=arguments.node_hosts,
         progress=lambda text: print(f"  {text}", flush=True),
     )
     print(_summary(lab.files, lab.topology))
@@ -123,7 +125,7 @@ def _status(arguments: argparse.Namespace) -> None:
     Control(state.dir).topology()
     print(_summary(state, topology))
     for name in topology.members:
-        print(f"  {name}: {'running' if node.running(state, name) else 'off'}")
+        print(f"  {name}: {'running' if node.has_power(state, name) else 'off'}")
     for reset in watchdog.resets(state, topology):
         ago_s = time.monotonic() - reset.t
         print(f"  {reset.node}: reset by its watchdog {ago_s:.0f} s ago, cause: {reset.cause}")
@@ -145,6 +147,10 @@ def _with_ssh(arguments: argparse.Namespace) -> None:
 
 def _kill(arguments: argparse.Namespace) -> None:
     power.kill(*_running(arguments), arguments.node)
+
+
+def _hibernate(arguments: argparse.Namespace) -> None:
+    _lab(arguments).hibernate(arguments.node)
 
 
 def _freeze(arguments: argparse.Namespace) -> None:
@@ -333,6 +339,13 @@ def _number_or_text(text: str) -> float | str:
         return text
 
 
+def _numbers(text: str) -> list[int]:
+    try:
+        return [int(item) for item in text.split(",")]
+    except ValueError:
+        raise argparse.ArgumentTypeError(f"'{text}' is not a list such as 37,201") from None
+
+
 def _pair(text: str) -> tuple[str, str]:
     key, equals, value = text.partition("=")
     if not equals:
@@ -370,8 +383,18 @@ def _parser() -> argparse.ArgumentParser:
         return command
 
     up = add("up", _up, "start a lab")
+    up.add_argument("--nodes", type=int, metavar="N", help="number of cluster nodes, default 2")
     up.add_argument(
-        "--nodes", type=int, default=2, metavar="N", help="number of cluster nodes, default 2"
+        "--node-names",
+        type=lambda text: text.split(","),
+        metavar="NAME,...",
+        help="names of the nodes, instead of n1, n2 ...",
+    )
+    up.add_argument(
+        "--node-hosts",
+        type=_numbers,
+        metavar="N,...",
+        help="last number of each node's address, instead of 10",
     )
     up.add_argument("--scenario", default="textbook", help=f"{', '.join(SCENARIOS)}")
     up.add_argument(
@@ -423,6 +446,7 @@ def _parser() -> argparse.ArgumentParser:
     with_ssh.add_argument("command", nargs=argparse.REMAINDER, metavar="-- COMMAND")
     add("shell", _shell, "open a shell on a node or client", "node")
     add("kill", _kill, "power a node off; AWS still reports it as running", "node")
+    add("hibernate", _hibernate, "hibernate an instance of the kind 'hibernation'", "node")
     add("freeze", _freeze, "stop all processes of a node", "node")
     add("thaw", _thaw, "continue the processes of a frozen node", "node")
     add("cut", _cut, "drop packets between two machines, or a machine and 'aws'", "a", "b")
@@ -535,7 +559,8 @@ def _parser() -> argparse.ArgumentParser:
     add(
         "instance",
         _instance,
-        "make an instance on-demand, protected, spot, spot-fleet or spot-persistent",
+        "make an instance on-demand, protected, spot, spot-fleet, spot-persistent, xen or "
+        "configured for hibernation",
         "node",
         "kind",
     )
@@ -560,7 +585,7 @@ def _parser() -> argparse.ArgumentParser:
 
     internal = commands.add_parser("_power")
     internal.set_defaults(run=_power)
-    internal.add_argument("how", choices=("shutdown", "off", "on", "reset"))
+    internal.add_argument("how", choices=("shutdown", "off", "on", "reset", "hibernate"))
     internal.add_argument("node")
     internal.add_argument("instance", nargs="?")
     return parser

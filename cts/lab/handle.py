@@ -8,12 +8,24 @@ import subprocess
 import sys
 import xml.etree.ElementTree as ET
 from collections import Counter
-from collections.abc import Callable, Collection, Iterator
+from collections.abc import Callable, Collection, Iterator, Sequence
 from functools import partial
 from pathlib import Path
 from typing import Any
 
-from lab import clock, cluster, lifecycle, netns, node, power, rebuild, route_trace, stack, volume
+from lab import (
+    clock,
+    cluster,
+    lifecycle,
+    netns,
+    node,
+    own_names,
+    power,
+    rebuild,
+    route_trace,
+    stack,
+    volume,
+)
 from lab.aws.client import Control
 from lab.aws.settings import Settings
 from lab.state import CLEAN_ENV, LabError, State, until
@@ -48,7 +60,7 @@ class Lab:
     def up(
         cls,
         name: str,
-        nodes: int = 2,
+        nodes: int | None = None,
         scenario: str | dict[str, Any] = "textbook",
         agents: Path | None = None,
         with_cluster: bool = True,
@@ -61,6 +73,8 @@ class Lab:
         watchdog: bool = False,
         volumes: Collection[str] = (),
         progress: Callable[[str], None] = lambda _text: None,
+        node_names: Sequence[str] | None = None,
+        node_hosts: Sequence[int] | None = None,
     ) -> "Lab":
         """Start a lab, as `aws-lab up` does. Without `agents` the nodes have no ocf:aws agents.
 
@@ -71,11 +85,18 @@ class Lab:
         `source_dest_check` the first interface of each node receives packets to any address.
         `fence_agent` is one of cluster.FENCE_AGENTS; by default the first one that the nodes have.
         With `watchdog` the nodes have a watchdog and sbd, and `fence_agent` may be "none".
-        `volumes` are those of volume.KINDS that each node has.
+        `volumes` are those of volume.KINDS that each node has. `node_names` replace n1, n2 ..., and
+        `node_hosts` the last numbers of the nodes' addresses. There are two nodes by default, or one
+        for each name or number.
         """
         if agents and not agents.is_dir():
             raise LabError(f"there are no agents in {agents}; run 'make' first")
-        document = describe(name, scenario, nodes)
+        count = own_names.count_nodes(nodes, node_names or (), node_hosts or ())
+        document = describe(name, scenario, count)
+        if node_hosts:
+            own_names.renumber(document, node_hosts)
+        if node_names:
+            own_names.rename(document, node_names)
         if cross_zone:
             enable_cross_zone(document)
         if not source_dest_check:
@@ -125,20 +146,20 @@ class Lab:
             for kind in volume.kinds_of(self.files, name):
                 self.release_volume(name, kind)
         times = ("stopping_s", "stopping_without_os_s", "pending_s")
-        names = (*times, "start_fails", "skip_os_shutdown", "os_shutdown")
+        names = (*times, "spot_request_s", "start_fails", "skip_os_shutdown", "os_shutdown")
         self.control.settings(**{name: getattr(Settings, name) for name in names})
         for name, member in self.topology.members.items():
             state = until(partial(self._settled, name), SWITCH_TIMEOUT_S, f"AWS to switch {name}")
             if state == "terminated":
                 continue
+            if member.instance is not None:
+                self.control.make_instance(name, "on-demand")
             if state == "stopped":
                 started = {"InstanceIds": [member.instance]}
                 self.control.aws(member.region, "ec2", "StartInstances", **started)
                 until(partial(self._settled, name), SWITCH_TIMEOUT_S, f"{name} to start")
             elif not self.is_running(name):
                 power.switch(self.files, self.topology, name, "on")
-            if member.instance is not None:
-                self.control.make_instance(name, "on-demand")
             self.thaw(name)
 
     def _settled(self, name: str) -> str | None:
@@ -344,6 +365,14 @@ class Lab:
     def kill(self, name: str) -> None:
         power.kill(self.files, self.topology, name)
 
+    def hibernate(self, name: str) -> None:
+        """Hibernate a node's instance, which make_instance() has configured for it. This returns
+        when the machine has stopped; its instance may still be "stopping".
+        """
+        asked = {"InstanceIds": [rebuild.instance_of(self.files, name)], "Hibernate": True}
+        self.control.aws(self.topology.member(name).region, "ec2", "StopInstances", **asked)
+        until(lambda: not self.is_running(name), SWITCH_TIMEOUT_S, f"{name} to hibernate")
+
     def freeze(self, name: str) -> None:
         power.freeze(self.files, self.topology, name)
 
@@ -391,7 +420,8 @@ class Lab:
         clock.set_error(self.files, self.topology, name, seconds)
 
     def is_running(self, name: str) -> bool:
-        return node.running(self.files, name) is not None
+        """Return whether a machine has power; a hibernated one has not."""
+        return node.has_power(self.files, name)
 
     def resets(self) -> list[Reset]:
         """Return all resets of nodes by their watchdogs, oldest first."""

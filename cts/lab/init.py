@@ -17,7 +17,7 @@ from pathlib import Path
 from typing import Any
 
 from lab import booth, clock, netns, stack, syslog, volume, watchdog
-from lab.node import SHUTDOWN_SIGNAL
+from lab.node import SHUTDOWN_SIGNAL, host_name
 from lab.state import CLEAN_ENV, REPOSITORY, State
 
 CLONE_NEWNS = 0x00020000
@@ -300,7 +300,8 @@ def _enter(state: State, node: str, options: dict[str, Any]) -> None:
     if agents_source:
         agents_source.bind_to(OCF_AGENTS)
     _mount("sysfs", "/sys", "sysfs", MS_NOSUID | MS_NODEV | MS_NOEXEC)
-    _check(_libc.sethostname(node.encode(), len(node)), "sethostname")
+    name = host_name(node).encode()
+    _check(_libc.sethostname(name, len(name)), "sethostname")
 
 
 def _prepare_run() -> None:

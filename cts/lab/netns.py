@@ -10,6 +10,7 @@ of a subnet reach each other only through the router. lab.dataplane and lab.mapp
 and addresses, from AWS's state.
 """
 
+import hashlib
 import ipaddress
 import json
 import subprocess
@@ -30,6 +31,7 @@ from lab.topology import (
 
 NETNS_DIR = Path("/run/netns")
 METADATA_ADDRESSES = ("169.254.169.254/32", "fd00:ec2::254/128")
+_MAX_LINK_NAME = 15
 
 _MEMBER_SYSCTLS = (
     # A redirect would bypass the router, and with it the next change of a route.
@@ -253,6 +255,13 @@ def unplug(name: str, member: Member) -> None:
     ip_batch(f"{name}-{member.name}", [f"link set {eni.device} down" for eni in member.enis])
 
 
+def set_carrier(name: str, member: Member, on: bool) -> None:
+    """Switch the router's ends of a member's links. The member keeps its addresses and routes."""
+    ports = [_port(member, eni.device_index) for eni in member.enis]
+    commands = [f"link set {port} {'up' if on else 'down'}" for port in ports]
+    ip_batch(f"{name}-{member.vpc.namespace_part}", commands)
+
+
 def delete(name: str, parts: Iterable[str]) -> None:
     """Remove the lab's existing namespaces with everything in them."""
     present = [f"{name}-{part}" for part in parts if path(f"{name}-{part}").exists()]
@@ -433,7 +442,11 @@ def _member_links(router: str, namespace: str, member: Member | Balancer) -> lis
 
 
 def _port(member: Member | Balancer, device_index: int) -> str:
-    return f"{member.name}.{device_index}"
+    """Return the name of the router's end of an interface."""
+    name = member.name
+    if len(f"{name}.{device_index}") > _MAX_LINK_NAME:
+        name = hashlib.sha256(name.encode()).hexdigest()[:12]
+    return f"{name}.{device_index}"
 
 
 def _with_own_table(member: Member | Balancer) -> list[Eni]:

@@ -36,8 +36,14 @@ TEST_SUITE = "test-suite"
 RESOLV_CONF = "nameserver {}\noptions timeout:2 attempts:5\n"
 # The signal that makes process 1 shut the machine down; systemd uses the same.
 SHUTDOWN_SIGNAL = signal.SIGRTMIN + 4
+_MAX_HOST_NAME = 64
 # Namespaces a command enters: mount, uts, ipc, net, pid.
 _ENTER = ("-m", "-u", "-i", "-n", "-p")
+
+
+def host_name(node: str) -> str:
+    """Return what `uname -n` prints on a node: its name, or its first part if the name is too long."""
+    return node if len(node) <= _MAX_HOST_NAME else node.partition(".")[0]
 
 
 def prepare(state: State, topology: Topology) -> None:
@@ -52,7 +58,7 @@ def prepare(state: State, topology: Topology) -> None:
         directory = state.node(name)
         directory.mkdir(parents=True)
         (directory / "hosts").write_text("\n".join(hosts) + "\n")
-        (directory / "hostname").write_text(f"{name}\n")
+        (directory / "hostname").write_text(f"{host_name(name)}\n")
         (directory / "resolv.conf").write_text(RESOLV_CONF.format(member.vpc.resolvers[0]))
         for own, of_host in LIKE_HOST.items():
             _copy_directories(Path(of_host), directory / own)
@@ -96,6 +102,11 @@ def running(state: State, node: str) -> Process | None:
     return Process.recorded(state.node(node) / "init.json")
 
 
+def has_power(state: State, node: str) -> bool:
+    """Return whether a node is on. A hibernated one is off, although its processes exist."""
+    return running(state, node) is not None and not state.hibernated(node).exists()
+
+
 def path_in(state: State, node: str, path: str) -> Path:
     """Return the path by which this host reaches a file of a running node, also on a volume."""
     return PROC / str(require_running(state, node).pid) / "root" / path.lstrip("/")
@@ -106,6 +117,8 @@ def require_running(state: State, node: str) -> Process:
     first = running(state, node)
     if first is None:
         raise LabError(f"node '{node}' is off")
+    if state.hibernated(node).exists():
+        raise LabError(f"node '{node}' is hibernated")
     return first
 
 

@@ -3,9 +3,10 @@
 
 import contextlib
 import fcntl
+import signal
 from collections.abc import Iterator
 
-from lab import clock, netns, node, process, volume
+from lab import clock, netns, node, process, volume, watchdog
 from lab.process import Process
 from lab.state import LabError, State
 from lab.topology import Topology
@@ -23,15 +24,38 @@ def off(state: State, topology: Topology, name: str) -> None:
     first = node.running(state, name)
     if first:
         first.kill()
+    _end_hibernation(state, topology, name)
 
 
 def on(state: State, topology: Topology, name: str) -> None:
-    """Boot a node that is off, with its initial network."""
-    if node.running(state, topology.member(name).name):
+    """Boot a node that is off, with its initial network, or resume one that is hibernated."""
+    if first := node.running(state, topology.member(name).name):
+        if state.hibernated(name).exists():
+            process.thaw(first)
+            _end_hibernation(state, topology, name)
         return
     netns.configure_member(state.name, topology.member(name))
     clock.boot(state, name)
     node.boot(state, name, BOOT_S)
+
+
+def hibernate(state: State, topology: Topology, name: str) -> None:
+    """Stop all processes of a node and its watchdog, and disconnect it."""
+    if first := node.running(state, topology.member(name).name):
+        process.freeze(first)
+        if timer := watchdog.timer(state, name):
+            timer.signal(signal.SIGSTOP)
+        netns.set_carrier(state.name, topology.member(name), on=False)
+        state.hibernated(name).touch()
+        state.event("power", node=name, state="off", hibernated=True)
+
+
+def _end_hibernation(state: State, topology: Topology, name: str) -> None:
+    if state.hibernated(name).exists():
+        netns.set_carrier(state.name, topology.member(name), on=True)
+        if timer := watchdog.timer(state, name):
+            timer.signal(signal.SIGCONT)
+        state.hibernated(name).unlink()
 
 
 def shut_down(state: State, topology: Topology, name: str) -> None:
@@ -46,7 +70,8 @@ def switch(
     state: State, topology: Topology, name: str, how: str, instance: str | None = None
 ) -> None:
     """Switch a node: "shutdown" presses the power button, "off" takes the power away, "on" boots,
-    "reset" does both. With `instance`, a node that has another instance by now is left alone.
+    "reset" does both, "hibernate" keeps its processes for the next "on". With `instance`, a node
+    that has another instance by now is left alone.
     """
     with locked(state, topology, name):
         if instance in (None, Topology.load(state).member(name).instance):
@@ -79,6 +104,8 @@ def switch_locked(state: State, name: str, how: str) -> None:
     topology = Topology.load(state)
     if how == "shutdown":
         shut_down(state, topology, name)
+    if how == "hibernate":
+        hibernate(state, topology, name)
     if how in ("off", "reset"):
         off(state, topology, name)
         state.event("power", node=name, state="off")

@@ -140,6 +140,10 @@ class State:
         """The directory of one node or client."""
         return self.dir / "nodes" / node
 
+    def hibernated(self, node: str) -> Path:
+        """This file exists while a node is hibernated."""
+        return self.node(node) / "hibernated"
+
     def clock(self, node: str) -> Path:
         """The file with a node's clock offset; only in a lab that was started with --clocks."""
         return self.node(node) / "clock"

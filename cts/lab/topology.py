@@ -5,6 +5,7 @@ The dictionary of a scenario is written to lab.json. The AWS daemon creates ever
 ids and MAC addresses and writes topology.json, which Topology reads.
 """
 
+import copy
 import ipaddress
 import json
 from collections.abc import Callable
@@ -597,7 +598,7 @@ def describe(name: str, scenario: str | dict[str, Any], nodes: int) -> dict[str,
     Raises LabError if the scenario is not possible.
     """
     if isinstance(scenario, dict):
-        return {"name": name, "api_net": "198.18.0.0/24", **scenario}
+        return {"name": name, "api_net": "198.18.0.0/24", **copy.deepcopy(scenario)}
     if scenario not in SCENARIOS:
         raise LabError(f"scenario '{scenario}' is unknown; there are {', '.join(SCENARIOS)}")
     if not 1 <= nodes <= MAX_NODES:

@@ -42,6 +42,19 @@ class Accounts:
         """Return the account that owns a resource."""
         return self._owners.get(resource, self._home)
 
+    def owner_in(self, backend: Any, resource: str) -> str:
+        """Return the account in the ARN of a resource: a route table has that of its VPC or gateway,
+        and an attachment that of its VPC, or else of its gateway.
+        """
+        if (table := backend.route_tables.get(resource)) is not None:
+            return self.owner(table.vpc_id)
+        if (table := backend.transit_gateways_route_tables.get(resource)) is not None:
+            return self.owner(table.gateway)
+        if (attachment := backend.transit_gateway_attachments.get(resource)) is not None:
+            joined = attachment.join.resource
+            return self.owner(joined if joined in backend.vpcs else attachment.gateway)
+        return self._home
+
     def _owners_of(self, backend: Any, action: str) -> dict[str, Callable[[Any], set[str]]]:
         """Return the lists of moto's backend, with the accounts that see an item of each."""
 

@@ -16,6 +16,7 @@ import secrets
 import string
 import threading
 import time
+from collections.abc import Callable
 from dataclasses import dataclass, replace
 from urllib.parse import quote, unquote_plus
 
@@ -25,7 +26,7 @@ from botocore.compat import HTTPHeaders
 from botocore.credentials import Credentials
 
 from lab.aws import addresses, policy
-from lab.aws.cloud import ACCOUNT, Cloud, partition_of
+from lab.aws.cloud import Cloud, partition_of
 from lab.aws.errors import AwsError
 from lab.aws.httpd import Request
 
@@ -349,13 +350,19 @@ _FREE = {
 
 
 def _resources(
-    service: str, region: str, action: str, params: dict[str, str], path: str
+    service: str,
+    region: str,
+    action: str,
+    params: dict[str, str],
+    path: str,
+    owner: Callable[[str], str],
 ) -> list[str]:
+    """Return the ARNs of a request; `owner` returns the account of an id of EC2."""
     partition = partition_of(region)
     if service == "ec2":
         named = _EC2_RESOURCES.get(action, {})
         found = [
-            f"arn:{partition}:ec2:{region}:{ACCOUNT}:{named[base]}/{value}"
+            f"arn:{partition}:ec2:{region}:{owner(value)}:{named[base]}/{value}"
             for name, value in params.items()
             for base in [re.sub(r"\.\d+$", "", name)]
             if base in named
@@ -409,10 +416,14 @@ class Authorizer:
         """Raise the service's error if the caller's policies do not allow an action."""
         if (service, action) in _FREE:
             return
-        if service == "ec2":
-            with self._cloud.lock:
+
+        def owner(resource: str) -> str:
+            return self._cloud.accounts.owner_in(self._cloud.backend("ec2", region), resource)
+
+        with self._cloud.lock:
+            if service == "ec2":
                 params = addresses.named(self._cloud.backend("ec2", region), action, params)
-        resources = _resources(service, region, action, params, path)
+            resources = _resources(service, region, action, params, path, owner)
         self.require(principal, service, region, action, resources)
 
     def require(

@@ -99,8 +99,9 @@ class Control:
         self._call("DELETE", "/event", {"node": node, "kind": kind})
 
     def make_instance(self, node: str, kind: str) -> None:
-        """Make a node's instance "on-demand", as at first, "protected" from stops, or a Spot
-        Instance: "spot" of a one-time request, "spot-fleet" or "spot-persistent".
+        """Make a node's instance "on-demand", as at first, "protected" from stops, of a "xen" type,
+        configured for "hibernation", or a Spot Instance: "spot" of a one-time request, "spot-fleet"
+        or "spot-persistent". Each kind replaces the previous one.
         """
         self._call("POST", "/instance", {"node": node, "kind": kind})
 

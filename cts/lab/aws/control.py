@@ -36,7 +36,13 @@ if TYPE_CHECKING:
 log = logging.getLogger(__name__)
 
 # Settings that may be null, which means for ever.
-CAN_LAST_FOR_EVER = ("insync_delay_s", "stopping_s", "stopping_without_os_s", "pending_s")
+CAN_LAST_FOR_EVER = (
+    "insync_delay_s",
+    "stopping_s",
+    "stopping_without_os_s",
+    "pending_s",
+    "spot_request_s",
+)
 
 
 def _shareable(backend: Any) -> list[str]:

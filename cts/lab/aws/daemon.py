@@ -181,10 +181,10 @@ class Daemon:
 
     def runs(self, node: str) -> bool:
         """Return whether a machine is on."""
-        from lab.node import running
+        from lab.node import has_power
         from lab.state import State
 
-        return running(State(self.topology["name"]), node) is not None
+        return has_power(State(self.topology["name"]), node)
 
     # Changes of AWS's state.
 
@@ -223,6 +223,7 @@ class Daemon:
         cloud.keep_s = max(settings.read_delay_s, settings.imds_delay_s, faults.max_lag_s())
         cloud.ledger.list_errors = settings.change_batch_lists
         pages.TOKENS.lifetime_s = settings.page_token_s
+        pages.OtherInstances.count = int(settings.other_instances)
         instances.Terminated.listed_s = settings.terminated_s
         delay_s = settings.insync_delay_s
         cloud.ledger.delay_s = math.inf if delay_s is None else delay_s

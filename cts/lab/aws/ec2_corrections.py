@@ -206,6 +206,7 @@ def install() -> None:
     Instance.source_dest_check = property(_instance_check, _set_instance_check)
     instances.install()
     vpcroutes.install()
+    EC2Response.describe_instances = pages.describe_instances
     for name, options in _PAGED.items():
         setattr(EC2Response, name, pages.paged(getattr(EC2Response, name), *options))
 

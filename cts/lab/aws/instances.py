@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""EC2's instances where moto 5.2.5 differs: the end of an instance."""
+"""EC2's instances where moto 5.2.5 differs: their end, and the answers of stops and starts."""
 
 from __future__ import annotations
 
@@ -7,9 +7,12 @@ import time
 from collections.abc import Callable
 from typing import Any, ClassVar
 
+from moto.core.responses import ActionResult
 from moto.ec2.models.instances import Instance, InstanceBackend
+from moto.ec2.responses import EC2Response
 
 # States with their codes.
+RUNNING = ("running", 16)
 STOPPED = ("stopped", 80)
 TERMINATED = ("terminated", 48)
 
@@ -26,6 +29,21 @@ def set_state(instance: Instance, state: tuple[str, int]) -> None:
     instance._state.name, instance._state.code = state
     if state == TERMINATED:
         _end(instance)
+
+
+def _with_true_state(
+    original: Callable[[EC2Response], ActionResult], goal: tuple[str, int]
+) -> Callable[[EC2Response], ActionResult]:
+    def method(response: EC2Response) -> ActionResult:
+        """moto reports a transition even if the instance has the final state already."""
+        answer = original(response)
+        (changes,) = answer.result.values()
+        for change in changes:
+            if change["PreviousState"].name == goal[0]:
+                change["CurrentState"] = {"Name": goal[0], "Code": goal[1]}
+        return answer
+
+    return method
 
 
 def _end(instance: Instance) -> None:
@@ -71,3 +89,6 @@ def install() -> None:
         setattr(Instance, name, _of_primary("public_ip"))
     Instance.private_dns_name = _private_name(Instance.private_dns_name)
     InstanceBackend.all_reservations = _listed(InstanceBackend.all_reservations)
+    for verb, goal in (("start", RUNNING), ("stop", STOPPED), ("terminate", TERMINATED)):
+        name = f"{verb}_instances"
+        setattr(EC2Response, name, _with_true_state(getattr(EC2Response, name), goal))

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""EC2's paging by MaxResults and NextToken, which moto 5.2.5 ignores.
+"""EC2's paging by MaxResults and NextToken, which moto 5.2.5 mostly ignores.
 
 A token is opaque. It is valid for a limited time, and only for the request that returned it.
 """
@@ -11,6 +11,7 @@ import secrets
 import time
 from collections.abc import Callable
 from dataclasses import dataclass, field
+from typing import Any
 
 from moto.core.responses import ActionResult
 from moto.ec2.responses import EC2Response
@@ -50,6 +51,40 @@ class Tokens:
 TOKENS = Tokens()
 
 
+@dataclass(frozen=True)
+class _Page:
+    """The part of a list that a request asks for."""
+
+    request: str
+    start: int
+    size: int | None
+
+    @classmethod
+    def of(cls, response: EC2Response, low: int, high: int) -> _Page:
+        """Read MaxResults, which may be from `low` to `high`, and NextToken. Raises AwsError."""
+        size = response._get_int_param("MaxResults")
+        if size is not None and not low <= size <= high:
+            message = f"Value ( {size} ) for parameter maxResults is invalid. "
+            message += f"Expecting a value between {low} and {high}."
+            raise AwsError("InvalidParameterValue", message)
+        asked = {name: value for name, value in response.params.items() if name not in _OF_PAGES}
+        request = f"{response._get_action()} {json.dumps(asked, sort_keys=True, default=str)}"
+        token = response._get_param("NextToken")
+        return cls(request, TOKENS.start(token, request) if token is not None else 0, size)
+
+    def cut(self, items: list[Any], default_size: int) -> tuple[list[Any], dict[str, str]]:
+        """Return the items of this page, and the NextToken if more follow."""
+        end = self.start + (self.size or default_size)
+        more = {"NextToken": TOKENS.give(self.request, end)} if end < len(items) else {}
+        return items[self.start : end], more
+
+
+def _refuse_with_ids(response: EC2Response, ids: str, called: str) -> None:
+    if response._get_param("MaxResults") is not None and response._get_param(ids):
+        message = f"The parameter {called} cannot be used with the parameter maxResults"
+        raise AwsError("InvalidParameterCombination", message)
+
+
 def paged(original: Action, key: str, low: int, high: int, ids: str | None = None) -> Action:
     """Let a Describe action return the list `key` in pages of `low` to `high` items.
 
@@ -57,28 +92,46 @@ def paged(original: Action, key: str, low: int, high: int, ids: str | None = Non
     """
 
     def method(response: EC2Response) -> ActionResult:
-        size = response._get_int_param("MaxResults")
-        if size is not None and not low <= size <= high:
-            message = f"Value ( {size} ) for parameter maxResults is invalid. "
-            message += f"Expecting a value between {low} and {high}."
-            raise AwsError("InvalidParameterValue", message)
-        if size is not None and ids is not None and response._get_param(ids):
-            message = f"The parameter {ids} cannot be used with the parameter maxResults"
-            raise AwsError("InvalidParameterCombination", message)
-        asked = {name: value for name, value in response.params.items() if name not in _OF_PAGES}
-        request = f"{original.__name__} {json.dumps(asked, sort_keys=True, default=str)}"
-        token = response._get_param("NextToken")
-        start = TOKENS.start(token, request) if token is not None else 0
+        page = _Page.of(response, low, high)
+        if ids is not None:
+            _refuse_with_ids(response, ids, ids)
         result = dict(original(response).result)
-        items = list(result[key])
-        end = start + (size or DEFAULT_SIZE)
-        result[key] = items[start:end]
-        if end < len(items):
-            result["NextToken"] = TOKENS.give(request, end)
-        return ActionResult(result)
+        result[key], more = page.cut(list(result[key]), DEFAULT_SIZE)
+        return ActionResult(result | more)
 
     method.__name__ = original.__name__
     return method
+
+
+class OtherInstances:
+    """The other instances of a large account, in each region. They take the first places in the
+    pages of DescribeInstances, and are in no answer.
+    """
+
+    count: int = 0
+
+
+def describe_instances(response: EC2Response) -> ActionResult:
+    """Implement DescribeInstances, which cuts a page first and filters it then: a page may be empty
+    and have a NextToken. Instances that are named by id are found directly. Without MaxResults there
+    is one page.
+    """
+    backend, filters = response.ec2_backend, response._filters_from_querystring()
+    _refuse_with_ids(response, "InstanceIds", "instancesSet")
+    page = _Page.of(response, 5, 1000)
+    if ids := response._get_param("InstanceIds"):
+        return ActionResult(
+            {"Reservations": backend.get_reservations_by_instance_ids(ids, filters)}
+        )
+    matching = {item.id: item for item in backend.describe_instances(filters=filters)}
+    if "instance-id" in filters:
+        places: list[str | None] = list(matching)
+    else:
+        places = [None] * OtherInstances.count
+        places += [item.id for item in backend.all_reservations()]
+    on_page, more = page.cut(places, len(places))
+    found = [matching[name] for name in on_page if name in matching]
+    return ActionResult({"Reservations": found, **more})
 
 
 _OF_PAGES = ("MaxResults", "NextToken")

@@ -29,6 +29,9 @@ class Settings:
     pending_s: float | None = 3.0
     # EC2's reason to stop an instance again whose start it has accepted; None: starts work.
     start_fails: str | None = None
+    # How long a persistent Spot Instance cannot be started after it has stopped. None: for ever.
+    spot_request_s: float | None = 0.0
+    other_instances: int = 0  # see lab.aws.pages.OtherInstances
     terminated_s: float = 3600.0  # how long EC2 lists a terminated instance
     skip_os_shutdown: bool = True  # whether EC2 honours SkipOsShutdown
     os_shutdown: bool = True  # whether the OS of a stopping instance is asked to shut down

@@ -161,6 +161,28 @@ def test_frozen_node_continues_after_thaw(served: Lab) -> None:
     assert served.ask(own) == "n1"
 
 
+def test_hibernated_node_is_silent_and_resumes_with_its_processes(served: Lab) -> None:
+    node = served.topology.member("n2")
+
+    def switch(action: str, state: str) -> None:
+        served.control.aws(REGION, "ec2", action, InstanceIds=[node.instance])
+        until(lambda: served.instance_state("n2") == state, SWITCH_S, f"n2 to be {state}")
+
+    served.control.settings(stopping_s=None, pending_s=0)
+    served.control.make_instance("n2", "hibernation")
+    assert aws_lab("--lab", NAME, "hibernate", "n2").returncode == 0
+    assert served.instance_state("n2") == "stopping" and not served.is_running("n2")
+    assert served.exec("n1", "ping", "-c1", "-W1", node.enis[0].ip, check=False).returncode != 0
+    served.control.settings(stopping_s=0)
+    switch("StopInstances", "stopped")
+    switch("StartInstances", "running")
+    for address in node.addresses:
+        until(lambda address=address: served.ask(address) == "n2", SWITCH_S, "the old service")
+    switch("StopInstances", "stopped")
+    switch("StartInstances", "running")
+    assert served.ask("127.0.0.1", "n2") is None
+
+
 def test_cut_and_heal(machines: Lab) -> None:
     """A cut drops the packets of one pair of machines, in both directions, for IPv4 and IPv6."""
 

@@ -25,10 +25,10 @@ def nodes() -> Iterator[Lab]:
         yield lab
 
 
-def run(lab: Lab, *argv: str) -> subprocess.CompletedProcess[str]:
+def run(lab: Lab, *argv: str, stdin: str = "") -> subprocess.CompletedProcess[str]:
     """Run a command like a test suite on this host."""
     command = [REPOSITORY / "cts" / "aws-lab", "--lab", lab.name, "with-ssh", "--", *argv]
-    return subprocess.run(command, capture_output=True, text=True, check=False)
+    return subprocess.run(command, input=stdin, capture_output=True, text=True, check=False)
 
 
 def ssh(lab: Lab, node: str, command: str) -> subprocess.CompletedProcess[str]:
@@ -51,6 +51,11 @@ def reboot(lab: Lab, node: str) -> None:
 def test_command_has_its_shell_output_and_exit_code(nodes: Lab) -> None:
     done = ssh(nodes, "n2", "uname -n &> /tmp/name; cat /tmp/name; exit 3")
     assert (done.returncode, done.stdout) == (3, "n2\n")
+
+
+def test_command_reads_standard_input_unless_told_not_to(nodes: Lab) -> None:
+    assert run(nodes, "ssh", "-oConnectTimeout=10", "n1", "cat", stdin="text").stdout == "text"
+    assert run(nodes, "ssh", "-xn", "n1", "cat; echo end", stdin="text").stdout == "end\n"
 
 
 def test_suite_knows_the_address_of_its_own_machine(nodes: Lab) -> None:
