@@ -59,6 +59,7 @@ def _up(arguments: argparse.Namespace) -> None:
         volumes=arguments.volumes,
         node_names=arguments.node_names,
         node_hosts=arguments.node_hosts,
+        with_copies=arguments.copies,
         progress=lambda text: print(f"  {text}", flush=True),
     )
     print(_summary(lab.files, lab.topology))
@@ -295,6 +296,10 @@ def _restore(arguments: argparse.Namespace) -> None:
     _lab(arguments).restore(arguments.node, arguments.snapshot)
 
 
+def _copy(arguments: argparse.Namespace) -> None:
+    print(_lab(arguments).start_copy(arguments.node, arguments.snapshot))
+
+
 def _requests(arguments: argparse.Namespace) -> None:
     state, _ = _running(arguments)
     control = Control(state.dir)
@@ -408,6 +413,7 @@ def _parser() -> argparse.ArgumentParser:
     )
     up.add_argument("--quorum-device", metavar="CLIENT", help="run corosync-qnetd on this client")
     up.add_argument("--clocks", action="store_true", help="allow the command `clock`")
+    up.add_argument("--copies", action="store_true", help="allow the command `copy`")
     up.add_argument("--syslog", action="store_true", help="nodes write /var/log/messages")
     up.add_argument(
         "--cross-zone", action="store_true", help="load balancers use their targets in all zones"
@@ -582,6 +588,8 @@ def _parser() -> argparse.ArgumentParser:
     replace.add_argument("--snapshot", help="boot from this snapshot instead of the node's disks")
     add("snapshot", _snapshot, "save the disks of a node, and print the snapshot's name", "node")
     add("restore", _restore, "boot a node from a snapshot, on its instance", "node", "snapshot")
+    copy = add("copy", _copy, "boot a copy of a node in a VPC with the same addresses", "node")
+    copy.add_argument("--snapshot", help="boot from this snapshot instead of a new one")
 
     internal = commands.add_parser("_power")
     internal.set_defaults(run=_power)

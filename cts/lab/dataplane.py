@@ -13,7 +13,7 @@ from lab.mapping import Mapping, link_local
 from lab.nlb import Balancers, Health
 from lab.routes import BLACKHOLE, Routes, RoutingTables
 from lab.state import State
-from lab.topology import INTERNET_TABLE, Topology, Vpc
+from lab.topology import INTERNET_TABLE, PEERING_TABLE, Topology, Vpc
 
 
 class DataPlane:
@@ -65,6 +65,12 @@ class DataPlane:
         gateways = transit_routes.ways(vpc, self._topology.transit_gateways, region)
         inside = _local_routes(vpc, region)
         wanted: Routes = {}
+        for peering, ends in self._topology.vpc_peerings.items():
+            if vpc in ends:
+                (peer,) = (end for end in ends if end is not vpc)
+                gateways[peering] = transit_routes.way_to(peer)
+                # A peering leads to the VPC's own addresses only; no route table applies.
+                wanted |= {(PEERING_TABLE, address): way for address, way in inside.items()}
         if vpc.gateway:
             wanted |= {
                 (INTERNET_TABLE, address): route

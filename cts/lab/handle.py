@@ -16,6 +16,7 @@ from typing import Any
 from lab import (
     clock,
     cluster,
+    copies,
     lifecycle,
     netns,
     node,
@@ -75,6 +76,7 @@ class Lab:
         progress: Callable[[str], None] = lambda _text: None,
         node_names: Sequence[str] | None = None,
         node_hosts: Sequence[int] | None = None,
+        with_copies: bool = False,
     ) -> "Lab":
         """Start a lab, as `aws-lab up` does. Without `agents` the nodes have no ocf:aws agents.
 
@@ -87,7 +89,7 @@ class Lab:
         With `watchdog` the nodes have a watchdog and sbd, and `fence_agent` may be "none".
         `volumes` are those of volume.KINDS that each node has. `node_names` replace n1, n2 ..., and
         `node_hosts` the last numbers of the nodes' addresses. There are two nodes by default, or one
-        for each name or number.
+        for each name or number. `with_copies` prepares for start_copy().
         """
         if agents and not agents.is_dir():
             raise LabError(f"there are no agents in {agents}; run 'make' first")
@@ -116,6 +118,8 @@ class Lab:
             raise LabError(f"'{quorum_device}' cannot be the quorum device: there are {clients}")
         if "stack" in document:
             stack.require(document)
+        if with_copies:
+            copies.add(document)
         if with_cluster:
             cluster.require_fencing(document)
         lab = cls(name)
@@ -138,7 +142,7 @@ class Lab:
 
     def repair(self) -> None:
         """End all faults, cuts and freezes, and start all machines that are off. A machine whose
-        instance is terminated stays off.
+        instance is terminated stays off, and so does a stopped copy.
         """
         self.clear_faults()
         self.heal()
@@ -150,7 +154,7 @@ class Lab:
         self.control.settings(**{name: getattr(Settings, name) for name in names})
         for name, member in self.topology.members.items():
             state = until(partial(self._settled, name), SWITCH_TIMEOUT_S, f"AWS to switch {name}")
-            if state == "terminated":
+            if state == "terminated" or (state == "stopped" and member.copy_of):
                 continue
             if member.instance is not None:
                 self.control.make_instance(name, "on-demand")
@@ -359,6 +363,12 @@ class Lab:
     def restore(self, name: str, snapshot: str) -> None:
         """Boot a node from a snapshot on the same instance. A stopped instance stays stopped."""
         rebuild.restore(self.files, name, snapshot)
+
+    def start_copy(self, name: str, snapshot: str | None = None) -> str:
+        """Boot a copy of a node in another VPC with the same addresses, from a snapshot or from its
+        disks as they are now, in a lab that was started `with_copies`. Returns the copy's name.
+        """
+        return copies.start(self.files, name, snapshot)
 
     # --- failures ----
 

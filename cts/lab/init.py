@@ -242,6 +242,11 @@ def _show_resolver(text: str) -> None:
         _Source(own).bind_to(real)
 
 
+def _original(options: dict[str, Any], name: str) -> str:
+    """Return the node that a machine is a copy of, or else the machine itself."""
+    return options["clients"].get(name, {}).get("copy_of", name)
+
+
 def _enter(state: State, node: str, options: dict[str, Any]) -> None:
     """Leave the host's namespaces and enter the node's."""
     directory = state.node(node)
@@ -300,7 +305,7 @@ def _enter(state: State, node: str, options: dict[str, Any]) -> None:
     if agents_source:
         agents_source.bind_to(OCF_AGENTS)
     _mount("sysfs", "/sys", "sysfs", MS_NOSUID | MS_NODEV | MS_NOEXEC)
-    name = host_name(node).encode()
+    name = host_name(_original(options, node)).encode()
     _check(_libc.sethostname(name, len(name)), "sethostname")
 
 
@@ -381,7 +386,12 @@ def main() -> None:
         if not sys.stdin.readline():
             os._exit(1)
         environment = CLEAN_ENV | clock.environment(state, node)
-        _be_init(_unit(options, node), boot_s, environment, bool(options.get("syslog")))
+        _be_init(
+            _unit(options, _original(options, node)),
+            boot_s,
+            environment,
+            bool(options.get("syslog")),
+        )
     print(pid, flush=True)
 
 

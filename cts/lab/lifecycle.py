@@ -96,12 +96,13 @@ def _build(state: State, document: dict[str, Any], progress: Callable[[str], Non
     for network in topology.networks:
         namespace = str(netns.path(state.netns(network.namespace_part)))
         control.open_dns(network.id, namespace, network.resolvers)
-    for name in topology.members if has_stack else topology.nodes:
-        namespace = str(netns.path(state.netns(name)))
-        control.open_imds(name, namespace)
-    progress(f"booting {', '.join(topology.members)}")
+    for name, member in topology.members.items():
+        if has_stack or member.in_cluster or member.copy_of:
+            control.open_imds(name, str(netns.path(state.netns(name))))
+    booted = {name: member for name, member in topology.members.items() if not member.copy_of}
+    progress(f"booting {', '.join(booted)}")
     # The cluster is last: it looks for its quorum device when it starts.
-    for member in sorted(topology.members.values(), key=lambda member: member.in_cluster):
+    for member in sorted(booted.values(), key=lambda member: member.in_cluster):
         node.boot(state, member.name)
     if has_stack:
         progress("stack: the machines run their user data")

@@ -20,6 +20,7 @@ from pathlib import Path
 from lab.state import CLEAN_ENV, LabError
 from lab.topology import (
     INTERNET_TABLE,
+    PEERING_TABLE,
     Balancer,
     Eni,
     Member,
@@ -112,6 +113,19 @@ table inet closed {
     }
 }
 """
+# The copies of nodes have the addresses of their originals, and reach AWS from others.
+_COPY_TRANSLATION = """
+table ip copies {
+    chain arriving {
+        type filter hook prerouting priority raw;
+        iifname "aws" ip daddr set ip daddr map { %s }
+    }
+    chain leaving {
+        type filter hook postrouting priority 0;
+        oifname "aws" ip saddr set ip saddr map { %s }
+    }
+}
+"""
 _BLOCKS = {"refuse": "refuse", "drop": "drop"}
 
 
@@ -179,6 +193,11 @@ def create(topology: Topology) -> None:
             _connect_internet(vpc, routers[vpc], routers[topology.internet])
     for gateway in topology.transit_gateways:
         _connect_transit(topology, gateway)
+    for one, other in topology.vpc_peerings.values():
+        _link(one, routers[one], other, routers[other])
+        for here, there in ((one, other), (other, one)):
+            sources = [cidr for subnet in there.subnets.values() for cidr in subnet.cidrs]
+            _route_arriving(routers[here], there.port, PEERING_TABLE, sources)
     ip_batch(f"{name}-aws", [f"addr add {ip}/32 dev lo" for ip in set(topology.endpoints.values())])
     for member in topology.machines.values():
         namespace = f"{name}-{member.name}"
@@ -377,10 +396,16 @@ def _connect_aws(topology: Topology, vpc: Vpc, namespace: str) -> None:
     ip_batch(namespace, commands)
     for subnet in vpc.subnets.values():
         _route_arriving(namespace, subnet.bridge, subnet.table)
+    sources = [subnet.cidr for subnet in vpc.subnets.values()]
+    if copies := [item for item in topology.members.values() if item.vpc is vpc and item.copy_of]:
+        sources = [f"{item.api_source}/32" for item in copies]
+        outbound = ", ".join(f"{item.enis[0].ip} : {item.api_source}" for item in copies)
+        inbound = ", ".join(f"{item.api_source} : {item.enis[0].ip}" for item in copies)
+        run(inside(namespace, ["nft", "-f", "-"]), _COPY_TRANSLATION % (inbound, outbound))
     ip_batch(
         aws,
         [f"addr add {vpc.aws_side}/30 dev {peer}", f"link set {peer} up"]
-        + [f"route add {subnet.cidr} via {vpc.router_side}" for subnet in vpc.subnets.values()],
+        + [f"route add {source} via {vpc.router_side}" for source in sources],
     )
 
 
@@ -413,7 +438,9 @@ def _connect_transit(topology: Topology, gateway: TransitGateway) -> None:
             _link(gateway, namespace, peer, f"{topology.name}-{peer.namespace_part}")
 
 
-def _link(one: TransitGateway, one_router: str, other: Vpc | TransitGateway, router: str) -> None:
+def _link(
+    one: Vpc | TransitGateway, one_router: str, other: Vpc | TransitGateway, router: str
+) -> None:
     """Connect two routers; each end of the link is named after the other router."""
     ends = f"{other.port} netns {one_router} type veth peer name {one.port} netns {router}"
     ip_batch(None, [f"link add {ends}"])
@@ -422,15 +449,18 @@ def _link(one: TransitGateway, one_router: str, other: Vpc | TransitGateway, rou
         ip_batch(namespace, [address, f"link set {there.port} up"])
 
 
-def _route_arriving(namespace: str, link: str, table: int) -> None:
-    """Use a routing table for the packets that arrive over a link."""
-    rules = [
-        f"rule add pref {table} iif {link} lookup {table}",
-        # Packets without a route in AWS's route tables are dropped; they must not reach table main.
-        f"rule add pref 1000 iif {link} blackhole",
-    ]
+def _route_arriving(
+    namespace: str, link: str, table: int, sources: Iterable[str] = ("0.0.0.0/0", "::/0")
+) -> None:
+    """Use a routing table for the packets that arrive over a link from these networks."""
     for family in ("-4", "-6"):
-        ip_batch(namespace, rules, family)
+        rules = [
+            f"rule add pref {table} from {source} iif {link} lookup {table}"
+            for source in sources
+            if (":" in source) == (family == "-6")
+        ]
+        # Packets without a route in AWS's route tables are dropped; they must not reach table main.
+        ip_batch(namespace, [*rules, f"rule add pref 1000 iif {link} blackhole"], family)
 
 
 def _member_links(router: str, namespace: str, member: Member | Balancer) -> list[str]:

@@ -50,7 +50,8 @@ def prepare(state: State, topology: Topology) -> None:
     """Write the files that replace the host's inside the nodes."""
     hosts = ["127.0.0.1 localhost", "::1 localhost ip6-localhost"]
     for member in topology.members.values():
-        hosts += [f"{address} {member.name}" for address in member.addresses]
+        if member.copy_of is None:
+            hosts += [f"{address} {member.name}" for address in member.addresses]
     hosts += [f"{address} {host}" for host, address in sorted(topology.endpoints.items())]
     suite = next((member for member in topology.members.values() if not member.in_cluster), None)
     hosts += [f"{address} {TEST_SUITE}" for address in suite.addresses] if suite else []
@@ -58,7 +59,7 @@ def prepare(state: State, topology: Topology) -> None:
         directory = state.node(name)
         directory.mkdir(parents=True)
         (directory / "hosts").write_text("\n".join(hosts) + "\n")
-        (directory / "hostname").write_text(f"{host_name(name)}\n")
+        (directory / "hostname").write_text(f"{host_name(member.copy_of or name)}\n")
         (directory / "resolv.conf").write_text(RESOLV_CONF.format(member.vpc.resolvers[0]))
         for own, of_host in LIKE_HOST.items():
             _copy_directories(Path(of_host), directory / own)

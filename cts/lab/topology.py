@@ -13,6 +13,7 @@ from dataclasses import dataclass
 from functools import cached_property, lru_cache
 from typing import Any
 
+from lab import peered_vpcs
 from lab.aws.balancer_dns import CROSS_ZONE
 from lab.state import REPOSITORY, LabError, State
 
@@ -35,6 +36,8 @@ CITIES = {REGION: "tokyo", OSAKA: "osaka"}
 HUB = "hub"
 # The number of a router's routing table for packets from the internet.
 INTERNET_TABLE = 99
+# The same for packets from a peered VPC.
+PEERING_TABLE = 98
 # The subnets, and the third number of their addresses.
 SUBNETS = {"public-a": 1, "private-a": 2, "public-c": 3, "private-c": 4}
 PRIVATE = {name: number for name, number in SUBNETS.items() if name.startswith("private")}
@@ -563,6 +566,7 @@ SCENARIOS: dict[str, Callable[[int], dict[str, Any]]] = {
     "two-interfaces": _two_interfaces,
     "public": _public,
     "one-subnet": _one_subnet,
+    "peered-vpcs": lambda nodes: peered_vpcs.spread(_textbook(nodes)),
     "nlb": _nlb,
     "dns": _dns,
     "complete": _complete,
@@ -679,7 +683,7 @@ class Vpc(Network):
     @property
     def tables(self) -> list[int]:
         """The kernel routing tables in its router."""
-        return [INTERNET_TABLE, *(subnet.table for subnet in self.subnets.values())]
+        return [PEERING_TABLE, INTERNET_TABLE, *(subnet.table for subnet in self.subnets.values())]
 
     @property
     def port(self) -> str:
@@ -688,7 +692,7 @@ class Vpc(Network):
 
     @property
     def link_address(self) -> str:
-        """The address of its router on the links to transit gateways."""
+        """The address of its router on the links to transit gateways and to peered VPCs."""
         return f"fe80::1:{self.index:x}"
 
     @property
@@ -777,6 +781,8 @@ class Member:
     vpc: Network
     enis: list[Eni]
     in_cluster: bool
+    copy_of: str | None = None  # see lab.copies
+    api_source: str | None = None  # the address from which a copy reaches AWS
 
     @property
     def addresses(self) -> list[str]:
@@ -823,6 +829,7 @@ class Topology:
     endpoint_addresses: dict[str, list[str]]
     vpcs: list[Vpc]
     transit_gateways: list[TransitGateway]
+    vpc_peerings: dict[str, list[Vpc]]  # the two VPCs, by the id of their peering
     internet: Network | None
     elastic_ips: dict[str, ElasticIp]
     members: dict[str, Member]
@@ -880,7 +887,8 @@ class Topology:
         def member(name: str, entry: dict[str, Any], in_cluster: bool) -> Member:
             vpc = by_name[entry["region"], entry["vpc"]]
             enis = interfaces(vpc, entry)
-            return Member(name, entry["instance"], entry["region"], vpc, enis, in_cluster)
+            copied = entry.get("copy_of"), entry.get("api_source")
+            return Member(name, entry["instance"], entry["region"], vpc, enis, in_cluster, *copied)
 
         def balancer(name: str, entry: dict[str, Any]) -> Balancer:
             vpc = by_name[entry["region"], entry["vpc"]]
@@ -913,6 +921,11 @@ class Topology:
             },
             vpcs=vpcs,
             transit_gateways=_transit_gateways(document, by_name),
+            vpc_peerings={
+                peering["id"]: [by_name[region, name] for name in peering["vpcs"]]
+                for region, content in document["regions"].items()
+                for peering in content.get("vpc_peerings", [])
+            },
             internet=internet,
             elastic_ips=elastic_ips,
             members=members,

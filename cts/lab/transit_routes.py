@@ -31,7 +31,7 @@ def wanted(gateway: TransitGateway, region: dict[str, Any]) -> Routes:
         for number, neighbour in gateway.neighbours.items()
         if (gateway.id, neighbour.id) in attachments
     ]
-    ways = {attachment["id"]: _way(neighbour) for _, neighbour, attachment in found}
+    ways = {attachment["id"]: way_to(neighbour) for _, neighbour, attachment in found}
     tables = {
         table["id"]: table
         for item in region["transit_gateways"]
@@ -52,11 +52,12 @@ def ways(vpc: Vpc, gateways: list[TransitGateway], region: dict[str, Any]) -> di
     """
     attached = [gateway for gateway in gateways if vpc in gateway.vpcs]
     return {
-        gateway.id: _way(gateway)
+        gateway.id: way_to(gateway)
         for gateway in attached
         if (gateway.id, vpc.id) in available(region)
     }
 
 
-def _way(neighbour: Vpc | TransitGateway) -> str:
+def way_to(neighbour: Vpc | TransitGateway) -> str:
+    """Return the route to the router at the other end of a link."""
     return f"via inet6 {neighbour.link_address} dev {neighbour.port}"

@@ -138,7 +138,9 @@ class Daemon:
             address: name
             for name, machine in self.machines.items()
             for eni in machine["enis"]
-            for address in (eni["ip"], eni["ip6"])
+            for address in (
+                [machine["api_source"]] if "copy_of" in machine else [eni["ip"], eni["ip6"]]
+            )
             if address
         }
 

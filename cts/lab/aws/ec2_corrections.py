@@ -117,9 +117,11 @@ def _instance_owner_id(route: Route) -> str | None:
 
 def _state(route: Route) -> str:
     """Return the state of a route. EC2 reports "blackhole" when the ENI is deleted or detached, its
-    instance is not running, or the VPC is not attached to the Transit Gateway.
+    instance is not running, the VPC is not attached to the Transit Gateway, or the peering is gone.
     """
     table = route.route_table
+    if route.vpc_pcx is not None:
+        return "active" if route.vpc_pcx.status["Code"] == "active" else "blackhole"
     if route.transit_gateway is not None:
         attachment = transit_gateways.attached(
             table.ec2_backend, table.vpc_id, route.transit_gateway.id

@@ -12,7 +12,7 @@ from lab.aws import ec2_corrections, launch, policy
 from lab.aws.cloud import ACCOUNT, Cloud
 from lab.aws.endpoints import Endpoint
 from lab.aws.lab_json import LabError, lookup, need
-from lab.aws.seed import hosted_zones, load_balancers, transit_gateways
+from lab.aws.seed import hosted_zones, load_balancers, transit_gateways, vpc_peerings
 from lab.state import REPOSITORY
 
 _TRUST = {
@@ -116,6 +116,7 @@ class Seeder:
             for name, vpc in _not_of_stack(topology["regions"][region]["vpcs"]):
                 self._vpc(region, name, vpc)
         transit_gateways.build(self._cloud, topology)
+        vpc_peerings.build(self._cloud, topology)
         for group in ("nodes", "clients"):
             for name, machine in _not_of_stack(topology.get(group, {})):
                 if not machine.get("internet"):
@@ -191,6 +192,8 @@ class Seeder:
         instance = launch.instance(
             self._cloud, region, enis, {"Name": name}, machine.get("role"), machine.get("instance")
         )
+        if "copy_of" in machine:
+            self._ec2(region).stop_instances(InstanceIds=[instance])
         machine["instance"] = instance
         self._cloud.owners[instance] = name
 
@@ -218,6 +221,9 @@ class Seeder:
                     self._topology, f"{region}/{target.removeprefix('tgw:')}"
                 )
                 chosen = {"TransitGatewayId": hub["id"]}
+            elif target.startswith("pcx:"):
+                content, peer = self._topology["regions"][region], target.removeprefix("pcx:")
+                chosen = {"VpcPeeringConnectionId": vpc_peerings.between(content, name, peer)}
             else:
                 eni = lookup(self._enis, target, f"route {destination}: target")
                 chosen = {"NetworkInterfaceId": eni}
