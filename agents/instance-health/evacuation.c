@@ -7,6 +7,7 @@
 
 #include "base/program.h"
 #include "ocf/cib.h"
+#include "standby_readiness.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -63,14 +64,14 @@ next_node(char *from)
     return n;
 }
 
-/* Find the node named by the first word of `text`. */
+/* Find a node by its name, which may end with a line break. */
 static struct node_text
-find_node(char *cib, const char *text)
+find_node(char *cib, const char *name)
 {
-    size_t len = strcspn(text, " \"\n");
+    size_t len = strcspn(name, "\n");
     struct node_text n = next_node(cib);
 
-    while (n.begin != NULL && (strlen(n.name) != len || strncmp(n.name, text, len) != 0)) {
+    while (n.begin != NULL && (strlen(n.name) != len || strncmp(n.name, name, len) != 0)) {
         n = next_node(n.end);
     }
     return n;
@@ -90,7 +91,7 @@ overwrite(char *begin, const char *end, const char *from, const char *to)
 static bool
 has_value(const struct node_text *n, const char *name, const char *value)
 {
-    char pair[128];
+    char pair[512];
 
     (void)snprintf(pair, sizeof(pair), "%s value=\"%s\"", name, value);
     return memmem(n->begin, (size_t)(n->end - n->begin), pair, strlen(pair)) != NULL;
@@ -110,25 +111,27 @@ is_configured(const char *cib, const char *id)
 
 /*
  * Append a -INFINITY location constraint to `bans` for each resource that node `n` is not ready to
- * take over, according to the node's ready-RESOURCE attributes (see standby_readiness.h).
+ * start, according to the node's attributes (see standby_readiness.h).
  *
  * Skip a resource that is no longer configured, because the scheduler would refuse the constraint.
- *
- * Ignore problems with fencing, because a planned move needs no fencing, and many Spot Instances
- * cannot be fenced. The text of such a problem begins with a node name: "n1 cannot be fenced".
  */
 static void
-add_bans(const struct node_text *n, char *cib, struct buf *bans)
+add_bans(const struct node_text *n, const char *cib, struct buf *bans)
 {
     static const char ready[] = " name=\"ready-";
 
     for (const char *at = strstr(n->begin, ready); at != NULL && at < n->end;
          at = strstr(at + 1, ready)) {
         char resource[256];
-        char reason[256];
+        char can_start[320];
+        char is_ready = '1';
 
-        if (sscanf(at, " name=\"ready-%255[^\"]\" value=\"0: %255s", resource, reason) == 2 &&
-            is_configured(cib, resource) && find_node(cib, reason).begin == NULL) {
+        if (sscanf(at, " name=\"ready-%255[^\"]\" value=\"%c", resource, &is_ready) != 2) {
+            continue;
+        }
+        (void)snprintf(can_start, sizeof(can_start), " name=\"" READINESS_CAN_START_PREFIX "%s\"",
+                       resource);
+        if (is_ready == '0' && !has_value(n, can_start, "1") && is_configured(cib, resource)) {
             buf_addf(
                 bans,
                 "<rsc_location id=\"not-ready-%zu\" rsc=\"%s\" node=\"%s\" score=\"-INFINITY\"/>",
@@ -237,7 +240,9 @@ evacuation_simulate(const char *announced, struct deadline d, bool *ret_has_left
     running = xml_select_all(xml_root(with, NULL), RUNNING);
     for (size_t i = 0; running[i] != NULL; i++) {
         const char *id = cib_attribute(running[i], "id");
-        const char *role = cib_is(running[i], "role", "Promoted") ? "[@role='Promoted']" : "";
+        const char *role = xml_select(running[i], "self::*[" CIB_IS_PROMOTED "]") != NULL
+                               ? "[" CIB_IS_PROMOTED "]"
+                               : "";
         int len = (int)strcspn(id, ":"); /* any instance of a clone will do: db:0 or db:1 */
 
         if (xml_select(xml_root(without, NULL),

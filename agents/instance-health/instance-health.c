@@ -23,6 +23,8 @@
 #define EVENT_ATTRIBUTE "aws-event"
 #define HEALTHY         "green"
 
+#define CANNOT_SIMULATE "cannot find out whether other nodes could run the services: %s"
+
 /* Names of entries in the node's state directory. They must stay the same across upgrades. */
 #define EVENT_KEY  "event-since"
 #define RETURN_KEY "services-returned"
@@ -146,7 +148,7 @@ announce(const struct ocf_ctx *ctx, const struct event *event)
     }
     node_attribute_try(EVENT_ATTRIBUTE, buf_str(&text), ctx->deadline);
     if (rc < 0) {
-        log_warning("cannot find out whether other nodes could run the services: %s", e.text);
+        log_warning(CANNOT_SIMULATE, e.text);
         return;
     }
     node_attribute_try(HEALTH_ATTRIBUTE, health, ctx->deadline);
@@ -170,6 +172,38 @@ withdraw(const struct ocf_ctx *ctx)
     }
 }
 
+/*
+ * Called while the announced events are not known. Keep the last health, so that no service moves
+ * without a reason. But if no other node can run the services any more, let them come back.
+ */
+static void
+reconsider(const struct ocf_ctx *ctx)
+{
+    char health[NODE_ATTRIBUTE_MAX];
+    char event[NODE_ATTRIBUTE_MAX];
+    OCF_BUF struct buf text = BUF_INIT(NODE_ATTRIBUTE_MAX);
+    struct err why = {0};
+    int rc = 0;
+
+    if (!node_attribute_get(HEALTH_ATTRIBUTE, ctx->deadline, health) ||
+        strcmp(health, HEALTHY) == 0) {
+        return;
+    }
+    rc = node_attribute_set(ANNOUNCED_ATTRIBUTE, health, ctx->deadline, &why);
+    rc = rc < 0 ? rc : can_leave(ctx, health, &why);
+    if (rc < 0) {
+        log_warning(CANNOT_SIMULATE, why.text);
+    }
+    if (rc != 0) {
+        return;
+    }
+    node_attribute_try(HEALTH_ATTRIBUTE, HEALTHY, ctx->deadline);
+    buf_addf(&text, "%s; %s",
+             node_attribute_get(EVENT_ATTRIBUTE, ctx->deadline, event) ? event : "unknown",
+             RESULT_TEXT(&why));
+    node_attribute_try(EVENT_ATTRIBUTE, buf_str(&text), ctx->deadline);
+}
+
 static int
 read_events(struct ocf_ctx *ctx, struct deadline d, struct event *ret, struct err *e)
 {
@@ -182,7 +216,7 @@ read_events(struct ocf_ctx *ctx, struct deadline d, struct event *ret, struct er
 
 /*
  * Read the announced events, and set the attributes of this node. If the metadata service fails to
- * answer some requests, leave the attributes alone unless another answer shows a due event.
+ * answer some requests, the events are not known, unless another answer shows a due event.
  */
 static int
 update_health(struct ocf_ctx *ctx, struct err *e)
@@ -191,6 +225,7 @@ update_health(struct ocf_ctx *ctx, struct err *e)
     int rc = read_events(ctx, deadline_cap(ctx->deadline, METADATA_MS), &event, e);
 
     if (rc < 0 && event.urgency != EVENT_DUE) {
+        reconsider(ctx);
         return rc;
     }
     if (event.urgency == EVENT_NONE) {

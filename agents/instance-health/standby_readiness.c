@@ -69,6 +69,15 @@ validate(const char *resource, struct deadline d, struct buf *output, struct err
     return rc >= OWN_EXIT_CODES ? err_set(e, ERR_SYSTEM, "crm_resource returned %d", rc) : rc;
 }
 
+static void
+set_can_start(const char *resource, bool can_start, struct deadline d)
+{
+    char name[NODE_ATTRIBUTE_MAX];
+
+    (void)snprintf(name, sizeof(name), READINESS_CAN_START_PREFIX "%s", resource);
+    node_attribute_try(name, can_start ? "1" : NULL, d);
+}
+
 /*
  * Validate a resource, and store the result in the node attribute ready-RESOURCE. Returns an error
  * only if the validation shows that this node could not take over the resource. `d` limits only the
@@ -93,8 +102,11 @@ check_resource(const struct ocf_ctx *ctx, const char *resource, struct deadline 
     (void)snprintf(name, sizeof(name), "ready-%s", resource);
     if (exit_code == 0) {
         node_attribute_try(name, "1", ctx->deadline);
+        set_can_start(resource, false, ctx->deadline);
         return 0;
     }
+    set_can_start(resource, strstr(buf_str(&output), "\n" OCF_CAN_START_LINE "\n") != NULL,
+                  ctx->deadline);
     if (printed == NULL) {
         (void)snprintf(reason, sizeof(reason), "validate-all returned %d", exit_code);
     } else {
@@ -132,6 +144,7 @@ forget_others(const struct xml_node *resources, struct deadline d)
 
         if (xml_select(resources, "(" RESOURCES ")[@id='%s']", name + strlen("ready-")) == NULL) {
             node_attribute_try(name, NULL, d);
+            set_can_start(name + strlen("ready-"), false, d);
         }
     }
 }

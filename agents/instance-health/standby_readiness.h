@@ -11,6 +11,13 @@
  * during an outage a start or a fencing action does not depend on the metadata service.
  */
 
+/*
+ * ready-RESOURCE is also "0: REASON" if another node cannot be fenced. A planned move needs no
+ * fencing, and many Spot Instances cannot be fenced. If nothing else is wrong, the node therefore
+ * has a second attribute, whose name is this prefix and the resource. crm_mon does not show it.
+ */
+#define READINESS_CAN_START_PREFIX "#aws-can-start-"
+
 /*!
  * \brief Check all AWS resources, and set the node attribute ready-RESOURCE of each to "1" or to
  *        "0: REASON"
@@ -23,7 +30,7 @@
  */
 bool readiness_check(const struct ocf_ctx *ctx, struct err *why);
 
-/*! \brief Delete the ready-RESOURCE attributes. Errors are only logged. */
+/*! \brief Delete the attributes of all resources. Errors are only logged. */
 void readiness_forget(const struct ocf_ctx *ctx);
 
 #endif

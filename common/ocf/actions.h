@@ -95,6 +95,12 @@ const char *ocf_operation_name(enum ocf_operation operation);
  */
 #define OCF_REASON_PREFIX "ocf-exit-reason:"
 
+/*!
+ * \brief A line that an unattended validate-all prints if it fails only because of the cluster's
+ *        fencing, so that a start on this node would work. instance-health reads it
+ */
+#define OCF_CAN_START_LINE "ocf-aws-can-start:1"
+
 /*! \brief Print a text to stderr as one line of printable ASCII. */
 void ocf_print_line(const char *format, ...) OCF_PRINTF(1, 2);
 

@@ -108,6 +108,7 @@ struct ocf_ctx {
         int exit_code;
         char text[RESULT_REASON_MAX + 1]; /* the exit reason */
     } worst;                              /* the worst finding of preflight() */
+    unsigned n_errors;                    /* number of findings that are errors */
 };
 
 /*

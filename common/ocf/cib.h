@@ -33,6 +33,12 @@ int cib_ask(const char *const argv[], struct deadline d, struct buf *output,
 int cib_ask_xml(const char *const argv[], struct deadline d, struct xml_document **ret,
                 struct err *e) OCF_MUST_CHECK;
 
+/*
+ * XPath condition for a <resource> of crm_mon or crm_simulate that has the promoted role. Pacemaker
+ * prints "Master" before version 2.1, and if it was built with --enable-compat-2.0, as in SLES 15.
+ */
+#define CIB_IS_PROMOTED "(@role='Promoted' or @role='Master')"
+
 /* --- the configuration of the cluster --------------------------------------------------------- */
 
 /* The configuration section of the CIB. Its strings and elements are valid until cib_done(). */

@@ -58,13 +58,27 @@ node_attribute_write(const char *name, const char *value, bool is_absent, struct
     return rc;
 }
 
+bool
+node_attribute_get(const char *name, struct deadline d, char ret[NODE_ATTRIBUTE_MAX])
+{
+    const struct change c = change_of("", name, NULL, d);
+    const char *const query[] = {"crm_attribute", "--query", "--lifetime=reboot",
+                                 "--quiet",       c.name,    NULL};
+    OCF_BUF struct buf shown = BUF_INIT(2 * NODE_ATTRIBUTE_MAX);
+
+    if (program_run(query, NULL, deadline_cap(c.deadline, QUERY_MS), &shown, NULL) != 0) {
+        return false;
+    }
+    (void)snprintf(ret, NODE_ATTRIBUTE_MAX, "%.*s", (int)strcspn(buf_str(&shown), "\n"),
+                   buf_str(&shown));
+    return true;
+}
+
 int
 node_attribute_set(const char *name, const char *value, struct deadline d, struct err *e)
 {
     const struct change c = change_of("", name, value, d);
-    const char *const query[] = {"crm_attribute", "--query", "--lifetime=reboot",
-                                 "--quiet",       c.name,    NULL};
-    OCF_BUF struct buf shown = BUF_INIT(2 * NODE_ATTRIBUTE_MAX);
+    char shown[NODE_ATTRIBUTE_MAX];
     bool is_absent = false;
 
     /*
@@ -72,9 +86,8 @@ node_attribute_set(const char *name, const char *value, struct deadline d, struc
      * pacemaker-attrd, because the scheduler and crm_mon read only the CIB.
      */
     if (value != NULL) {
-        is_absent = program_run(query, NULL, deadline_cap(c.deadline, QUERY_MS), &shown, NULL) != 0;
-        if (!is_absent && strcspn(buf_str(&shown), "\n") == strlen(c.value) &&
-            strncmp(buf_str(&shown), c.value, strlen(c.value)) == 0) {
+        is_absent = !node_attribute_get(name, c.deadline, shown);
+        if (!is_absent && strcmp(shown, c.value) == 0) {
             return 0;
         }
     }

@@ -13,6 +13,14 @@
 #define NODE_ATTRIBUTE_MAX 512 /* buffer size for a name or a value */
 
 /*!
+ * \brief Read a transient attribute of this node from the CIB
+ *
+ * \return false if the node has no such attribute, or if Pacemaker does not answer
+ */
+bool node_attribute_get(const char *name, struct deadline d,
+                        char ret[NODE_ATTRIBUTE_MAX]) OCF_MUST_CHECK;
+
+/*!
  * \brief Set an attribute of this node, unless the attribute already has this value in the CIB
  *
  * The attribute lasts until the node leaves the cluster.

@@ -141,6 +141,7 @@ print_finding(struct ocf_ctx *ctx, int code, const char *text)
     int exit_code = result_exit_code_of_error(code);
 
     ocf_print_line("%s: %s", code == 0 ? "ok" : "ERROR", text);
+    ctx->n_errors += code != 0;
     if (exit_code <= ctx->worst.exit_code) {
         return false;
     }

@@ -67,6 +67,7 @@ int
 ocf_validate(struct ocf_ctx *ctx)
 {
     const char *url = ctx->aws_params->endpoint_url;
+    unsigned n_cluster_errors = 0;
 
     for (char **entry = environ; *entry != NULL; entry++) {
         const char *value = strchr(*entry, '=');
@@ -92,11 +93,16 @@ ocf_validate(struct ocf_ctx *ctx)
         return ctx->worst.exit_code;
     }
     ocf_check_cluster(ctx);
+    n_cluster_errors = ctx->n_errors;
     if (ctx->agent->preflight != NULL) {
         ctx->agent->preflight(ctx);
         if (ctx->worst.exit_code != PCMK_OCF_OK) {
             ocf_print_reason(ctx->worst.text, "");
         }
+    }
+    if (n_cluster_errors > 0 && ctx->n_errors == n_cluster_errors &&
+        getenv("OCF_AWS_UNATTENDED") != NULL) {
+        ocf_print_line(OCF_CAN_START_LINE);
     }
     return ctx->worst.exit_code;
 }

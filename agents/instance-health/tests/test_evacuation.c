@@ -25,6 +25,7 @@ struct cluster {
 #define RED               PAIR("#aws-health", "red")
 #define LEFT              RED PAIR("#health-aws", "red")
 #define STAYS             RED PAIR("#health-aws", "green")
+#define UNFENCED          PAIR("ready-vip", "0: n1 cannot be fenced, its instance is protected")
 #define NONE              "<constraints/>"
 
 #define OPERATION(node, operation, rc)                                                             \
@@ -89,9 +90,10 @@ a_service_leaves_only_for_a_node_that_can_run_it(void **state)
         {"not ready, among constraints", red, RED, PAIR("ready-vip", "0: denied"), "off",
          "<constraints><rsc_location id='l' rsc='vip' node='n2' score='5'/></constraints>", 0,
          false},
-        {"this node cannot be fenced", red, RED,
-         PAIR("ready-vip", "0: n1 cannot be fenced, its Spot Instance cannot be stopped"), "off",
+        {"this node cannot be fenced", red, RED, UNFENCED PAIR("#aws-can-start-vip", "1"), "off",
          NONE, 1, false},
+        {"it cannot be fenced, and the other one cannot start", red, RED,
+         UNFENCED PAIR("#aws-can-start-db", "1"), "off", NONE, 0, false},
         {"not ready for a resource that was deleted", red, RED, PAIR("ready-old", "0: denied"),
          "off", NONE, 1, false},
         {"not managed now, and only this node", red, RED, "", "on", unmanaged, 0, false},
@@ -150,6 +152,8 @@ clones_count_by_role_and_fence_devices_do_not_count(void **state)
     } cases[] = {
         {RUNS("db:1", ""), "<clone>" RUNS("db:0", "") RUNS("db:1", "") "</clone>", ""},
         {RUNS("db", ""), "<clone>" RUNS("db", "role='Promoted'") "</clone>", "db"},
+        {RUNS("db", "role='Slave'"), RUNS("db", "role='Master'"), "db"},
+        {RUNS("db", "role='Master'"), RUNS("db", "role='Master'"), ""},
         {"<resource id='a' active='false'/>", "<group>" RUNS("a", "") "</group>", "a"},
         {"", RUNS("fence", "resource_agent='stonith:fence_aws'"), ""},
     };

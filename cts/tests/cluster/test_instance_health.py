@@ -12,6 +12,7 @@ from pathlib import Path
 import pytest
 from harness import web_group
 from harness.clusters import attribute, logged_lab
+from harness.ec2 import Ec2
 from harness.lab_names import lab_name
 from harness.ocf import DEGRADED
 from harness.service_watch import PATIENT_S, SETTLE_S, Watch
@@ -175,6 +176,54 @@ def test_standby_that_cannot_reach_ec2_is_not_ready(quiet_lab: Lab) -> None:
     lab.fault("ec2", "refuse", node="n2")
     until(lambda: attribute(lab, "n2", ready) != "1", SETTLE_S, "crm_mon to show the node")
     assert "cannot connect" in attribute(lab, "n2", ready)
+
+
+def test_service_leaves_an_unfenceable_node_only_for_one_that_can_start_it(
+    patient_watch: Watch,
+) -> None:
+    """ready-RESOURCE names the fencing in both cases, so its text cannot decide."""
+    watch, lab, first = patient_watch, patient_watch.lab, patient_watch.active
+    heir, ready = watch.other(first), f"ready-{web_group.ADDRESS}"
+
+    def protect(on: bool) -> None:
+        instance = lab.topology.member(first).instance
+        Ec2(lab).call("ModifyInstanceAttribute", InstanceId=instance, DisableApiStop={"Value": on})
+        check = f"env OCF_CHECK_LEVEL=10 crm_resource --validate -r {web_group.ADDRESS}"
+        lab.exec(heir, *check.split(), check=False)
+
+    def can_start() -> bool:
+        query = ["crm_attribute", "--query", "--lifetime=reboot"]
+        name = f"--name=#aws-can-start-{web_group.ADDRESS}"
+        return lab.exec(heir, *query, name, check=False).returncode == 0
+
+    protect(True)
+    try:
+        until(lambda: "fenced" in (attribute(lab, heir, ready) or ""), SETTLE_S, "the finding")
+        until(can_start, SETTLE_S, "the standby to be able to start the address")
+        rule = lab.fault("ec2", "refuse", node=heir)
+        until(lambda: not can_start(), SETTLE_S, "the standby to find that it has no API")
+        lab.control.announce_event(first, "maintenance", 240)
+        until(lambda: attribute(lab, first, "aws-event"), SETTLE_S, "the event")
+        assert "services stay: no other node could run" in attribute(lab, first, "aws-event")
+        assert (watch.operations, watch.lost, watch.active) == ([], [], first)
+        lab.clear_faults(rule)
+        watch.wait_served_by(heir)
+    finally:
+        protect(False)
+
+
+def test_service_returns_to_a_red_node_whose_metadata_is_silent(watch: Watch) -> None:
+    lab, first = watch.lab, watch.active
+    heir = watch.other(first)
+    lab.control.announce_event(first, "maintenance", 280)
+    watch.wait_served_by(heir)
+    lab.fault("imds", "refuse", node=first)
+    lab.exec(first, "pcs", "node", "standby", heir)
+    try:
+        watch.wait_served_by(first)
+        assert "services stay" in attribute(lab, first, "aws-event")
+    finally:
+        lab.exec(first, "pcs", "node", "unstandby", heir)
 
 
 def test_attribute_of_a_deleted_resource_goes_away(quiet_lab: Lab) -> None:
