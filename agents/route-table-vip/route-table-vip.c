@@ -34,9 +34,11 @@ static const struct param rows[] = {
      .shortdesc = {"Route tables to change", "変更するルートテーブル"},
      .longdesc =
          {"Ids of the route tables. Default: every table of the node's VPC that has a route "
-          "for one of the addresses.",
+          "for one of the addresses, unless that route leads to a gateway or to an instance "
+          "outside the cluster.",
           "ルートテーブルの ID。省略時は、ノードの VPC でこのアドレスへのルートを持つ"
-          "すべてのルートテーブル。"}},
+          "すべてのルートテーブル "
+          "(そのルートがゲートウェイやクラスター外のインスタンスに向いているものを除く)。"}},
     {0},
 };
 
@@ -106,6 +108,9 @@ check_traffic(struct ocf_ctx *ctx, struct ocf_probe *ret)
 {
     const struct route_table_vip *p = ctx->params;
 
+    if (ctx->operation != OCF_OP_MONITOR) {
+        route_tables_warn(ctx);
+    }
     route_check_traffic(ctx, &p->routes, &p->vip.addresses, &p->nic, ret);
 }
 
@@ -126,6 +131,12 @@ preflight(struct ocf_ctx *ctx)
         route_preflight_eni(ctx, &p->routes, p->nic.eni_id,
                             vip_look(ctx, &p->vip, &e) == OCF_ACTIVE);
     }
+}
+
+static void
+done(struct ocf_ctx *ctx)
+{
+    foreign_routes_done(&((struct route_table_vip *)ctx->params)->foreign);
 }
 
 int
@@ -157,7 +168,8 @@ main(int argc, char **argv)
         .acquire = acquire,
         .release_local = release_local,
         .check_traffic = check_traffic,
-        .preflight = preflight};
+        .preflight = preflight,
+        .done = done};
 
     return ocf_main(&agent, argc, argv);
 }

@@ -6,7 +6,9 @@
 #include "route_tables.h"
 
 /* Faults that only the operator can repair. Each link stores its fault in link.index. */
-enum fault { FAULT_NONE, FAULT_NO_ROUTE, FAULT_LOST_ROUTE, FAULT_NO_TABLE };
+enum fault { FAULT_NONE, FAULT_NO_ROUTE, FAULT_LOST_ROUTE, FAULT_NO_TABLE, FAULT_FOREIGN };
+
+#define FOREIGN_ADVICE "set route_tables"
 
 /* Add a link for a missing route. `table_id` is "" if no table of the VPC has the route. */
 static void
@@ -18,6 +20,34 @@ add_missing(struct ocf_ctx *ctx, const char *table_id, const struct addr *destin
     l.manual = !p->routes.create_routes || table_id[0] == '\0';
     l.index = l.manual ? FAULT_NO_ROUTE : FAULT_NONE;
     route_add_link(ctx, &l, NULL);
+}
+
+/*
+ * Add links for the foreign routes to one destination, if they are a fault. They are a fault if the
+ * destination has no other route. A monitor also reports those that cut clients off, but these must
+ * not make a start fail.
+ */
+static void
+add_foreign(struct ocf_ctx *ctx, const struct addr *destination, bool has_own_route,
+            struct buf *found)
+{
+    const struct route_table_vip *p = ctx->params;
+    const struct link l = {.fit = LINK_MISSING,
+                           .advice = FOREIGN_ADVICE,
+                           .manual = true,
+                           .index = has_own_route ? FAULT_NONE : FAULT_FOREIGN};
+
+    for (const struct foreign_route *r = p->foreign.items; r < p->foreign.items + p->foreign.n;
+         r++) {
+        struct err e = {0};
+
+        if (addr_equal(&r->route.destination, destination) &&
+            (!has_own_route || (r->cuts_off_clients && ctx->operation == OCF_OP_MONITOR))) {
+            (void)foreign_route_describe(r, &e);
+            link_add(ctx, &l, "%s", e.text);
+            known_routes_add(found, r->region, r->table_id, destination);
+        }
+    }
 }
 
 /* Add a link for each route to one destination, and add the routes that exist to `found`. */
@@ -39,6 +69,7 @@ add_routes(struct ocf_ctx *ctx, const struct ec2_route_tables *all, const struct
             add_missing(ctx, l.container, destination);
         }
     }
+    add_foreign(ctx, destination, ctx->links.n > n_before, found);
     if (ctx->links.n == n_before) {
         add_missing(ctx, "", destination);
     }
@@ -110,6 +141,14 @@ read_routes(struct ocf_ctx *ctx, struct err *e)
     if (ec2_describe_route_tables(aws, &query, &tables, ctx->deadline, e) < 0) {
         return e->code == -ERR_NOT_FOUND ? report_no_table(ctx, e) : e->code;
     }
+    if (p->route_tables.n == 0) {
+        const struct foreign_routes_input input = {.session = aws,
+                                                   .deadline = ctx->deadline,
+                                                   .nic = &p->nic,
+                                                   .addresses = &p->vip.addresses};
+
+        TRY(foreign_routes_separate(ctx, &p->foreign, &input, &tables, e));
+    }
     for (size_t i = 0; i < destinations.n; i++) {
         add_routes(ctx, &tables, &destinations.items[i], &found);
     }
@@ -131,6 +170,14 @@ report_no_route(const struct link *l, struct err *e)
     return route_advise_creation(e, "", l);
 }
 
+static int
+report_only_foreign(const struct link *l, struct err *e)
+{
+    (void)err_set(e, ERR_CONFLICT, "%s", l->text);
+    e->may_be_stale = true;
+    return err_advise(e, FOREIGN_ADVICE);
+}
+
 int
 route_tables_check(const struct ocf_ctx *ctx, struct err *e)
 {
@@ -138,12 +185,24 @@ route_tables_check(const struct ocf_ctx *ctx, struct err *e)
         if (ctx->links.items[i].index == FAULT_NO_ROUTE) {
             return report_no_route(&ctx->links.items[i], e);
         }
+        if (ctx->links.items[i].index == FAULT_FOREIGN) {
+            return report_only_foreign(&ctx->links.items[i], e);
+        }
         if (ctx->links.items[i].index == FAULT_NO_TABLE) {
             return err_set(e, ERR_CONFLICT,
                            "the route tables could not be read: nothing was written");
         }
     }
     return 0;
+}
+
+void
+route_tables_warn(const struct ocf_ctx *ctx)
+{
+    const struct route_table_vip *p = ctx->params;
+
+    foreign_routes_warn(ctx, &p->foreign,
+                        "set route_tables to only the tables that must lead to the active node");
 }
 
 void
@@ -158,12 +217,16 @@ route_tables_preflight(struct ocf_ctx *ctx)
         if (l->index == FAULT_NO_ROUTE) {
             (void)report_no_route(l, &e);
             ocf_finding_error(ctx, &e);
+        } else if (l->index == FAULT_FOREIGN) {
+            (void)report_only_foreign(l, &e);
+            ocf_finding_error(ctx, &e);
         } else if (l->index == FAULT_LOST_ROUTE) {
             ocf_finding(ctx, -ERR_CONFLICT, "%s: " KNOWN_ROUTES_REMEDY, l->text);
         } else {
             n[l->fit]++;
         }
     }
+    route_tables_warn(ctx);
     if (e.code == 0) {
         ocf_finding(ctx, 0, "routes: %zu here, %zu elsewhere, %zu to create", n[LINK_RIGHT],
                     n[LINK_ELSEWHERE] + n[LINK_DRIFTED], n[LINK_MISSING]);

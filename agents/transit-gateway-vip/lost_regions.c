@@ -228,14 +228,18 @@ are_other_regions_right(const struct ocf_ctx *ctx, const struct takeover *t)
     return true;
 }
 
-/* Return true if the write of this route was deferred, and nobody has changed the route since. */
+/*
+ * Return true if the write of this route was deferred, and nobody has changed the route since. If
+ * the route seemed right when its write failed, that read was out of date.
+ */
 static bool
 is_owed(const struct takeover *t, const struct link *l)
 {
     const struct deferred_item route = plan_deferred_item(t, l);
     const struct deferred_item *item = deferred_find(&t->deferred, &route);
 
-    if (item != NULL && item->table_id[0] != '\0' && strcmp(item->seen, route.seen) != 0) {
+    if (item != NULL && item->table_id[0] != '\0' && strcmp(item->seen, route.seen) != 0 &&
+        strcmp(item->seen, l->target) != 0) {
         log_notice("%s: deferred write of %s dropped: the route was changed since", l->region,
                    l->container);
         return false;

@@ -349,11 +349,39 @@ follow_clients(const struct planner *p, const struct tgw_region *r)
 }
 
 /*
+ * Report the foreign routes in this node's VPC. They make a start fail only if the VPC has no other
+ * route to the address. Otherwise only a monitor reports them. Returns true if there are any.
+ */
+static bool
+report_foreign_routes(struct planner *p, bool has_own_route)
+{
+    bool exist = false;
+
+    for (size_t i = 0; i < p->t->foreign.n; i++) {
+        const struct foreign_route *r = &p->t->foreign.items[i];
+        struct err e = {0};
+
+        if (!r->cuts_off_clients || !addr_equal(&r->route.destination, p->destination)) {
+            continue;
+        }
+        exist = true;
+        if (!has_own_route || p->ctx->operation == OCF_OP_MONITOR) {
+            (void)foreign_route_describe(r, &e);
+            (void)err_advise(&e, "replace it");
+            e.code = has_own_route ? -ERR_CONFLICT : -ERR_PARAM_LOCAL;
+            report(p, &p->t->regions[0], &e);
+            known_routes_add(&p->found, r->region, r->table_id, p->destination);
+        }
+    }
+    return exist;
+}
+
+/*
  * Check this node's VPC. Report a problem if the VPC has no route to the destination, or if it is
  * not attached to any TGW.
  */
 static void
-check_own_vpc(const struct planner *p)
+check_own_vpc(struct planner *p)
 {
     const struct tgw_region *r = &p->t->regions[0];
     bool has_route = false;
@@ -367,7 +395,7 @@ check_own_vpc(const struct planner *p)
             uses_tgw |= table->uses_tgw;
         }
     }
-    if (!has_route) {
+    if (!report_foreign_routes(p, has_route) && !has_route) {
         struct link l = route_link("", p->destination, p->t->nic.eni_id);
         struct err e;
 

@@ -9,8 +9,10 @@
 #include "topology.h"
 
 #include <stdio.h>
+#include <sys/param.h>
 
-#define DEFERRED_TIMEOUT_MS 2000 /* time limit for reading a region with deferred writes */
+/* A monitor needs two round trips to read a region, and one for its deferred writes. */
+#define DEFERRED_ROUND_TRIPS 3
 
 _Static_assert(PARAM_LIST_MAX <= ADDR_LIST_MAX, "tgw_read_regions() takes all addresses");
 
@@ -136,8 +138,10 @@ prepare(struct ocf_ctx *ctx, const struct takeover *t, struct tgw_region *r)
                          deferred_is_empty(&t->deferred) && !t->distrusts_cache;
 
     r->timeout_ms = r == &t->regions[0] ? 0 : ctx->aws_params->api_timeout_ms;
-    if (r->timeout_ms > DEFERRED_TIMEOUT_MS && deferred_has_region(&t->deferred, r->name)) {
-        r->timeout_ms = DEFERRED_TIMEOUT_MS;
+    if (r->timeout_ms > 0 && deferred_has_region(&t->deferred, r->name)) {
+        /* A region that is still lost must leave time for the writes to those that are back. */
+        r->timeout_ms =
+            MIN(r->timeout_ms, deadline_left_ms(ctx->deadline) / DEFERRED_ROUND_TRIPS + 1);
     }
     r->answered = false;
     TRY(ocf_aws_in(ctx, r->name, &r->session, &r->error));
@@ -151,6 +155,66 @@ prepare(struct ocf_ctx *ctx, const struct takeover *t, struct tgw_region *r)
         tgw_region_clear(r);
     }
     return 0;
+}
+
+struct read_region {
+    const struct takeover *t;
+    const struct tgw_region *r;
+};
+
+/* Check whether a Transit Gateway delivers the packets for an address to a VPC. */
+static bool
+is_delivered_to(const struct tgw_region *r, const char *vpc_id, const struct addr *address)
+{
+    for (size_t i = 0; i < r->tgw_tables.n; i++) {
+        const struct ec2_route *route = ec2_find_route(&r->tgw_tables.tables[i], address);
+
+        for (size_t k = 0; route != NULL && k < r->n_attachments; k++) {
+            if (strcmp(r->attachments[k].id, route->target) == 0 &&
+                strcmp(r->attachments[k].resource_id, vpc_id) == 0) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/*
+ * Recognize the routes that this agent has set on some node: those to a Transit Gateway, and those
+ * to an interface in the VPC that had the address last, whose node may be in another cluster. If
+ * the takeover from that VPC is half done, only the deferred write still shows that it had the
+ * address.
+ */
+static bool
+is_own_route(const struct ec2_route_table *table, const struct ec2_route *route, const void *arg)
+{
+    const struct read_region *in = arg;
+    const struct deferred_item now =
+        deferred_item(in->r->name, table->id, &route->destination, route->target);
+    const struct deferred_item *owed = deferred_find(&in->t->deferred, &now);
+
+    if (!resource_id_is(route->target, "eni")) {
+        return resource_id_is(route->target, "tgw");
+    }
+    return strcmp(table->vpc_id, in->t->nic.vpc_id) != 0 &&
+           (is_delivered_to(in->r, table->vpc_id, &route->destination) ||
+            (owed != NULL && strcmp(owed->seen, now.seen) == 0));
+}
+
+/* If the foreign routes of a region cannot be told from the others, the region has not answered. */
+static void
+separate_foreign_routes(struct ocf_ctx *ctx, struct takeover *t, struct tgw_region *r)
+{
+    const struct read_region region = {t, r};
+    const struct foreign_routes_input input = {
+        .session = r->session,
+        .deadline = r->timeout_ms == 0 ? ctx->deadline : deadline_cap(ctx->deadline, r->timeout_ms),
+        .nic = &t->nic,
+        .addresses = &t->vip.addresses,
+        .is_own = is_own_route,
+        .arg = &region};
+
+    r->answered = foreign_routes_separate(ctx, &t->foreign, &input, &r->vpc_tables, &r->error) == 0;
 }
 
 int
@@ -171,6 +235,9 @@ regions_read(struct ocf_ctx *ctx, struct takeover *t, size_t from, size_t to, st
         for (size_t i = 0; t->named_regions.n == 0 && i < r->n_peerings; i++) {
             add_region(t, r->peerings[i].region[0]);
             add_region(t, r->peerings[i].region[1]);
+        }
+        if (r->answered) {
+            separate_foreign_routes(ctx, t, r);
         }
         if (!r->answered) {
             log_info("%s: no answer: %s", r->name, r->error.text);

@@ -4,6 +4,7 @@
 
 #include "deferred.h"
 #include "region_cache.h"
+#include "vip/foreign_routes.h"
 #include "vip/routes.h"
 #include "vip/vip.h"
 
@@ -29,6 +30,7 @@ struct takeover {
     bool distrusts_cache; /* cached inventories are not used */
     struct param_ids cached_regions;
     struct deferred_writes deferred;
+    struct foreign_routes foreign; /* regions_read() takes these routes out of the VPC tables */
 
     /* Per region: true if some route targets are unknown because another region did not answer. */
     bool has_undecided_routes[REGIONS_MAX];

@@ -124,6 +124,26 @@ write_routes(struct ocf_ctx *ctx, bool own_only, bool rewrite, struct err *e)
     return result;
 }
 
+/*
+ * Make the plan again after the other regions were read. Routes of this node's region that the
+ * first plan has already written are not rewritten.
+ */
+static void
+extend_plan(struct ocf_ctx *ctx, struct takeover *t)
+{
+    OCF_FREE struct link *first = NEW(struct link, ctx->links.n);
+    size_t n_first = ctx->links.n;
+
+    memcpy(first, ctx->links.items, n_first * sizeof(*first));
+    plan_make(ctx, t);
+    for (struct link *l = ctx->links.items; l < ctx->links.items + ctx->links.n; l++) {
+        for (size_t i = 0; i < n_first && l->fit == LINK_RIGHT && !l->manual; i++) {
+            l->manual = !first[i].manual && strcmp(first[i].container, l->container) == 0 &&
+                        addr_equal(&first[i].address, &l->address);
+        }
+    }
+}
+
 enum ocf_acquired
 takeover_acquire(struct ocf_ctx *ctx, bool rewrite, struct err *e)
 {
@@ -149,8 +169,7 @@ takeover_acquire(struct ocf_ctx *ctx, bool rewrite, struct err *e)
         if (regions_read_rest(ctx, t, e) < 0) {
             return OCF_ACQUIRE_FAILED;
         }
-        plan_make(ctx, t);
-        rewrite = false;
+        extend_plan(ctx, t);
     }
     own_only = is_repair && !regions_have_all_answered(t);
     result = write_routes(ctx, own_only, rewrite, e);
@@ -177,4 +196,5 @@ takeover_done(struct ocf_ctx *ctx)
     }
     free(t->failed);
     deferred_done(&t->deferred);
+    foreign_routes_done(&t->foreign);
 }

@@ -5,6 +5,8 @@
 #include "return_path.h"
 #include "takeover.h"
 
+#define FOREIGN_ADVICE "if its subnets must reach this resource, point it to a transit gateway"
+
 static const struct param rows[] = {
     {.name = "ip",
      .type = PARAM_ADDRESSES,
@@ -135,6 +137,9 @@ check_traffic(struct ocf_ctx *ctx, struct ocf_probe *ret)
 {
     const struct takeover *t = ctx->params;
 
+    if (ctx->operation != OCF_OP_MONITOR) {
+        foreign_routes_warn(ctx, &t->foreign, FOREIGN_ADVICE);
+    }
     route_check_traffic(ctx, &t->routes, &t->vip.addresses, &t->nic, ret);
 }
 
@@ -156,6 +161,7 @@ preflight(struct ocf_ctx *ctx)
         plan_make(ctx, t);
     }
     report_plan(ctx, t);
+    foreign_routes_warn(ctx, &t->foreign, FOREIGN_ADVICE);
     return_path_check(ctx, t);
     link_try(ctx, LINK_TAKE);
     route_preflight_eni(ctx, &t->routes, t->nic.eni_id, vip_look(ctx, &t->vip, &e) == OCF_ACTIVE);

@@ -159,6 +159,7 @@ take_route(const struct xml_node *n, const struct ec2_table_query *q, struct ec2
     ret->propagated = origin != NULL && strcmp(origin, "CreateRoute") != 0 &&
                       strcmp(origin, "CreateRouteTable") != 0;
     (void)snprintf(ret->target, sizeof(ret->target), "%s", target_of(n));
+    (void)!ec2_copy_id(n, "instanceId", "i", ret->instance_id);
     if (destination == NULL || !addr_parse_cidr(destination, &ret->destination)) {
         return false;
     }

@@ -27,8 +27,9 @@ void ec2_settle_dry_run(struct err *e);
 
 struct ec2_route {
     struct addr destination;
-    char target[EC2_TARGET_MAX]; /* id of the ENI, id or ARN of another target, or "local" */
-    bool blackhole;              /* the target was deleted or is stopped, so packets are dropped */
+    char target[EC2_TARGET_MAX];  /* id of the ENI, id or ARN of another target, or "local" */
+    char instance_id[AWS_ID_MAX]; /* the instance that has the ENI, or "" */
+    bool blackhole;               /* the target was deleted or is stopped, so packets are dropped */
     bool propagated; /* added by a gateway or route server; ReplaceRoute cannot change it */
 };
 

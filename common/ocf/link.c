@@ -20,8 +20,8 @@
  * When a write is repeated:
  *   5. A start on a node where the resource was inactive also writes the links that already seem to
  *      lead here, because the read may show the state before the last takeover. Such a write is
- *      called a rewrite. Indirect links need no rewrite, because they are the same for all nodes of
- *      a VPC. DNS records need no rewrite either, because reads of Route 53 do not lag.
+ *      called a rewrite. It includes indirect links, because the last takeover may have been in
+ *      another VPC. DNS records need no rewrite, because reads of Route 53 do not lag.
  *      acquire_if_due() in start.c, send_changes()
  *   6. A write that AWS has accepted is repeated only if reads do not show it after
  *      OCF_READ_LAG_MS. acquire_if_due() in start.c
@@ -317,7 +317,7 @@ send_changes(struct ocf_ctx *ctx, enum link_change change, bool all, bool dry_ru
         struct aws_call *c = &b.calls[b.n];
         bool is_rewrite = change == LINK_TAKE && l->fit == LINK_RIGHT && !dry_run;
 
-        if (l->manual || !is_due(l, change, all) || (is_rewrite && l->indirect)) {
+        if (l->manual || !is_due(l, change, all)) {
             continue;
         }
         ctx->agent->links->call(ctx, l, change, dry_run, c);

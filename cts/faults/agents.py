@@ -334,9 +334,8 @@ AGENTS = [
                 *(*_LOOK * 5, _FIND_ROUTES, *_GATEWAYS * 3),
                 *(*_OWN_TABLES * 3, _FIND_HOLDER),
             ),
-            # At the end it reads its own region again. The VPC tables in REMOTE already lead to the
-            # gateway.
-            START: (*_LOOK * 4, *_GATEWAYS * 3, *_OWN_TABLES * 2, *_TURN),
+            # It writes every route, and at the end it reads its own region again.
+            START: (*_LOOK * 4, *_GATEWAYS * 3, *_OWN_TABLES * 3),
         },
         stays_at_aws=True,
         scenario="regions",
@@ -348,7 +347,7 @@ AGENTS = [
             # A repair does not change other regions while one of them is silent.
             REPAIR: (*_LOOK, *_GATEWAYS, *_TURN),
             VALIDATE: _LOOK,
-            START: (*_LOOK, *_GATEWAYS, *_TURN),
+            START: (*_LOOK, *_GATEWAYS, *_OWN_TABLES),
         },
         cold_calls=_GATEWAYS * 3,
         parallel_calls=2,

@@ -37,6 +37,7 @@ begin(struct fake *f, struct ocf_ctx *ctx, unsigned options)
     static const struct ocf_agent agent = {.metadata = {.name = "route-table-vip"},
                                            .links = &route_table_links};
 
+    foreign_routes_done(&p.foreign);
     p = (struct route_table_vip){
         .vip = {.interface = FAKE_LINK, .addresses = {.n = 1}},
         .cidr_routes = {.n = (options & WITH_V6) != 0},
@@ -114,8 +115,8 @@ route_tables_show_the_state_and_what_to_write(void **state)
         {0,
          TABLES(TABLE(A, TO(OURS)) TABLE(B, TO(OTHER)) TABLE(C, TO("igw-1"))),
          OCF_DEGRADED,
-         B " routes " V4 " to " OTHER " (and 1 more problem); run crm_resource --force-start",
-         {REPLACE(B, OF_V4), REPLACE(C, OF_V4)}},
+         B " routes " V4 " to " OTHER "; run crm_resource --force-start",
+         {REPLACE(B, OF_V4)}},
         /* A network is another destination than an address in it. */
         {0,
          TABLES(TABLE(A, ROUTE("destinationCidrBlock", "10.1.0.0/24", OTHER, "active") TO(OURS))),
@@ -313,5 +314,7 @@ main(void)
         FAKE_TEST(route_dry_run_names_destination_and_table),
     };
 
+    /* Do not ask a cluster that runs on this host. */
+    (void)setenv("PATH", "/nonexistent", 1);
     return cmocka_run_group_tests_name("route_tables", tests, NULL, NULL);
 }

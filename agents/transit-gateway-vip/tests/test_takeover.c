@@ -467,7 +467,7 @@ takeover_start_defers_failed_writes(void **state)
     }
 }
 
-/* Only the routes of the node's VPC are written again. Its own region decides the result. */
+/* Each route is written once, even if it seems right. The node's own region decides the result. */
 static void
 takeover_start_writes_other_regions_after_a_failed_rewrite(void **state)
 {
@@ -475,10 +475,10 @@ takeover_start_writes_other_regions_after_a_failed_rewrite(void **state)
         struct fake_rule answer;
         enum ocf_acquired result;
     } cases[] = {
-        {{AT(TOKYO), .body = "Action=ReplaceRoute&", .status = 200, .answer = "<R/>"},
+        {{AT(TOKYO), .body = "Action=Replace", .times = 2, .status = 200, .answer = "<R/>"},
          OCF_ACQUIRE_ACCEPTED},
-        {{AT(TOKYO), .body = "Action=ReplaceRoute&", DENIED}, OCF_ACQUIRE_NOTHING},
-        {{AT(TOKYO), .body = "Action=ReplaceRoute&", .takes_ms = 60000},
+        {{AT(TOKYO), .body = "Action=Replace", .times = 2, DENIED}, OCF_ACQUIRE_NOTHING},
+        {{AT(TOKYO), .body = "Action=Replace", .times = 2, .takes_ms = 60000},
          OCF_ACQUIRE_REWRITE_UNCONFIRMED},
     };
 
@@ -490,9 +490,38 @@ takeover_start_writes_other_regions_after_a_failed_rewrite(void **state)
                     TAKES_WRITES(OSAKA));
         assert_int_equal(probe(&a), OCF_DEGRADED);
         assert_int_equal(takeover_acquire(&a.ctx, true, &a.e), cases[i].result);
-        assert_int_equal(n_with(&a, "Action=Replace"), 2);
+        assert_int_equal(n_with(&a, "Action=Replace"), 4);
         assert_int_equal(n_with(&a, "TransitGatewayAttachmentId=" PEER_TO), 1);
     }
+}
+
+/* The start reads a route as right, cannot write it, and the monitor finds that the read was old.
+ */
+static void
+takeover_monitor_repeats_a_failed_rewrite(void **state)
+{
+    ACTION a;
+
+    begin_action(&a, state, OCF_OP_MONITOR);
+    store(&a, OSAKA_ROUTE(PEER_TO));
+    FAKE_SCRIPT(a.f, TOKYO_IS_RIGHT, OSAKA_IS_LAST, OSAKA_LEADS(ATTACH_O), TAKES_WRITES(OSAKA));
+    assert_int_equal(monitor(&a), OCF_ACTIVE);
+    assert_int_equal(n_with(&a, "TransitGatewayAttachmentId=" PEER_TO), 1);
+}
+
+static void
+takeover_start_leaves_a_route_to_another_gateway_alone(void **state)
+{
+    ACTION a;
+
+    begin_action(&a, state, OCF_OP_START);
+    FAKE_SCRIPT(a.f, TOKYO_IS_RIGHT, OSAKA_IS_LAST, TAKES_WRITES(OSAKA),
+                GIVES(OSAKA, "DescribeRouteTables",
+                      VPC_TABLE(RTB_O, VPC_O, "<gatewayId>vgw-0000000b</gatewayId>")),
+                GIVES(OSAKA, "SearchTransitGatewayRoutes", ROUTE(ATTACH_O)));
+    assert_int_equal(start(&a), 0);
+    assert_int_equal(n_with(&a, "Action=ReplaceRoute"), 0);
+    assert_int_equal(n_with(&a, "TransitGatewayAttachmentId=" PEER_TO), 1);
 }
 
 static void
@@ -905,22 +934,26 @@ takeover_monitor_makes_only_deferred_writes(void **state)
     }
 }
 
-/* A region with deferred writes gets a short timeout, because it did not answer before. */
+/* A lost region gets a third of the time at most, however long api_timeout is. */
 static void
 takeover_monitor_keeps_deferred_writes_of_an_unreachable_region(void **state)
 {
     static const char *const deferred[] = {OSAKA "\n", OSAKA_ROUTE(ATTACH_O)};
 
     for (size_t i = 0; i < ARRAY_LEN(deferred); i++) {
+        struct aws_params patient;
         ACTION a;
 
         begin_action(&a, state, OCF_OP_MONITOR);
+        patient = *a.ctx.aws_params;
+        patient.api_timeout_ms = 60000;
+        a.ctx.aws_params = &patient;
         store(&a, deferred[i]);
         FAKE_SCRIPT(a.f, TOKYO_IS_RIGHT, HANGS(OSAKA));
         assert_int_equal(monitor(&a), OCF_DEGRADED);
         assert_begins(a.e.text, OSAKA ": ");
         assert_deferred(&a, deferred[i]);
-        assert_int_equal(deadline_left_ms(a.ctx.deadline), 28000);
+        assert_in_range(deadline_left_ms(a.ctx.deadline), 19000, 25000);
     }
 }
 
@@ -1292,6 +1325,8 @@ main(void)
         FAKE_TEST(takeover_defers_a_region_whose_path_depends_on_an_unreachable_one),
         FAKE_TEST(takeover_start_defers_failed_writes),
         FAKE_TEST(takeover_start_writes_other_regions_after_a_failed_rewrite),
+        FAKE_TEST(takeover_monitor_repeats_a_failed_rewrite),
+        FAKE_TEST(takeover_start_leaves_a_route_to_another_gateway_alone),
         FAKE_TEST(takeover_start_ends_by_a_signal_while_it_writes_another_region),
         FAKE_TEST(takeover_start_warns_if_it_may_not_read_another_region),
         FAKE_TEST(takeover_start_fails_if_a_write_in_its_own_region_fails),
@@ -1321,5 +1356,7 @@ main(void)
         FAKE_TEST(takeover_repair_does_not_take_over_another_region),
     };
 
+    /* Do not ask a cluster that runs on this host. */
+    (void)setenv("PATH", "/nonexistent", 1);
     return cmocka_run_group_tests_name("takeover", tests, NULL, NULL);
 }

@@ -32,8 +32,6 @@ LAB_NAME = lab_name("tgw")
 NODES = 3
 CLIENTS = ("tokyo", "osaka", "singapore")
 BOTH = f"{VIP} {VIP6}"
-# A start always writes the two tables of the node's own VPC.
-OWN_TABLES = ["ReplaceRoute"] * 2
 STANDBY = {"OCF_RESKEY_CRM_meta_role": "Stopped"}
 # The calls for a region with warm caches: its VPC tables, and each of its two Transit Gateway
 # tables.
@@ -136,15 +134,25 @@ def test_start_writes_despite_a_stale_read(here: Runner, cloud: Transit) -> None
     cloud.set_targets(dict.fromkeys(own, cloud.eni("tokyo")))
     started = here.start("n1")
     assert (started.code, started.stderr) == (OK, ""), "what it reads is of before"
-    assert set(cloud.writes(started)) == {"ReplaceRoute"}
     assert cloud.owners() == {"n1"}
+
+
+def test_start_takes_all_regions_back_despite_a_stale_read(here: Runner, cloud: Transit) -> None:
+    """The address has moved to another region for a moment, and reads do not show that yet."""
+    assert here.stop("n1").code == OK
+    elsewhere = cloud.wanted("n2")
+    cloud.lab.control.settings(read_delay_s=60)
+    cloud.set_targets(elsewhere)
+    started = here.start("n1")
+    assert (started.code, started.stderr) == (OK, "")
+    assert cloud.targets() == cloud.wanted("n1")
 
 
 def test_start_without_write_permission_uses_the_current_state(
     here: Runner, cloud: Transit
 ) -> None:
     assert here.stop("n1").code == OK
-    cloud.lab.fault("ec2", "denied", action="ReplaceRoute")
+    cloud.lab.fault("ec2", "denied", action="ReplaceRoute", region=TOKYO)
     started = here.start("n1")
     assert (started.code, started.reasons) == (OK, [])
     (warning,) = started.stderr.splitlines()
@@ -209,8 +217,7 @@ def test_dual_stack_takes_no_more_round_trips(vip: Runner, cloud: Transit) -> No
     for region in REGIONS:
         assert started.rounds("ec2", region) <= 4
     assert started.rounds("ec2", TOKYO, SINGAPORE) <= 3
-    # Singapore's VPC tables already lead to its gateway.
-    assert len(cloud.writes(started)) == 2 * 10
+    assert len(cloud.writes(started)) == 2 * 12
 
 
 def test_own_region_comes_first(vip: Runner, cloud: Transit) -> None:
@@ -471,7 +478,8 @@ def test_create_routes_creates_missing_gateway_routes(
     cloud.set_target(table, None)
     started = vip.start("n1", create_routes="true")
     assert (started.code, started.stderr) == (OK, "")
-    assert sorted(cloud.writes(started)) == ["CreateTransitGatewayRoute", *OWN_TABLES]
+    assert cloud.writes(started).count("CreateTransitGatewayRoute") == 1
+    assert len(cloud.writes(started)) == len(cloud.targets())
     assert cloud.targets() == cloud.wanted("n1")
     assert vip.monitor("n1", create_routes="true").code == OK
 
@@ -517,7 +525,7 @@ def test_propagated_route_is_reported_with_the_command(
     vip: Runner, cloud: Transit, announced: str
 ) -> None:
     started = vip.start("n1")
-    assert (started.code, cloud.writes(started)) == (OK, OWN_TABLES)
+    assert (started.code, len(cloud.writes(started))) == (OK, len(cloud.targets()))
     seen = vip.monitor("n1", on_drift="repair")
     assert (seen.code, cloud.writes(seen)) == (DEGRADED, [])
     for outcome in (started, seen):

@@ -148,6 +148,15 @@ def test_monitor_writes_the_routes_of_a_returned_region(
     check_finished(vip, cloud, "n2", 2)
 
 
+def test_monitor_writes_the_routes_of_a_slow_region(vip: Runner, cloud: Transit) -> None:
+    patient = {"api_timeout": "10s", "timeout_ms": 60000}
+    lose(cloud, SINGAPORE, "refuse")
+    check_warning(vip.start("n2"), SINGAPORE)
+    cloud.lab.clear_faults()
+    lose(cloud, SINGAPORE, "slow", param=2500)
+    check_finished(vip, cloud, "n2", 2, **patient)
+
+
 def test_second_start_writes_deferred_routes(vip: Runner, cloud: Transit) -> None:
     lose(cloud, SINGAPORE)
     check_warning(vip.start("n2"), SINGAPORE)
