@@ -16,9 +16,9 @@ from lab.topology import OSAKA
 
 NAME = lab_name("rebuilt")
 SWITCH_S = 60
-# Writes each number to /srv/first before /root/second.
+# Writes each number to /srv/first before /tmp/second.
 WRITER = (
-    "n=0; while :; do n=$((n + 1)); echo $n >>/srv/first; echo $n >>/root/second; sleep .01; done"
+    "n=0; while :; do n=$((n + 1)); echo $n >>/srv/first; echo $n >>/tmp/second; sleep .01; done"
 )
 
 
@@ -126,11 +126,11 @@ def test_snapshot_of_a_running_node_is_of_one_moment(regions: Lab) -> None:
         return len(regions.exec("n2", "cat", path, check=False).stdout.split())
 
     # Copying this file between the other two gives the writer time to get ahead.
-    regions.exec("n2", "sh", "-c", "head -c 50M /dev/urandom >/root/a; cp /root/a /srv/a")
+    regions.exec("n2", "sh", "-c", "head -c 50M /dev/urandom >/tmp/a; cp /tmp/a /srv/a")
     instance = regions.topology.member("n2").instance
     with subprocess.Popen(regions.command("n2", "sh", "-c", WRITER)) as writer:
         try:
-            until(lambda: lines("/root/second"), SWITCH_S, "the writer to begin")
+            until(lambda: lines("/tmp/second"), SWITCH_S, "the writer to begin")
             saved = command("snapshot", "n2")
             then = lines("/srv/first")
             until(lambda: lines("/srv/first") > then, SWITCH_S, "the writer to go on")
@@ -141,12 +141,12 @@ def test_snapshot_of_a_running_node_is_of_one_moment(regions: Lab) -> None:
             writer.kill()
     assert regions.topology.member("n2").instance == instance
     restored = lines("/srv/first")
-    assert 0 < restored <= then and restored - lines("/root/second") in (0, 1)
+    assert 0 < restored <= then and restored - lines("/tmp/second") in (0, 1)
     assert "later" not in regions.exec("n2", "ls", "/srv").stdout
     regions.exec("n2", "rm", "/srv/first")
     assert regions.replace("n2", snapshot=saved) != instance
     assert lines("/srv/first") == restored
-    regions.exec("n2", "rm", "/root/a", "/srv/a")
+    regions.exec("n2", "rm", "/tmp/a", "/srv/a")
 
 
 @pytest.mark.parametrize(
