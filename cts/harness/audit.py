@@ -18,12 +18,15 @@ import time
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Iterator
 from collections.abc import Set as AbstractSet
+from contextlib import contextmanager
 from functools import cache
+from itertools import chain
 from typing import Any
 
 from lab import history, volume
 from lab.handle import Lab
 from lab.history import ActivePeriod
+from lab.state import LabError
 
 from harness import configured
 from harness.configured import Network, Resource
@@ -40,6 +43,8 @@ DESTINATIONS = ("ip", "cidr_routes")
 OPERATOR = "aws-cli/"
 SHOWN_ROWS = 10
 
+# The event of a request, and one of its changes.
+Change = tuple[dict[str, Any], dict[str, Any]]
 Rows = Callable[[], AbstractSet[int]]
 # Reading the configurations takes time, and most audits do not need them.
 Resources = Callable[[], AbstractSet[Resource]]
@@ -73,7 +78,7 @@ class Audit:
                 lab.release_volume(name, volume.ROOT)
         resources = cache(lambda: configured.resources(lab, self._began))
         checks = {
-            ONE_OWNER: (*self._active_twice(resources), *self._addresses_twice(resources)),
+            ONE_OWNER: chain(self._active_twice(resources), self._addresses_twice(resources)),
             OWN_INSTANCES: self._other_instances(),
             OWN_ROUTES: self._other_routes(resources),
             NO_LOST_ROW: self._lost_rows(),
@@ -112,33 +117,21 @@ class Audit:
                 if users and not any(each.is_clone for each in users):
                     yield f"the address {ip.network_address} is on {' and '.join(nodes)}"
 
-    def _changes_by_nodes(self) -> Iterator[tuple[str, dict[str, Any]]]:
-        """Return the changes that programs on nodes have made at AWS, each with its request."""
-        for event in self._lab.files.events():
-            if (
-                event["t"] >= self._began
-                and "program" in event
-                and not event["program"].startswith(OPERATOR)
-                and event["node"] in self._lab.topology.nodes
-            ):
-                for change in event["changes"]:
-                    yield f"{event['action']} of {event['node']}", change
-
     def _other_instances(self) -> Iterator[str]:
         """A node stops and starts no instance but that of a node."""
-        for request, change in self._changes_by_nodes():
+        for request, change in _changes_by_nodes(self._lab, self._began):
             is_client = change["what"] == "instance" and (
                 change["node"] not in self._lab.topology.nodes
             )
             if is_client or change["what"] == "other-instance":
                 instance = change.get("id") or change["node"]
-                yield f"{request} made {instance} {change['new']}, which is no node's instance"
+                yield f"{_caller(request)} made {instance} {change['new']}, which is no node's instance"
 
     def _other_routes(self, resources: Resources) -> Iterator[str]:
         """A node changes only routes to the destinations of resources. A route to an internet
         gateway is a resource's only in a table that the resource names.
         """
-        for request, change in self._changes_by_nodes():
+        for request, change in _changes_by_nodes(self._lab, self._began):
             if change["what"] not in ("route", "tgw-route"):
                 continue
             old, new = (change[side] and change[side]["target"] for side in ("old", "new"))
@@ -150,7 +143,7 @@ class Audit:
                 users = [r for r in users if change["table_id"] in r.values("route_tables")]
             if not users:
                 route = f"the route to {change['destination']} in {change['table']}"
-                yield f"{request} changed {route} from {old} to {new}, which is no resource's"
+                yield f"{_caller(request)} changed {route} from {old} to {new}, which is no resource's"
 
     def _lost_rows(self) -> Iterator[str]:
         """The database has each row whose commit was acknowledged."""
@@ -163,6 +156,15 @@ class Audit:
                 yield f"{len(lost)} of {len(expected)} acknowledged rows are missing: {shown}{more}"
 
 
+@contextmanager
+def audited(lab: Lab) -> Iterator[Audit]:
+    """End a with statement of a tool with the audit. Raises LabError with the violations."""
+    audit = Audit(lab)
+    yield audit
+    if found := audit.violations():
+        raise LabError("; ".join(found))
+
+
 def two_owners(
     what: str, periods: Iterable[ActivePeriod], since: float = -math.inf
 ) -> Iterator[tuple[float, str]]:
@@ -172,6 +174,33 @@ def two_owners(
         if began >= since:
             lasted = "until the end" if ended == math.inf else f"for {ended - began:.1f} s"
             yield began, f"{what} on {one.node} and {other.node} {lasted}"
+
+
+def switched(lab: Lab, action: str, since: float) -> list[tuple[float, str]]:
+    """Return when agents, also those of copies, have stopped or started the instance of a node."""
+    return [
+        (request["t"], change["node"])
+        for request, change in _changes_by_agents(lab, since)
+        if request["action"] == action
+        and change["what"] == "instance"
+        and change["node"] in lab.topology.nodes
+    ]
+
+
+def _changes_by_nodes(lab: Lab, since: float) -> Iterator[Change]:
+    found = _changes_by_agents(lab, since)
+    return (change for change in found if change[0]["node"] in lab.topology.nodes)
+
+
+def _changes_by_agents(lab: Lab, since: float) -> Iterator[Change]:
+    """Return the changes that agents on any machine have made at AWS."""
+    for event in lab.files.events():
+        if event["t"] >= since and "program" in event and not event["program"].startswith(OPERATOR):
+            yield from ((event, change) for change in event["changes"])
+
+
+def _caller(request: dict[str, Any]) -> str:
+    return f"{request['action']} of {request['node']}"
 
 
 def addresses(lab: Lab, node: str) -> set[str]:

@@ -215,8 +215,7 @@ def asking(lab: Lab, url: str, directory: Path, **options: Any) -> Iterator[AllC
         watch.begin()
         yield watch
         held = history.active_periods(lab, ADDRESS)
-        assert history.active_on_several(held) == []
-        # Otherwise the logs were not read correctly.
+        # Otherwise the audit would not find a second owner in the logs.
         assert {holding.node for holding in held} >= set(watch.answered_by)
 
 

@@ -162,5 +162,4 @@ class Watch:
     @property
     def fenced(self) -> list[str]:
         """The nodes for which AWS has received a StopInstances request since the test began."""
-        instances = [change for change in self.changes if change["what"] == "instance"]
-        return [change["node"] for change in instances if change["new"] == "stopping"]
+        return [stop.node for stop in history.stops(self.lab, "stopping") if stop.t >= self.began]

@@ -13,6 +13,7 @@ from collections import defaultdict
 from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
+from typing import Any
 
 from lab import volume
 from lab.handle import Lab
@@ -199,22 +200,36 @@ def all_active_periods(lab: Lab, action: str) -> dict[str, list[ActivePeriod]]:
                 turns[found[2]].remove(own[-1])
         elif (found := _ENDS[action].search(text)) is not None:
             turns[found["resource"]].append((t, "end", found["node"]))
-    off = [
-        (event["t"], "end", event["node"])
+    power = [
+        (event["t"], "hibernate" if event.get("hibernated") else "end", event["node"])
         for event in lab.files.events()
-        if event["kind"] == "kill" or (event["kind"] == "power" and event["state"] == "off")
+        if _is_power_loss(event)
     ]
-    return {resource: _periods(sorted([*own, *off])) for resource, own in turns.items()}
+    power += [(e["t"], "boot", e["node"]) for e in lab.files.events() if e["kind"] == "boot"]
+    return {resource: _periods(sorted([*own, *power])) for resource, own in turns.items()}
+
+
+def power_losses(lab: Lab) -> list[tuple[float, str]]:
+    """Return each time that a machine lost its power, with its name."""
+    return [(event["t"], event["node"]) for event in lab.files.events() if _is_power_loss(event)]
+
+
+def _is_power_loss(event: dict[str, Any]) -> bool:
+    return event["kind"] == "kill" or (event["kind"] == "power" and event["state"] == "off")
 
 
 def _periods(turns: list[tuple[float, str, str]]) -> list[ActivePeriod]:
     since: dict[str, float] = {}
+    hibernating: set[str] = set()  # these nodes resume with the resource
     found = []
     for t, what, node in turns:
-        if what == "begin":
+        if what == "begin" or (what == "boot" and node in hibernating):
             since.setdefault(node, t)
-        elif node in since:
+        hibernating.discard(node)
+        if what in ("end", "hibernate") and node in since:
             found.append(ActivePeriod(node, since.pop(node), t))
+            if what == "hibernate":
+                hibernating.add(node)
     return found + [ActivePeriod(node, began, math.inf) for node, began in since.items()]
 
 
@@ -272,14 +287,14 @@ def verdicts(lab: Lab) -> list[NodeEvent]:
     ]
 
 
-def stops(lab: Lab) -> list[NodeEvent]:
-    """Return when EC2 began to report the instances of nodes as stopped."""
+def stops(lab: Lab, state: str = "stopped") -> list[NodeEvent]:
+    """Return when EC2 began to report the instances of nodes as "stopped", or as "stopping"."""
     return [
-        NodeEvent(event["t"], "stopped", change["node"])
+        NodeEvent(event["t"], state, change["node"])
         for event in lab.files.events()
         if event["kind"] == "aws"
         for change in event["changes"]
-        if change["what"] == "instance" and change["new"] == "stopped"
+        if change["what"] == "instance" and change["new"] == state
     ]
 
 

@@ -15,14 +15,15 @@ import json
 import statistics
 import sys
 import tempfile
+import time
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import asdict, dataclass
 from pathlib import Path
-from typing import Any
 
 from harness import multi_region, services, web_group
 from harness.agent_runner import AGENTS, BUILD
+from harness.audit import audited, switched
 from harness.progress import say
 from harness.service_watch import SETTLE_S, Watch
 from lab import history
@@ -74,6 +75,7 @@ def measure_outages(agent: str, runs: int) -> list[Outage]:
     found = []
     with (
         Lab.running(f"fencing_{agent}", agents=AGENTS, fence_agent=agent) as lab,
+        audited(lab),
         tempfile.TemporaryDirectory() as directory,
     ):
         web_group.create(lab)
@@ -113,7 +115,7 @@ def _delay_s(lab: Lab, victim: str, lost: float) -> float:
     began = min((t for t, _node in messages if t > lost), default=None)
     if began is None:
         return 0
-    return min(request["t"] for request in _stops(lab) if request["t"] > began) - began
+    return _stops(lab, began)[0][0] - began
 
 
 # --- splits ------------------------------------------------------------------------------------
@@ -126,7 +128,7 @@ SCENARIOS = {"two nodes": "textbook", "two regions": "regions"}
 def measure_splits(scenario: str, lab_name: str, times: int) -> list[Split]:
     """Cut the network between the nodes `times` times."""
     found = []
-    with Lab.running(lab_name, scenario=SCENARIOS[scenario], agents=AGENTS) as lab:
+    with Lab.running(lab_name, scenario=SCENARIOS[scenario], agents=AGENTS) as lab, audited(lab):
         if scenario == "two regions":
             services.nginx(lab)
             multi_region.load(lab, "two-regions")
@@ -142,12 +144,13 @@ def _split(lab: Lab, scenario: str) -> Split:
     until(lambda: _is_whole(lab), 2 * SETTLE_S, "all nodes to be online")
     lab.exec(nodes[0], "crm_resource", "--wait")
     lab.control.settings(stopping_s=OS_SHUTDOWN_S + 10, skip_os_shutdown=False)
-    lab.clear_requests()
+    began = time.monotonic()
     lab.cut(*nodes)
-    until(lambda: _fenced(lab), SETTLE_S, "a node to fence the other one")
+    until(lambda: _stops(lab, began), SETTLE_S, "a node to fence the other one")
     # The loser runs for as long as its OS shuts down, and could still fence.
     until(lambda: not all(map(lab.is_running, nodes)), SETTLE_S, "the loser to be off")
-    found = Split(scenario, _fenced(lab), _margin_s(lab))
+    times, fenced = zip(*_stops(lab, began), strict=True)
+    found = Split(scenario, list(dict.fromkeys(fenced)), _margin_s(lab, times[0]))
     lab.heal()
     return found
 
@@ -159,21 +162,14 @@ def _is_whole(lab: Lab) -> bool:
         return False
 
 
-def _stops(lab: Lab) -> list[dict[str, Any]]:
-    return [e for e in lab.requests() if e["action"] == "StopInstances" and e["status"] == 200]
+def _stops(lab: Lab, since: float) -> list[tuple[float, str]]:
+    return switched(lab, "StopInstances", since)
 
 
-def _fenced(lab: Lab) -> list[str]:
-    """Return the nodes that have been told to stop, in order of time."""
-    peers = dict(itertools.permutations(lab.topology.nodes, 2))
-    return list(dict.fromkeys(peers[request["node"]] for request in _stops(lab)))
-
-
-def _margin_s(lab: Lab) -> float | None:
+def _margin_s(lab: Lab, stopped: float) -> float | None:
     """Return how much later than the winner's StopInstances the loser found its own instance
     stopping; None if it did not try to fence.
     """
-    stopped = _stops(lab)[0]["t"]
     refused = [t for t, _node in history.messages(lab, OWN_IS_STOPPING) if t > stopped]
     return min(refused) - stopped if refused else None
 

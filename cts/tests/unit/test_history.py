@@ -14,6 +14,7 @@ from lab.handle import Lab
 NODES = ("n1", "n2")
 REQUESTED = "Requesting local execution of start operation for vip on {} | key"
 OFF = {"kind": "power", "state": "off"}
+BOOT = {"kind": "boot"}
 STOPPED = "Result of stop operation for vip on {}: ok | rc=0"
 
 
@@ -61,6 +62,17 @@ def test_resource_active_on_several_nodes(
     assert held[-1].ended == math.inf
     assert bool(history.active_on_several(held)) == several
     assert history.active_periods(lab, "other") == []
+
+
+@pytest.mark.parametrize(("then", "several"), [([BOOT], True), ([OFF, BOOT], False), ([], False)])
+def test_hibernated_node_resumes_with_its_resources(
+    tmp_path: Path, then: list[dict], several: bool
+) -> None:
+    now = time.monotonic() - 100
+    switches = [{**OFF, "hibernated": True}, *then]
+    events = [{"t": now + 20 + 10 * n, "node": "n1", **each} for n, each in enumerate(switches)]
+    lab = recorded(tmp_path, [(now + 10, "n1", REQUESTED), (now + 25, "n2", REQUESTED)], events)
+    assert bool(history.active_on_several(history.active_periods(lab, "vip"))) == several
 
 
 def test_refused_start_does_not_count(tmp_path: Path) -> None:

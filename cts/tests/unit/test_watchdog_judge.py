@@ -75,7 +75,8 @@ def test_right_run(record):
 
 
 WRONG = {
-    "n1 and n2 were both active 21.0 s after": replace(FAILOVER, periods=periods(21.2, 21)),
+    "had processes on n1 and n2 for 0.2 s": replace(FAILOVER, periods=periods(21.2, 21)),
+    "own instances": replace(FAILOVER, audited=("own instances: a stranger was stopped",)),
     "the outage took 26.0 s; the limit is 25 s": replace(
         FAILOVER, requests=requests(n1=range(-5, 0), n2=range(26, 90))
     ),

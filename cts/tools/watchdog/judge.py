@@ -7,7 +7,7 @@ from collections import Counter
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from lab.history import active_on_several
+from harness.audit import two_owners
 
 from tools.watchdog.failures import Loser
 from tools.watchdog.record import Record
@@ -24,17 +24,12 @@ def violations(record: Record) -> list[str]:
     may_move = loser is Loser.ANY and record.active in record.went_down
     moves = loser is Loser.ACTIVE or record.failure.is_planned or may_move
     return [
-        *_two_active(record),
+        *record.audited,
+        *(text for _t, text in two_owners("the service had processes", record.periods)),
         *(_failover(record) if moves else _no_outage(record)),
         *_nodes(record, loser),
         *_closed_network(record),
     ]
-
-
-def _two_active(record: Record) -> Iterator[str]:
-    for one, other in active_on_several(record.periods):
-        since_s = max(one.began, other.began) - record.failed
-        yield f"{one.node} and {other.node} were both active {since_s:.1f} s after the failure"
 
 
 def _failover(record: Record) -> Iterator[str]:

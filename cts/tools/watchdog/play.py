@@ -8,6 +8,7 @@ from collections.abc import Callable
 from pathlib import Path
 
 from harness import owners
+from harness.audit import Audit
 from harness.service_watch import SETTLE_S, STEADY_ANSWERS
 from lab import client, history, power
 from lab.state import LabError, until
@@ -29,6 +30,7 @@ def play(
     A request of the client is lost after `timeout_s`.
     """
     lab = cluster.lab
+    audit = Audit(lab)
     if failure.service_on and failure.service_on != cluster.active:
         cluster.move(failure.service_on)
         cluster.settle()
@@ -65,6 +67,7 @@ def play(
         resets=[reset.node for reset in lab.resets() if reset.t > since],
         stops=[stop.node for stop in history.stops(lab) if stop.t > since],
         aws_calls=[f"{call['service']}:{call['action']}" for call in calls],
+        audited=tuple(audit.violations()),
     )
     cluster.end_run(ended)
     return record

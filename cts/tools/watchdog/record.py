@@ -30,6 +30,7 @@ class Record:
     resets: list[str]  # the node of each reset by a watchdog
     stops: list[str]  # the node of each stop by EC2
     aws_calls: list[str]  # without those to the metadata service
+    audited: tuple[str, ...] = ()  # the violations that harness.audit has found
 
     @property
     def starts(self) -> list[ActivePeriod]:
