@@ -18,7 +18,9 @@
 #                    AGENT="..." ROW="..." for some, SANITIZE=1 or VALGRIND=1
 #   make crash       every agent killed at every point, and all that may follow (root)
 #   make chaos       a cluster with all agents under chaos, MINUTES (5) of two nodes, then of four
-#                    with watchdogs; SEED repeats a schedule (root)
+#                    with watchdogs, and stories beside them; SEED repeats a schedule (root)
+#   make stories     only the stories: what operators and AWS ordinarily do, for MINUTES (10); SEED and
+#                    STORY="..." repeat some; AGENTS_OF=COMMIT tests a release, also in chaos (root)
 #   make compare     ClusterLabs' agents and these, in the same cluster under the same failures, RUNS
 #                    times (3); AGENT="..." for some; DEBIAN=sid takes theirs from that suite (root)
 #   make compare-answers  the answers of AWS that are recorded in RECORDINGS=DIR against the lab's
@@ -464,11 +466,17 @@ demo: deps
 	$(SUBMAKE) all
 	$(PYTHON_RUN) -m tools.demo
 
-.PHONY: chaos
+.PHONY: chaos stories
+CHAOS_OPTIONS = --minutes $(MINUTES) $(if $(SEED),--seed $(SEED)) $(if $(AGENTS_OF),--release $(AGENTS_OF))
 chaos: MINUTES ?= 5
 chaos: deps
 	$(SUBMAKE) all
-	OCF_AWS_BUILD=$(abspath $(B)) $(PYTHON_RUN) -m chaos --minutes $(MINUTES) $(if $(SEED),--seed $(SEED))
+	OCF_AWS_BUILD=$(abspath $(B)) $(PYTHON_RUN) -m chaos $(CHAOS_OPTIONS)
+
+stories: MINUTES ?= 10
+stories: deps
+	$(SUBMAKE) all
+	OCF_AWS_BUILD=$(abspath $(B)) $(PYTHON_RUN) -m chaos.stories $(CHAOS_OPTIONS) $(if $(STORY),--story $(STORY))
 
 bench: deps
 	$(SUBMAKE) all

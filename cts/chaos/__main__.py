@@ -3,23 +3,29 @@
 
 It runs with two nodes that EC2 fences, and then with four nodes that have watchdogs as a second
 fencing level. A schedule drawn from the seed is executed in a lab, while the answers to clients and
-the states of AWS and the cluster are recorded. Then the records are checked. The exit code is 0
-only without a violation.
+the states of AWS and the cluster are recorded. Then the records are checked. Meanwhile another
+process plays the stories of the same seed in small clusters. The exit code is 0 only without a
+violation.
 """
 
 import argparse
-import random
+import contextlib
+import subprocess
 import sys
 import time
+from collections.abc import Iterator
+from dataclasses import replace
 from pathlib import Path
 
-from harness.agent_runner import AGENTS, BUILD
+from harness.agent_runner import BUILD
 from harness.all_agents_cluster import AllAgentsCluster, bring_up
+from harness.audit import Audit
 from harness.progress import say
 from lab.aws.client import ControlError
-from lab.state import REPOSITORY, LabError, clean_up_on_sigterm
+from lab.state import LabError, clean_up_on_sigterm
 
 from chaos import judge, record, report, schedule
+from chaos import options as common
 from chaos.history import History
 from chaos.play import Player
 from chaos.schedule import Targets
@@ -27,7 +33,6 @@ from chaos.schedule import Targets
 MINUTES, SIZES = 5.0, (2, 4)
 # The number of outages that are printed after a run, the longest first.
 OUTAGES = 5
-OUTPUT = REPOSITORY / "build" / "chaos"
 
 
 def targets(cluster: AllAgentsCluster) -> Targets:
@@ -46,6 +51,7 @@ def run(options: argparse.Namespace, nodes: int, directory: Path) -> History:
     say(f"starting a lab with {nodes} nodes, services and clients")
     name = f"{options.lab}{nodes}"
     with bring_up(name, nodes, options.agents, health=True, watchdog=nodes > 2) as cluster:
+        audit = Audit(cluster.lab)
         events = schedule.make(options.seed, options.minutes, targets(cluster))
         (directory / "schedule.txt").write_text(schedule.text(events))
         print(schedule.text(events), end="", flush=True)
@@ -58,6 +64,7 @@ def run(options: argparse.Namespace, nodes: int, directory: Path) -> History:
             ends = record.wait_agreed(cluster, records)
             left = record.find_remains(cluster, ends)
             history = record.read(cluster, options.seed, began, records, ends, left)
+            history = replace(history, audited=tuple(audit.violations()))
     history.save(directory / "history.json")
     say(f"the lab was removed; its logs are in {BUILD / 'check' / name}")
     return history
@@ -89,13 +96,24 @@ def parse() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="chaos", description=__doc__.split("\n", 1)[0])
     add = parser.add_argument
     add("--minutes", type=float, default=MINUTES, help="duration of each run (%(default)s)")
-    add("--seed", type=int, default=random.randrange(1_000_000), help="random by default")
     add("--nodes", type=int, nargs="+", choices=SIZES, default=SIZES, help="one run for each (2 4)")
-    add("--agents", type=Path, default=AGENTS, help="directory of the agents (%(default)s)")
-    add("--output", type=Path, default=OUTPUT, help="directory for the reports (%(default)s)")
-    add("--lab", default="chaos", help="beginning of the labs' names")
+    add("--no-stories", action="store_true", help="play only the schedule of accidents")
     add("--judge", type=Path, nargs="+", metavar="DIRECTORY", help="only check earlier runs again")
-    return parser.parse_args()
+    return common.parse(parser)
+
+
+@contextlib.contextmanager
+def stories_beside(options: argparse.Namespace) -> Iterator[subprocess.Popen[bytes]]:
+    """Play stories for as long as all runs take. They end early if the with statement fails."""
+    given = {name: getattr(options, name) for name in ("seed", "agents", "output", "lab")}
+    given["minutes"] = options.minutes * len(options.nodes)
+    arguments = [f"--{name}={value}" for name, value in given.items()]
+    with subprocess.Popen([sys.executable, "-m", "chaos.stories", *arguments]) as stories:
+        try:
+            yield stories
+        except BaseException:
+            stories.terminate()
+            raise
 
 
 def main() -> int:
@@ -103,25 +121,28 @@ def main() -> int:
     options = parse()
     clean_up_on_sigterm()
     histories = []
+    no_stories = options.judge or options.no_stories
     try:
         if not options.judge:
             say(f"seed {options.seed}, {options.minutes:g} minutes for each number of nodes")
         places = options.judge or [options.output / f"{options.seed}-{n}" for n in options.nodes]
-        for number, directory in enumerate(places):
-            if options.judge:
-                history = History.load(directory / "history.json")
-            else:
-                history = run(options, options.nodes[number], directory)
-            print_result(history, directory)
-            histories.append(history)
+        with contextlib.nullcontext() if no_stories else stories_beside(options) as stories:
+            for number, directory in enumerate(places):
+                if options.judge:
+                    history = History.load(directory / "history.json")
+                else:
+                    history = run(options, options.nodes[number], directory)
+                print_result(history, directory)
+                histories.append(history)
     except (LabError, ControlError) as error:
         say(f"FAILED: {error}")
         return 1
     except KeyboardInterrupt:
         say("interrupted; the lab was removed")
         return 130
-    print(f"chaos: {figures(histories)}")
-    return 1 if any(judge.violations(history) for history in histories) else 0
+    stories_failed = stories is not None and stories.returncode != 0
+    print(f"chaos: {figures(histories)}{'; stories have FAILED, see above' * stories_failed}")
+    return 1 if stories_failed or any(map(judge.violations, histories)) else 0
 
 
 if __name__ == "__main__":

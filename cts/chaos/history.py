@@ -108,6 +108,7 @@ class History:
     # The time that fencing takes if EC2 does not stop a node; 0 in a cluster without watchdogs.
     second_level_s: float = 0.0
     resets: tuple[Reset, ...] = ()  # nodes that were reset by their watchdogs
+    audited: tuple[str, ...] = ()  # the violations that harness.audit has found
 
     @property
     def fencings(self) -> list[NodeEvent]:

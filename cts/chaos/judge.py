@@ -13,7 +13,8 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Any
 
-from lab.history import ActivePeriod, Failure, active_on_several
+from harness.audit import two_owners
+from lab.history import ActivePeriod, Failure
 
 from chaos import schedule
 from chaos.causes import (
@@ -110,10 +111,12 @@ def _one_owner(history: History) -> Findings:
     """At most one node has a resource at a time, and a node that is off has none."""
     for group in history.groups:
         for resource, found in group.holdings.items():
-            for one, other in active_on_several(list(found)):
-                began, ended = max(one.began, other.began), min(one.ended, other.ended)
-                nodes = f"{one.node} and {other.node}"
-                yield began, f"{resource} was on {nodes} for {ended - began:.1f} s"
+            yield from two_owners(f"{resource} was", found)
+
+
+def _audited(history: History) -> Findings:
+    """The audit has found nothing at the end."""
+    return ((history.ended, text) for text in history.audited)
 
 
 def _answered_by_owner(history: History) -> Findings:
@@ -467,4 +470,5 @@ _INVARIANTS = {
     "recovered": _recovered,
     "all agree": _all_agree,
     "nothing left": _nothing_left,
+    "audit": _audited,
 }

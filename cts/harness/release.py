@@ -30,6 +30,12 @@ def make(tree: Path, *arguments: str) -> None:
     assert done.returncode == 0, done.stderr
 
 
+def find(name: str) -> str | None:
+    """Return the commit that a tag or an abbreviation names; None if this clone has none."""
+    found = _git("rev-parse", "--verify", "--end-of-options", f"{name}^{{commit}}")
+    return found.stdout.strip() if found.returncode == 0 else None
+
+
 def build(commit: str = FIRST) -> Path:
     """Build a release from its commit, once. Returns its tree; the agents are in build/ there."""
     tree = REPOSITORY / "build" / f"released-{commit[:8]}"

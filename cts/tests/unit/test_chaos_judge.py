@@ -271,6 +271,7 @@ HISTORIES = {
         "some-unanswered": changed(CALM, end=FinalOwners("n1", ("n1",), ("n1", None))),
     },
     ("nothing left",): {"something-left": replace(CALM, left=("a file",))},
+    ("audit",): {"found-by-the-audit": replace(CALM, audited=("own routes: a route",))},
 }
 
 
