@@ -83,7 +83,7 @@ void ocf_probe(struct ocf_ctx *ctx, struct ocf_probe *ret);
 /*! \brief Return true if a call failed only because the action was running out of time. */
 bool ocf_is_cut_short(const struct ocf_ctx *ctx, const struct err *e);
 
-/*! \brief Reset the timer that measures how long AWS has been silent (see unknown_limit). */
+/*! \brief Reset the timer of unknown_limit, and delete the node attribute unknown-RESOURCE. */
 void ocf_forget_unknown(const struct ocf_ctx *ctx);
 
 /*! \brief The name of an operation, such as "start". */

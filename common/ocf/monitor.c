@@ -5,14 +5,20 @@
  */
 #include "base/log.h"
 #include "ocf/actions.h"
+#include "ocf/node_attribute.h"
 
 #include <crm/common/results.h>
+#include <stdio.h>
 
 /*
  * Name of an entry in the node's state directory. Never rename it, because running resources keep
  * the entry across upgrades.
  */
 #define UNKNOWN_KEY "unknown-since"
+#define SHOWN_KEY   "unknown-shown"
+
+/* A monitor that waited for AWS has only its safety margin left, which is at least 500 ms. */
+#define SHOW_MS 300
 
 /* --- AWS does not answer ---------------------------------------------------------------------- */
 
@@ -35,9 +41,40 @@ is_unknown_too_long(const struct ocf_ctx *ctx)
     return false;
 }
 
+/*
+ * Set or delete the node attribute unknown-RESOURCE. A move would stop the resource until AWS
+ * answers again, so location rules use the attribute to keep a failing service on this node.
+ */
+static void
+show_unknown(const struct ocf_ctx *ctx, bool is_unknown)
+{
+    OCF_FREE char *key = ocf_key(ctx, SHOWN_KEY);
+    char name[NODE_ATTRIBUTE_MAX];
+    struct err e = {0};
+
+    if (getenv("OCF_RESKEY_CRM_meta_on_node") == NULL) {
+        return; /* not run by the cluster */
+    }
+    if (!is_unknown && state_has(&ctx->cache, key, NULL) <= 0) {
+        return;
+    }
+    (void)snprintf(name, sizeof(name), "unknown-%s", ctx->instance);
+    if (node_attribute_write(name, is_unknown ? "1" : NULL, false,
+                             deadline_in(&clock_system, NULL, SHOW_MS, -1), &e) < 0) {
+        log_debug("%s; the next monitor tries again", e.text);
+    } else if (is_unknown) {
+        (void)!state_touch(&ctx->cache, key, NULL);
+    } else {
+        cache_drop(&ctx->cache, key);
+    }
+}
+
 void
 ocf_forget_unknown(const struct ocf_ctx *ctx)
 {
+    if (ctx->operation != OCF_OP_PROBE) {
+        show_unknown(ctx, false);
+    }
     if (ctx->aws_params->unknown_limit_ms > 0) {
         ocf_entry_drop(ctx, UNKNOWN_KEY);
     }
@@ -206,6 +243,9 @@ ocf_monitor(struct ocf_ctx *ctx)
     }
     ctx->monitored = p.state;
     if (p.state == OCF_UNKNOWN) {
+        if (may_write && p.why.code != -ERR_CANCELLED) {
+            show_unknown(ctx, true);
+        }
         return report_unknown(ctx, &p);
     }
     report_state(ctx, &p);

@@ -19,6 +19,7 @@ ocf_stop(struct ocf_ctx *ctx)
 
     if (is_stopped) {
         no_memory_exits_with(PCMK_OCF_OK); /* Pacemaker fences a node after a failed stop */
+        ocf_forget_unknown(ctx);
     }
     if (is_stopped && ctx->agent->release_remote != NULL) {
         ctx->deadline = deadline_cap(ctx->deadline, RELEASE_REMOTE_MS);
