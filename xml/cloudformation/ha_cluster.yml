@@ -41,6 +41,9 @@ ha_cluster_resource_primitives:
     instance_attrs:
       - attrs:
           - {name: configfile, value: /etc/nginx/cluster.conf}
+    meta_attrs:
+      - attrs:
+          - {name: failure-timeout, value: 5min}
     operations:
       - action: monitor
         attrs:
@@ -57,3 +60,11 @@ ha_cluster_resource_clones:
     meta_attrs:
       - attrs:
           - {name: allow-unhealthy-nodes, value: "true"}
+ha_cluster_constraints_location:
+  - resource:
+      id: server
+    rule: >-
+      not_defined fail-count-server#monitor_10000
+      or fail-count-server#monitor_10000 lt 3 or defined unknown-vip
+    options:
+      - {name: score, value: "5000"}

@@ -81,6 +81,10 @@ create_resources() {
         op monitor interval=10s timeout=30s --group web
     pcs -f "$cib" resource create server ocf:heartbeat:nginx configfile="$NGINX_CONF" \
         op monitor interval=10s timeout=30s --group web
+    pcs -f "$cib" resource meta server failure-timeout=5min
+    pcs -f "$cib" constraint location server rule score=5000 \
+        not_defined 'fail-count-server#monitor_10000' \
+        or 'fail-count-server#monitor_10000' lt 3 or defined unknown-vip
     pcs -f "$cib" resource create health ocf:aws:instance-health clone
     pcs -f "$cib" resource meta health-clone allow-unhealthy-nodes=true
     pcs cluster cib-push "$cib" diff-against="$cib.before"

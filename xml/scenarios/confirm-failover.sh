@@ -62,4 +62,8 @@ change resource create service ocf:heartbeat:nginx configfile=/srv/nginx.conf \
 change resource meta web priority=10
 change constraint ticket add web web loss-policy=stop id=web-needs-ticket
 
+change resource meta service failure-timeout=5min
+change constraint location service rule score=5000 not_defined 'fail-count-service#monitor_5000' \
+    or 'fail-count-service#monitor_5000' lt 3 or defined unknown-vip
+
 pcs cluster cib-push "$cib" diff-against="$cib.before"

@@ -24,4 +24,8 @@ change resource create postgres ocf:heartbeat:pgsql \
 change resource create vip ocf:aws:route-table-vip ip=10.1.0.10 disable_source_dest_check=true \
     op monitor interval=10s timeout=30s --group db
 
+change resource meta postgres failure-timeout=5min
+change constraint location postgres rule score=5000 not_defined 'fail-count-postgres#monitor_10000' \
+    or 'fail-count-postgres#monitor_10000' lt 3
+
 pcs cluster cib-push "$cib" diff-against="$cib.before"

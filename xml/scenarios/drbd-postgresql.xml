@@ -168,6 +168,11 @@
             <nvpair id="postgres-socketdir" name="socketdir" value="/tmp"/>
             <nvpair id="postgres-logfile" name="logfile" value="/var/log/postgresql/db.log"/>
           </instance_attributes>
+          <meta_attributes id="postgres-meta">
+            <!-- Failures of the service are counted together if they are up to this far apart.
+                 この時間以内の間隔で続いたサービスの故障は、通算して数える。 -->
+            <nvpair id="postgres-failure" name="failure-timeout" value="5min"/>
+          </meta_attributes>
           <operations>
             <!-- After a failover the start includes a crash recovery.
                  フェイルオーバー後の起動には、クラッシュリカバリーの時間が含まれる。 -->
@@ -218,6 +223,18 @@
                       with-rsc-role="Promoted" score="INFINITY"/>
       <rsc_order id="promote-then-db" first="drbd-clone" first-action="promote" then="db"
                  then-action="start"/>
+      <!-- The third failure on a node moves the service, if another node can take it. The number in
+           the name of the fail count must be the interval of the monitor in milliseconds.
+           同じノードで 3 回故障すると、引き継げるノードがあればサービスを移動させる。
+           失敗回数の属性名にある数値は、監視間隔 (ミリ秒) と一致させる。 -->
+      <rsc_location id="postgres-leaves-failing-node" rsc="postgres">
+        <rule id="postgres-failures-rule" score="5000" boolean-op="or">
+          <expression id="postgres-never-failed" attribute="fail-count-postgres#monitor_10000"
+                      operation="not_defined"/>
+          <expression id="postgres-seldom-failed" attribute="fail-count-postgres#monitor_10000"
+                      operation="lt" value="3"/>
+        </rule>
+      </rsc_location>
     </constraints>
 
     <rsc_defaults>

@@ -32,4 +32,8 @@ change resource create vip ocf:aws:route-table-vip ip=10.1.0.10 disable_source_d
 change resource create service ocf:heartbeat:nginx configfile=/srv/nginx.conf \
     op monitor interval=10s timeout=30s --group web
 
+change resource meta service failure-timeout=5min
+change constraint location service rule score=5000 not_defined 'fail-count-service#monitor_10000' \
+    or 'fail-count-service#monitor_10000' lt 3 or defined unknown-vip
+
 pcs cluster cib-push "$cib" diff-against="$cib.before"

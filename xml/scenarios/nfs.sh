@@ -25,4 +25,11 @@ change resource create export ocf:heartbeat:exportfs \
 change resource create vip ocf:aws:route-table-vip ip=10.1.0.10 disable_source_dest_check=true \
     op monitor interval=10s timeout=30s --group nfs
 
+change resource meta server failure-timeout=5min
+change constraint location server rule score=5000 not_defined 'fail-count-server#monitor_10000' \
+    or 'fail-count-server#monitor_10000' lt 3
+change resource meta export failure-timeout=5min
+change constraint location export rule score=5000 not_defined 'fail-count-export#monitor_10000' \
+    or 'fail-count-export#monitor_10000' lt 3
+
 pcs cluster cib-push "$cib" diff-against="$cib.before"

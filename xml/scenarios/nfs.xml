@@ -176,6 +176,11 @@
                  通知が必要なのは NFS 3 のクライアントだけである。 -->
             <nvpair id="server-nfs-no-notify" name="nfs_no_notify" value="true"/>
           </instance_attributes>
+          <meta_attributes id="server-meta">
+            <!-- Failures of the service are counted together if they are up to this far apart.
+                 この時間以内の間隔で続いたサービスの故障は、通算して数える。 -->
+            <nvpair id="server-failure" name="failure-timeout" value="5min"/>
+          </meta_attributes>
           <operations>
             <op id="server-start" name="start" interval="0s" timeout="40s"/>
             <op id="server-stop" name="stop" interval="0s" timeout="20s"/>
@@ -196,6 +201,9 @@
                  エクスポートごとに別の番号を付ける。 -->
             <nvpair id="export-fsid" name="fsid" value="1"/>
           </instance_attributes>
+          <meta_attributes id="export-meta">
+            <nvpair id="export-failure" name="failure-timeout" value="5min"/>
+          </meta_attributes>
           <operations>
             <op id="export-start" name="start" interval="0s" timeout="40s"/>
             <op id="export-stop" name="stop" interval="0s" timeout="120s"/>
@@ -238,6 +246,26 @@
                       with-rsc-role="Promoted" score="INFINITY"/>
       <rsc_order id="promote-then-nfs" first="drbd-clone" first-action="promote" then="nfs"
                  then-action="start"/>
+      <!-- The third failure on a node moves the service, if another node can take it. The number in
+           the name of the fail count must be the interval of the monitor in milliseconds.
+           同じノードで 3 回故障すると、引き継げるノードがあればサービスを移動させる。
+           失敗回数の属性名にある数値は、監視間隔 (ミリ秒) と一致させる。 -->
+      <rsc_location id="server-leaves-failing-node" rsc="server">
+        <rule id="server-failures-rule" score="5000" boolean-op="or">
+          <expression id="server-never-failed" attribute="fail-count-server#monitor_10000"
+                      operation="not_defined"/>
+          <expression id="server-seldom-failed" attribute="fail-count-server#monitor_10000"
+                      operation="lt" value="3"/>
+        </rule>
+      </rsc_location>
+      <rsc_location id="export-leaves-failing-node" rsc="export">
+        <rule id="export-failures-rule" score="5000" boolean-op="or">
+          <expression id="export-never-failed" attribute="fail-count-export#monitor_10000"
+                      operation="not_defined"/>
+          <expression id="export-seldom-failed" attribute="fail-count-export#monitor_10000"
+                      operation="lt" value="3"/>
+        </rule>
+      </rsc_location>
     </constraints>
 
     <rsc_defaults>

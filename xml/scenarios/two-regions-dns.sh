@@ -65,4 +65,8 @@ elsewhere name value 10.1.2.10
 
 change constraint location web rule score=500 region eq ap-northeast-1
 
+change resource meta service failure-timeout=5min
+change constraint location service rule score=5000 not_defined 'fail-count-service#monitor_5000' \
+    or 'fail-count-service#monitor_5000' lt 3 or defined unknown-vip
+
 pcs cluster cib-push "$cib" diff-against="$cib.before"

@@ -158,6 +158,11 @@
           <instance_attributes id="service-attributes">
             <nvpair id="service-file" name="configfile" value="/srv/nginx.conf"/>
           </instance_attributes>
+          <meta_attributes id="service-meta">
+            <!-- Failures of the service are counted together if they are up to this far apart.
+                 この時間以内の間隔で続いたサービスの故障は、通算して数える。 -->
+            <nvpair id="service-failure" name="failure-timeout" value="5min"/>
+          </meta_attributes>
           <operations>
             <op id="service-start" name="start" interval="0s" timeout="40s"/>
             <op id="service-stop" name="stop" interval="0s" timeout="60s"/>
@@ -197,6 +202,19 @@
         <rule id="web-home-rule" score="500">
           <expression id="web-home-where" attribute="region" operation="eq"
                       value="ap-northeast-1"/>
+        </rule>
+      </rsc_location>
+      <!-- The third failure on a node moves the service, if another node can take it. The number in
+           the name of the fail count must be the interval of the monitor in milliseconds.
+           同じノードで 3 回故障すると、引き継げるノードがあればサービスを移動させる。
+           失敗回数の属性名にある数値は、監視間隔 (ミリ秒) と一致させる。 -->
+      <rsc_location id="service-leaves-failing-node" rsc="service">
+        <rule id="service-failures-rule" score="5000" boolean-op="or">
+          <expression id="service-never-failed" attribute="fail-count-service#monitor_5000"
+                      operation="not_defined"/>
+          <expression id="service-seldom-failed" attribute="fail-count-service#monitor_5000"
+                      operation="lt" value="3"/>
+          <expression id="service-unknown-vip" attribute="unknown-vip" operation="defined"/>
         </rule>
       </rsc_location>
     </constraints>

@@ -190,6 +190,11 @@
           <instance_attributes id="service-attributes">
             <nvpair id="service-file" name="configfile" value="/srv/nginx.conf"/>
           </instance_attributes>
+          <meta_attributes id="service-meta">
+            <!-- Failures of the service are counted together if they are up to this far apart.
+                 この時間以内の間隔で続いたサービスの故障は、通算して数える。 -->
+            <nvpair id="service-failure" name="failure-timeout" value="5min"/>
+          </meta_attributes>
           <operations>
             <op id="service-start" name="start" interval="0s" timeout="40s"/>
             <op id="service-stop" name="stop" interval="0s" timeout="60s"/>
@@ -241,6 +246,20 @@
            サービスは、チケットのあるリージョンだけで動かす。
            チケットを取り消すのはオペレーターだけなので、その際はフェンシングせず、正常に停止する。 -->
       <rsc_ticket id="web-needs-ticket" rsc="web" ticket="web" loss-policy="stop"/>
+      <!-- The third failure on a node moves the service, if another node can take it. The number in
+           the name of the fail count must be the interval of the monitor in milliseconds.
+           同じノードで 3 回故障すると、引き継げるノードがあればサービスを移動させる。
+           失敗回数の属性名にある数値は、監視間隔 (ミリ秒) と一致させる。 -->
+      <rsc_location id="service-leaves-failing-node" rsc="service">
+        <rule id="service-failures-rule" score="5000" boolean-op="or">
+          <expression id="service-never-failed" attribute="fail-count-service#monitor_5000"
+                      operation="not_defined"/>
+          <expression id="service-seldom-failed" attribute="fail-count-service#monitor_5000"
+                      operation="lt" value="3"/>
+          <expression id="service-unknown-vip" attribute="unknown-vip" operation="defined"/>
+          <expression id="service-unknown-name" attribute="unknown-name" operation="defined"/>
+        </rule>
+      </rsc_location>
     </constraints>
 
     <rsc_defaults>

@@ -38,4 +38,8 @@ change resource create service ocf:heartbeat:nginx configfile=/srv/nginx.conf \
 change resource create probe ocf:aws:nlb-health-probe port=3998 protocol=http \
     op monitor interval=10s timeout=30s --group web
 
+change resource meta service failure-timeout=5min
+change constraint location service rule score=5000 not_defined 'fail-count-service#monitor_10000' \
+    or 'fail-count-service#monitor_10000' lt 3
+
 pcs cluster cib-push "$cib" diff-against="$cib.before"

@@ -92,7 +92,8 @@ def watch(service: Lab, tmp_path: Path) -> Iterator[Watch]:
 
 
 def constraints(lab: Lab) -> int:
-    return lab.exec("n1", "cibadmin", "--query", "--scope", "constraints").stdout.count("<rsc_")
+    """Count the constraints that name a node. The page's own constraint has a rule instead."""
+    return lab.exec("n1", "cibadmin", "--query", "--scope", "constraints").stdout.count(" node=")
 
 
 def test_token_is_shortened(service: Lab) -> None:

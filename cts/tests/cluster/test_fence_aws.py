@@ -30,7 +30,7 @@ def test_pcs_and_crm_make_the_same_configuration(unconfigured: Lab) -> None:
     lab, wanted = unconfigured, multi_region.of_file(SCENARIO)
     multi_region.make_by_pcs(lab, SCENARIO)
     assert multi_region.of_cluster(lab) == wanted
-    for section in ("resources", "rsc_defaults"):
+    for section in ("constraints", "resources", "rsc_defaults"):
         lab.exec("n1", "cibadmin", "--replace", "--scope", section, "--xml-text", f"<{section}/>")
     lab.exec("n1", "crm_resource", "--wait")
     file = str(SCENARIOS / f"{SCENARIO}-crmsh.conf")

@@ -73,10 +73,17 @@ class TestCompleteStack:
             assert wanted["agent"] == ":".join(agent)
             parameters = in_variables(wanted.get("instance_attrs", []))
             assert parameters == in_cib(found, "instance_attributes")
+            assert in_variables(wanted.get("meta_attrs", [])) == in_cib(found, "meta_attributes")
             for operation in wanted.get("operations", []):
                 (op,) = found.findall(f"operations/op[@name='{operation['action']}']")
                 assert in_variables([operation]).items() <= op.attrib.items()
         assert primitives == {}
+        (location,) = role["constraints_location"]
+        (rule,) = cib.findall(f"constraints/*[@rsc='{location['resource']['id']}']/rule")
+        assert location["options"] == [{"name": "score", "value": rule.get("score")}]
+        assert [set(words.split()) for words in location["rule"].split(" or ")] == [
+            {value for name, value in expression.items() if name != "id"} for expression in rule
+        ]
         (group,), (clone,) = role["resource_groups"], role["resource_clones"]
         members = cib.findall(f"resources/group[@id='{group['id']}']/primitive")
         assert group["resource_ids"] == [member.get("id") for member in members]

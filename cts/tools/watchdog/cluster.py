@@ -189,7 +189,9 @@ class Cluster:
     def settle(self) -> None:
         """Wait until the cluster is idle, and each node may take the service."""
         first = self.nodes[0]
-        query = ["cibadmin", "--query", "--xpath", "//rsc_location"]
+        # The ready configuration has a constraint of its own, for a service that keeps failing.
+        added = "//rsc_location[not(.//expression[starts-with(@attribute, 'fail-count-')])]"
+        query = ["cibadmin", "--query", "--xpath", added]
 
         def has_no_constraints() -> bool:
             return not self.lab.exec(first, *query, check=False).stdout
