@@ -337,8 +337,7 @@ LOSSES: dict[str, tuple[str, dict[str, Loss | str]]] = {
                 stop_writes=0,
             ),
             RECORD: Loss(None, NOT_RUNNING, (NAME,), _on(OTHER), start_writes=0),
-            # A start writes its own VPC's routes even if they are already correct.
-            REGIONS: Loss(None, NOT_RUNNING, (TOKYO, "rtb-"), _on(FAR), start_writes=2),
+            REGIONS: Loss(None, NOT_RUNNING, (TOKYO, "rtb-"), _on(FAR)),
             PORT: _NOT_AT_AWS,
         },
     ),
@@ -384,7 +383,7 @@ LOSSES: dict[str, tuple[str, dict[str, Loss | str]]] = {
                 NOT_RUNNING,
                 (TOKYO, ROUTE),
                 _on(None),
-                start_writes=8,
+                start_writes=10,
                 undo=_create_home_routes,
             ),
             PORT: Loss(
@@ -415,7 +414,7 @@ LOSSES: dict[str, tuple[str, dict[str, Loss | str]]] = {
                 (TOKYO, "rtb-", f"has lost its route to {ROUTE}"),
                 _on(HOME, None),
                 needs_cache=True,
-                start_writes=9,
+                start_writes=11,
                 undo=_create_home_routes,
             ),
             **dict.fromkeys((ELASTIC, SECOND, RECORD), "it is one and has no parts"),
