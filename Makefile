@@ -21,6 +21,8 @@
 #                    with watchdogs, and stories beside them; SEED repeats a schedule (root)
 #   make stories     only the stories: what operators and AWS ordinarily do, for MINUTES (10); SEED and
 #                    STORY="..." repeat some; AGENTS_OF=COMMIT tests a release, also in chaos (root)
+#   make chaos-postgresql  STORIES (30) of faults and operators in PostgreSQL on NODES (2) nodes, LABS at
+#                    once (3); SEED and NAMES repeat them, AGENTS_OF=COMMIT tests a release (root)
 #   make compare     ClusterLabs' agents and these, in the same cluster under the same failures, RUNS
 #                    times (3); AGENT="..." for some; DEBIAN=sid takes theirs from that suite (root)
 #   make compare-answers  the answers of AWS that are recorded in RECORDINGS=DIR against the lab's
@@ -477,6 +479,13 @@ stories: MINUTES ?= 10
 stories: deps
 	$(SUBMAKE) all
 	OCF_AWS_BUILD=$(abspath $(B)) $(PYTHON_RUN) -m chaos.stories $(CHAOS_OPTIONS) $(if $(STORY),--story $(STORY))
+
+.PHONY: chaos-postgresql
+chaos-postgresql: deps
+	$(SUBMAKE) all
+	OCF_AWS_BUILD=$(abspath $(B)) $(PYTHON_RUN) -m chaos.postgresql $(if $(NODES),--nodes $(NODES)) \
+	    $(if $(STORIES),--stories $(STORIES)) $(if $(SEED),--seed $(SEED)) $(if $(LABS),--labs $(LABS)) \
+	    $(if $(NAMES),--names $(NAMES)) $(if $(AGENTS_OF),--release $(AGENTS_OF))
 
 bench: deps
 	$(SUBMAKE) all

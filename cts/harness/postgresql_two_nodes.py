@@ -2,7 +2,6 @@
 """What can happen to PostgreSQL on two nodes, and an operator who follows its page of the manual."""
 
 import contextlib
-import random
 import time
 import xml.etree.ElementTree as ET
 from collections.abc import Iterator
@@ -365,37 +364,3 @@ CASES = {
         _kill_active_of_stopped_standby, False
     ),
 }
-
-# --- random sequences ----------------------------------------------------------------------------
-
-# The names are those of lab.power.switch(), except for the cut.
-_EVENTS = ("off", "off", "reset", "shutdown", "cut")
-_EVENTS_IN_SEQUENCE = 3
-# Fencing, boot and the start of the cluster all happen within the longest pause.
-_LONGEST_PAUSE_S = 25
-# The cluster has noticed the last event after this time.
-_NOTICED_S = 8
-
-
-def random_sequence(seed: int) -> tuple[str, Fault]:
-    """Return the description of a sequence of kills, reboots and cuts, and the sequence itself."""
-    chance = random.Random(seed)
-    steps = [
-        (chance.randint(0, _LONGEST_PAUSE_S) if number else 0, event, chance.randrange(2))
-        for number, event in enumerate(chance.choices(_EVENTS, k=_EVENTS_IN_SEQUENCE))
-    ]
-
-    def fault(lab: Lab, active: str, others: list[str]) -> None:
-        for pause_s, event, index in steps:
-            time.sleep(pause_s)
-            node = (active, *others)[index]
-            if event == "cut":
-                lab.cut(active, others[0])
-            elif lab.is_running(node):
-                switch(lab, node, event)
-        time.sleep(_NOTICED_S)
-        lab.repair()
-        attend(lab)
-
-    roles = ("active node", "standby")
-    return ", ".join(f"{s} s: {event} {roles[index]}" for s, event, index in steps), fault

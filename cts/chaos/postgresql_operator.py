@@ -1,0 +1,170 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""The operator who looks after a PostgreSQL cluster once its faults have ended.
+
+The operator does what docs/postgresql.md and docs/postgresql-two-nodes.md say, and never gives a command
+that accepts the loss of commits.
+"""
+
+import subprocess
+import time
+import xml.etree.ElementTree as ET
+from collections import Counter
+from collections.abc import Callable
+
+from harness.replicated_postgresql import RESOURCE, SCRIPT, healthy_active_node, promoted
+from lab import cluster
+from lab.handle import Lab
+from lab.state import LabError
+
+from chaos.postgresql_cluster import address, answer, is_idle, view
+
+RECOVERY_S = 300
+# How long an idle cluster may leave something undone before the operator acts.
+_PATIENCE_S = 20
+_STREAMING = "SELECT application_name FROM pg_stat_replication WHERE state = 'streaming'"
+
+
+def _in_standby_mode(lab: Lab, node: str, *commands: list[str]) -> str:
+    """Run commands while the cluster keeps the database of a node stopped; returns their output."""
+    try:
+        lab.exec(node, "pcs", "node", "standby", node, "--wait=100")
+        return "".join(lab.exec(node, *command).stdout for command in commands)
+    finally:
+        lab.exec(node, "pcs", "node", "unstandby", node)
+        lab.exec(node, "pcs", "resource", "cleanup", RESOURCE)
+
+
+def make_standby(lab: Lab, node: str) -> str:
+    """Repair the database of a node; returns what the script says. On the active one of two nodes,
+    this is the planned move.
+    """
+    return _in_standby_mode(lab, node, [SCRIPT, "rejoin"])
+
+
+def _copying(lab: Lab, active: str) -> list[list[str]]:
+    empty = ["find", "/srv/postgresql", "-mindepth", "1", "-delete"]
+    return [empty, [SCRIPT, "standby", address(lab, active)]]
+
+
+class Operator:
+    """Attends to a cluster until all its databases replicate."""
+
+    def __init__(self, lab: Lab, last_active: Callable[[], str], note: Callable[[str], None]):
+        self._lab = lab
+        self._nodes = list(lab.topology.nodes)
+        self._last_active = last_active
+        self._note = note
+        self._since: dict[str, float] = {}  # when each symptom was first seen
+        self._repairs: Counter[str] = Counter()
+        self.actions: list[str] = []
+
+    def attend(self) -> bool:
+        """Return whether all databases replicate within RECOVERY_S."""
+        deadline = time.monotonic() + RECOVERY_S
+        while time.monotonic() < deadline:
+            try:
+                if self._look():
+                    return True
+            except (LabError, subprocess.TimeoutExpired) as error:
+                self._note(f"operator: {error}")
+            time.sleep(2)
+        return False
+
+    def _look(self) -> bool:
+        """Treat the first symptom that has lasted; returns whether the cluster is healthy."""
+        lab = self._lab
+        before, self._since = self._since, {}
+
+        def has_lasted(symptom: str) -> bool:
+            self._since[symptom] = before.get(symptom, time.monotonic())
+            return time.monotonic() > self._since[symptom] + _PATIENCE_S
+
+        if not all(map(lab.is_running, self._nodes)):
+            lab.repair()
+        seen = view(lab, self._nodes)
+        active = promoted(seen[1]) if seen else None
+        for node in self._nodes:
+            if self._lacks_cluster(node):
+                self._start_cluster(node, active)
+        if seen is None or self._end_planned_work(*seen) or not is_idle(lab, *seen):
+            return False
+        status = seen[1]
+        if active is None:
+            if cluster.online(status) == set(self._nodes) and has_lasted("no active database"):
+                self._resume()
+            return False
+        if healthy_active_node(lab):
+            return True
+        psql = ["runuser", "-u", "postgres", "--", "psql", "--host=/tmp", "-Atc", _STREAMING]
+        streaming = lab.exec(active, *psql).stdout.lower().split()
+        for node in sorted(cluster.online(status) - {active}):
+            if node.lower() not in streaming and (_is_locked(status, node) or has_lasted(node)):
+                self._repair(node, active)
+                break
+        return False
+
+    def _act(self, action: str) -> None:
+        self._note(f"operator: {action}")
+        self.actions.append(action)
+        self._since.clear()
+
+    def _lacks_cluster(self, node: str) -> bool:
+        has_booted = answer(self._lab, node, "systemctl", "is-system-running") is not None
+        state = answer(self._lab, node, "sh", "-c", "systemctl is-active pacemaker || true")
+        return has_booted and state == "inactive\n"
+
+    def _start_cluster(self, node: str, active: str | None) -> None:
+        try:
+            self._note(f"operator: start the cluster on {node}")
+            self._lab.start_cluster(node)
+        except LabError as error:
+            if active is None or not self._lab.is_running(node):
+                raise
+            self._note(f"operator: {error}")
+            self._act(f"copy the database to {node}")
+            for command in _copying(self._lab, active):
+                self._lab.exec(node, *command)
+
+    def _end_planned_work(self, asked: str, status: ET.Element) -> bool:
+        """End maintenance mode and standby mode; returns whether there was any."""
+        commands = [
+            ["node", "unstandby", node.attrib["name"]]
+            for node in status.iterfind("./nodes/node[@standby='true'][@standby_onfail='false']")
+        ]
+        if status.find("./summary/cluster_options[@maintenance-mode='true']") is not None:
+            commands.append(["property", "set", "maintenance-mode=false"])
+        for command in commands:
+            self._note(f"operator: pcs {' '.join(command)}")
+            self._lab.exec(asked, "pcs", *command)
+        return bool(commands)
+
+    def _repair(self, node: str, active: str) -> None:
+        """Make a node a standby, and copy the database if that does not help."""
+        self._repairs[node] += 1
+        if self._repairs[node] % 2:
+            self._act(f"rejoin on {node}")
+            said = make_standby(self._lab, node)
+            self._note(said.strip())
+            if "is not repaired" not in said:
+                return
+            self._repairs[node] += 1
+        self._act(f"copy the database to {node}")
+        _in_standby_mode(self._lab, node, *_copying(self._lab, active))
+
+    def _resume(self) -> None:
+        """Ask for the promotion of a database, which the script refuses if it may lack commits."""
+        if len(self._nodes) > 2:
+            return
+        last = self._last_active()
+        for node in sorted(self._nodes, key=lambda node: node != last):
+            self._act(f"resume on {node}")
+            done = self._lab.exec(node, SCRIPT, "resume", check=False)
+            if done.returncode == 0:
+                return
+            self._note(done.stderr.strip())
+
+
+def _is_locked(status: ET.Element, node: str) -> bool:
+    """Return whether crm_mon shows the agent's message about its lock file."""
+    failures = status.iterfind(f"./failures/failure[@node='{node}']")
+    return any("PGSQL.lock" in failure.get("exitreason", "") for failure in failures)
