@@ -58,30 +58,37 @@ def _locked(status: ET.Element) -> list[str]:
     return [each.attrib["node"] for each in failures if "PGSQL.lock" in each.get("exitreason", "")]
 
 
-def _complete(status: ET.Element) -> list[str]:
-    nodes = status.iterfind("./node_attributes/node/attribute[@name='db-complete']/..")
-    return [node.attrib["name"] for node in nodes]
+def _strays(status: ET.Element) -> list[str]:
+    """Return the nodes whose databases run without replicating."""
+    return [
+        node.attrib["name"]
+        for state in ("HS:alone", "HS:connected")
+        for node in status.iterfind(f".//attribute[@name='db-status'][@value='{state}']/..")
+    ]
 
 
 def attend(lab: Lab) -> None:
     """Switch on nodes that are off, and do what the page says until both databases replicate."""
     deadline = time.monotonic() + RECOVERY_S
-    waiting_since = time.monotonic()
+    active, since = None, time.monotonic()
     while not healthy_active_node(lab):
         if time.monotonic() > deadline:
             raise LabError(f"the databases do not replicate after {RECOVERY_S} s with an operator")
         if not all(map(lab.is_running, lab.topology.nodes)):
             lab.repair()
         status = _status_of_both(lab)
-        if status is None or promoted(status):
-            waiting_since = time.monotonic()
-        if status is not None and promoted(status):
-            for node in set(_locked(status)) - {promoted(status)}:
+        if status is None or promoted(status) != active:
+            active, since = None if status is None else promoted(status), time.monotonic()
+        is_overdue = time.monotonic() > since + PATIENCE_S
+        if status is not None and active:
+            for node in {*_locked(status), *(_strays(status) if is_overdue else ())} - {active}:
                 rejoin(lab, node)
-        elif status is not None and time.monotonic() > waiting_since + PATIENCE_S:
-            for node in _complete(status)[:1]:
-                follow(lab, node, "No database is promoted")
-                waiting_since = time.monotonic()
+                since = time.monotonic()
+        elif is_overdue:
+            for node in lab.topology.nodes:
+                if lab.exec(node, SCRIPT, "resume", check=False).returncode == 0:
+                    break
+            since = time.monotonic()
         time.sleep(2)
 
 
@@ -333,7 +340,7 @@ class Case:
     """A fault, with what an operator has to do about it."""
 
     fault: Fault
-    fails_over: bool  # whether the standby is the active node afterwards
+    fails_over: bool | None  # whether the standby is the active node afterwards; None if either is
 
 
 CASES = {
@@ -352,8 +359,8 @@ CASES = {
     "standby reboots before it is fenced": Case(_reboot_standby_before_fencing, False),
     "database of the standby frozen": Case(_freeze_standby_database, False),
     "WAL receiver frozen": Case(_freeze_wal_receiver, False),
-    "both killed, standby boots first": Case(_kill_both("standby"), True),
-    "both killed, active node boots first": Case(_kill_both("active"), True),
+    "both killed, standby boots first": Case(_kill_both("standby"), None),
+    "both killed, active node boots first": Case(_kill_both("active"), None),
     "lone active node killed, standby boots first": Case(_kill_lone_active("standby"), False),
     "lone active node killed, and boots first": Case(_kill_lone_active("active"), False),
     "lone active node killed, standby has the newer CIB": Case(

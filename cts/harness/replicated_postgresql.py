@@ -12,6 +12,8 @@ import bisect
 import contextlib
 import itertools
 import json
+import re
+import shlex
 import subprocess
 import sys
 import time
@@ -26,7 +28,6 @@ from lab.handle import Lab
 from lab.state import CLEAN_ENV, LabError, until
 from lab.topology import VIP
 
-from harness import multi_region
 from harness.clusters import logged_lab
 from harness.multi_region import SCENARIOS
 
@@ -36,8 +37,7 @@ SCRIPT = "/srv/postgresql-node.sh"
 ALERT = "/srv/postgresql-two-nodes-alert.sh"
 _PSQL = "/srv/postgresql-two-nodes-psql.sh"
 _DROP_IN = "/etc/systemd/system/corosync.service.d/postgresql.conf"
-_FOR_TWO_NODES = f"""
-sed -i -e 's/^agent=.*/agent=pgsql/' -e 's/ n3=10.0.6.10//' {SCRIPT}
+_CORRECT_OCF_FUNCTIONS = """
 sed -i 's/crm_attribute -p /crm_attribute --promotion /' /usr/lib/ocf/lib/heartbeat/ocf-shellfuncs
 """
 # The nodes share the host's /usr, so each mounts a copy of the functions that an operator corrects.
@@ -91,7 +91,7 @@ def three_zones(name: str, nodes: int = 3, **options: Any) -> Iterator[Lab]:
     """Run a lab with each node in another zone, and with the options of logged_lab()."""
     with logged_lab(name, scenario="three-zones", nodes=nodes, **options) as lab:
         # The first CIB of the lab has an older schema than that of a new cluster.
-        lab.exec("n1", "pcs", "cluster", "cib-upgrade")
+        lab.exec(next(iter(lab.topology.nodes)), "pcs", "cluster", "cib-upgrade")
         yield lab
 
 
@@ -100,18 +100,14 @@ def scenario(lab: Lab) -> str:
     return "postgresql-two-nodes" if len(lab.topology.nodes) == 2 else "postgresql"
 
 
-def prepare(lab: Lab) -> None:
-    """Create the databases, as the manual says."""
+def prepare(lab: Lab, files: Path = SCENARIOS, password: str | None = None) -> None:
+    """Create the databases, as the manual says, with the files of a directory."""
     first, *others = lab.topology.nodes
     for node in lab.topology.nodes:
-        install(lab, node, SCRIPT, mode="700")
-        drop_in = str(SCENARIOS / "postgresql-rejoin.conf")
-        lab.exec(node, "install", "-D", "-m", "644", drop_in, _DROP_IN)
+        install_scripts(lab, node, files, password)
         if len(others) == 1:
-            install(lab, node, ALERT)
-            install(lab, node, _PSQL)
             mount_own_ocf_functions(lab, node)
-            lab.exec(node, "sh", "-ec", _FOR_TWO_NODES)
+            lab.exec(node, "sh", "-ec", _CORRECT_OCF_FUNCTIONS)
     lab.exec(first, SCRIPT, "first")
     create_table(lab, first)
     for node in others:
@@ -119,9 +115,30 @@ def prepare(lab: Lab) -> None:
     lab.exec(first, SCRIPT, "stop")
 
 
-def install(lab: Lab, node: str, target: str, mode: str = "755") -> None:
-    """Copy the script of xml/scenarios with the name of the target to a node."""
-    lab.exec(node, "install", "-m", mode, str(SCENARIOS / Path(target).name), target)
+def install_scripts(
+    lab: Lab, node: str, files: Path = SCENARIOS, password: str | None = None
+) -> None:
+    """Copy the scripts of a directory to a node, with the settings for the lab's nodes."""
+    nodes = lab.topology.nodes
+    settings = {"nodes": " ".join(f"{name}={each.enis[0].ip}" for name, each in nodes.items())}
+    if password is not None:
+        settings["password"] = password
+    if len(nodes) == 2:
+        settings["agent"] = "pgsql"
+        install(lab, node, ALERT, files=files)
+        install(lab, node, _PSQL, files=files)
+    lines = (files / Path(SCRIPT).name).read_text().splitlines()
+    for name, value in settings.items():
+        (index,) = (index for index, line in enumerate(lines) if line.startswith(f"{name}="))
+        lines[index] = f"{name}={shlex.quote(value)}"
+    write = f'umask 077; printf "%s\\n" "$1" >{SCRIPT}.new; chmod 700 {SCRIPT}.new; mv {SCRIPT}.new {SCRIPT}'
+    lab.exec(node, "sh", "-ec", write, "sh", "\n".join(lines))
+    lab.exec(node, "install", "-D", "-m", "644", str(files / "postgresql-rejoin.conf"), _DROP_IN)
+
+
+def install(lab: Lab, node: str, target: str, mode: str = "755", files: Path = SCENARIOS) -> None:
+    """Copy the script with the name of the target to a node."""
+    lab.exec(node, "install", "-m", mode, str(files / Path(target).name), target)
 
 
 def mount_own_ocf_functions(lab: Lab, node: str) -> None:
@@ -134,9 +151,17 @@ def create_table(lab: Lab, node: str) -> None:
     sql(lab, node, _TABLE)
 
 
-def load(lab: Lab) -> None:
-    """Load the ready configuration, and wait until all databases replicate."""
-    multi_region.load(lab, scenario(lab))
+def load(lab: Lab, files: Path = SCENARIOS) -> None:
+    """Load the ready configuration for the lab's nodes, and wait until all databases replicate."""
+    text = (files / f"{scenario(lab)}.xml").read_text()
+    own: dict[str, str] = {}
+    for number, (name, node) in enumerate(lab.topology.nodes.items(), 1):
+        own |= {f"n{number}": name, f"10.0.{2 * number}.10": node.enis[0].ip}
+    text = re.sub(r"\b(n\d|10\.0\.\d\.10)\b", lambda found: own.get(found[0], found[0]), text)
+    push = 'printf %s "$1" >/run/own.xml; pcs cluster cib-push /run/own.xml scope=configuration'
+    first = next(iter(lab.topology.nodes))
+    lab.exec(first, "sh", "-ec", push, "sh", text)
+    lab.exec(first, "crm_resource", "--wait", timeout_s=2 * SETTLE_S)
     wait_healthy(lab)
 
 
@@ -171,10 +196,19 @@ def active_node(lab: Lab) -> str | None:
     return promoted(lab.cluster())
 
 
+def waiting(status: ET.Element) -> dict[str, str]:
+    """Return the nodes whose databases say why they are not promoted, each with the reason."""
+    return {
+        node.attrib["name"]: reason.attrib["value"]
+        for node in status.iterfind("./node_attributes/node")
+        for reason in node.iterfind("./attribute[@name='db-waiting']")
+    }
+
+
 def healthy_active_node(lab: Lab) -> str | None:
     """Return the active node if all others replicate from it and could be promoted; otherwise None."""
     nodes = set(lab.topology.nodes)
-    query = "SELECT application_name FROM pg_stat_replication WHERE state = 'streaming'"
+    query = "SELECT lower(application_name) FROM pg_stat_replication WHERE state = 'streaming'"
     try:
         status = lab.cluster()
         active = promoted(status)
@@ -182,7 +216,8 @@ def healthy_active_node(lab: Lab) -> str | None:
         promotable = [score for score in scores if not score.get("value", "-").startswith("-")]
         if active is None or cluster.online(status) != nodes or len(promotable) != len(nodes):
             return None
-        return active if set(sql(lab, active, query).split()) == nodes - {active} else None
+        standbys = {node.lower() for node in nodes - {active}}
+        return active if set(sql(lab, active, query).split()) == standbys else None
     except LabError:  # a node is being switched off, or a database is being stopped
         return None
 
@@ -193,6 +228,15 @@ def wait_healthy(lab: Lab) -> str:
 
 
 # --- faults --------------------------------------------------------------------------------------
+
+
+@contextlib.contextmanager
+def stalled(lab: Lab, standby: str) -> Iterator[None]:
+    """Let a standby receive no WAL for the duration of a with statement."""
+    chain = "chain input { type filter hook input priority 0; tcp sport 5432 drop; }"
+    lab.exec(standby, "nft", f"table inet stalled {{ {chain}; }}")
+    yield
+    lab.exec(standby, "nft", "delete table inet stalled")
 
 
 def _move(lab: Lab, active: str, others: list[str]) -> None:
@@ -307,7 +351,9 @@ class Writer:
 
         until(served, SETTLE_S, f"{node} to acknowledge commits", 0.2)
 
-    def observe(self, name: str, fault: Fault | None = None, fails_over: bool = True) -> Result:
+    def observe(
+        self, name: str, fault: Fault | None = None, fails_over: bool | None = True
+    ) -> Result:
         """Apply a fault, by default the one with this name in FAULTS, and wait until all nodes
         replicate again.
 

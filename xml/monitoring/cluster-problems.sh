@@ -15,7 +15,7 @@ echo "$status" | awk '
     !/\*/ || /^ *\* (Guest|Remote)?Online: / { next }
     { sub(/^ *\* /, ""); gsub(/[ \t]+/, " ") }
     attributes && /^Node: / { node = $2; next }
-    attributes && !/^(fencing-|restart-|aws-event |(reach|ready)-[^ ]* : 0)/ { next }
+    attributes && !/^(fencing-|restart-|aws-event |db-waiting |(reach|ready)-[^ ]* : 0)/ { next }
     { print (attributes ? node " " : "") $0; found = 1 }
     END { exit found }
 '

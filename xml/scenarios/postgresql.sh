@@ -33,11 +33,12 @@ change resource create volume ocf:heartbeat:Filesystem \
     clone
 
 change resource create db ocf:heartbeat:pgsqlms \
-    bindir=/usr/lib/postgresql/15/bin pgdata=/srv/postgresql pghost=/tmp \
+    bindir=/srv/postgresql-bin pgdata=/srv/postgresql pghost=/tmp \
+    meta migration-threshold=3 \
     op start timeout=60s op stop timeout=60s op promote timeout=30s op demote timeout=120s \
     op notify timeout=60s \
-    op monitor interval=5s timeout=10s role=Promoted \
-    op monitor interval=6s timeout=10s role=Unpromoted \
+    op monitor interval=5s timeout=30s role=Promoted \
+    op monitor interval=6s timeout=30s role=Unpromoted \
     promotable
 change resource meta db-clone notify=true
 change resource create vip ocf:aws:route-table-vip ip=10.1.0.10 \

@@ -108,27 +108,42 @@
                エージェントは、通知の処理で待機系のデータを比較する。 -->
           <nvpair id="db-clone-notify" name="notify" value="true"/>
         </meta_attributes>
-        <!-- The agent of PAF promotes the standby with the most recent data.
-             PAF のエージェントが、最新のデータを持つ待機系を昇格させる。 -->
+        <!-- The agent of PAF manages the databases. `postgresql-node.sh` depends on the name `db`.
+             PAF のエージェントでデータベースを管理する。
+             `postgresql-node.sh` は、リソース名 `db` を前提とする。 -->
         <primitive id="db" class="ocf" provider="heartbeat" type="pgsqlms">
           <instance_attributes id="db-attributes">
+            <!-- Required: `postgresql-node.sh` fills this directory with programs that call those
+                 of PostgreSQL. They refuse to promote a database that may lack commits.
+                 必須。
+                 `postgresql-node.sh` が、PostgreSQL のプログラムを呼び出すラッパーをこのディレクトリに作成する。
+                 ラッパーは、コミットが欠けている可能性のあるデータベースの昇格を拒否する。 -->
+            <nvpair id="db-bindir" name="bindir" value="/srv/postgresql-bin"/>
             <!-- own: The paths of PostgreSQL, as in `postgresql-node.sh`.
                  要変更: PostgreSQL のパス。
                  `postgresql-node.sh` と同じにする。 -->
-            <nvpair id="db-bindir" name="bindir" value="/usr/lib/postgresql/15/bin"/>
             <nvpair id="db-pgdata" name="pgdata" value="/srv/postgresql"/>
             <nvpair id="db-pghost" name="pghost" value="/tmp"/>
           </instance_attributes>
+          <meta_attributes id="db-meta">
+            <!-- The agent restarts a database that has crashed on the same node. At the third
+                 failure the node is fenced, and a standby takes over.
+                 クラッシュしたデータベースは、エージェントが同じノードで再起動する。
+                 3 回目の失敗でノードをフェンシングし、待機系に切り替える。 -->
+            <nvpair id="db-threshold" name="migration-threshold" value="3"/>
+          </meta_attributes>
           <operations>
             <op id="db-start" name="start" interval="0s" timeout="60s"/>
             <op id="db-stop" name="stop" interval="0s" timeout="60s"/>
             <op id="db-promote" name="promote" interval="0s" timeout="30s"/>
             <op id="db-demote" name="demote" interval="0s" timeout="120s"/>
             <op id="db-notify" name="notify" interval="0s" timeout="60s"/>
-            <!-- Pacemaker needs different intervals for the two roles.
-                 Pacemaker では、ロールごとに異なる監視間隔が必要である。 -->
-            <op id="db-monitor-promoted" name="monitor" interval="5s" timeout="10s" role="Promoted"/>
-            <op id="db-monitor-unpromoted" name="monitor" interval="6s" timeout="10s"
+            <!-- Pacemaker needs different intervals for the two roles. A timeout counts as a
+                 failure, so even a busy node must answer within it.
+                 Pacemaker では、ロールごとに異なる監視間隔が必要である。
+                 タイムアウトも失敗に数えるため、高負荷のノードでも応答できる長さにする。 -->
+            <op id="db-monitor-promoted" name="monitor" interval="5s" timeout="30s" role="Promoted"/>
+            <op id="db-monitor-unpromoted" name="monitor" interval="6s" timeout="30s"
                 role="Unpromoted"/>
             <op id="db-reload" name="reload" interval="0s" timeout="20"/>
             <op id="db-methods" name="methods" interval="0s" timeout="5"/>

@@ -20,6 +20,7 @@ from harness.replicated_postgresql import (
     active_node,
     prepare,
     sql,
+    stalled,
     until_it_boots,
     wait_healthy,
     written_cluster,
@@ -72,26 +73,22 @@ def test_no_acknowledged_commit_is_lost(cluster: Cluster, name: str) -> None:
     result = writer.observe(name, case.fault, case.fails_over)
     print(result)
     assert result.lost == []
-    assert (result.heir != result.victim) == case.fails_over
+    assert case.fails_over in (None, result.heir != result.victim)
 
 
 @pytest.mark.long
 @needs_volumes
-def test_operator_resumes_the_only_database_that_is_complete(cluster: Cluster) -> None:
-    """The active database crashes while it is alone. Its lock file keeps it from starting again."""
+def test_lone_database_starts_again_after_a_crash(cluster: Cluster) -> None:
+    """No other database can take over, so the agent's lock file must not keep this one stopped."""
 
     def crash_alone(lab: Lab, active: str, others: list[str]) -> None:
         (standby,) = others
         lab.exec(standby, "crm_standby", "--update", "on")
         two_nodes.wait_alone(lab, active)
         lab.exec(active, "sh", "-ec", "kill -QUIT $(head -n 1 /srv/postgresql/postmaster.pid)")
-        until(lambda: not active_node(lab), SETTLE_S, "the cluster to notice the crash", 1)
+        until(lambda: not active_node(lab), SETTLE_S, "the cluster to notice the crash", 0.5)
+        cluster[1].wait_served_by(active)
         lab.exec(standby, "crm_standby", "--delete")
-        lab.exec(standby, "crm_resource", "--wait")
-        refused = lab.exec(standby, SCRIPT, "resume", check=False)
-        assert refused.returncode == 1
-        assert "may lack commits" in refused.stderr
-        two_nodes.follow(lab, active, "No database is promoted")
 
     result = cluster[1].observe("crash of the lone database", crash_alone, fails_over=False)
     assert result.lost == []
@@ -101,16 +98,23 @@ def test_operator_resumes_the_only_database_that_is_complete(cluster: Cluster) -
 @pytest.mark.long
 @needs_volumes
 def test_data_of_an_interrupted_rewind_is_copied_again(cluster: Cluster) -> None:
-    """pg_rewind does not finish. The node remembers that, also after a power loss."""
+    """pg_rewind does not finish. The node remembers that, also after a power loss. A pg_rewind that
+    fails before its first change leaves the data usable.
+    """
 
     def interrupt(lab: Lab, active: str, others: list[str]) -> None:
         (heir,) = others
-        lab.exec(active, "pcs", "node", "standby", active, "--wait")
+        # The standby misses the last records, so this database needs a rewind.
+        with stalled(lab, heir):
+            lab.exec(active, "pcs", "node", "standby", active, "--wait")
+        until(lambda: active_node(lab) == heir, SETTLE_S, f"{heir} to be promoted", 1)
         # pg_rewind reads the files of the active database with this function.
-        grant = "EXECUTE ON FUNCTION pg_read_binary_file(text)"
+        grant = "EXECUTE ON FUNCTION pg_ls_dir(text, boolean, boolean)"
         sql(lab, heir, f"REVOKE {grant} FROM replicator")
-        assert "is not repaired" in lab.exec(active, SCRIPT, "rejoin").stdout
+        assert "permission denied" in lab.exec(active, SCRIPT, "rejoin").stdout
         sql(lab, heir, f"GRANT {grant} TO replicator")
+        lab.exec(active, "chmod", "400", "/srv/postgresql/pg_xact/0000")
+        assert "could not open target file" in lab.exec(active, SCRIPT, "rejoin").stdout
         with until_it_boots(lab, active):
             lab.kill(active)
         lab.exec(active, "systemctl", "is-system-running", "--wait")

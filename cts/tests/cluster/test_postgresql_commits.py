@@ -1,0 +1,345 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""The invariants of both pages about PostgreSQL, with standbys that lag, are patched or are restored.
+
+Each test commits numbered rows at chosen moments, and ends with the check that the active database has
+all rows of its cluster.
+"""
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+from typing import Any
+
+import pytest
+from harness import manual, release
+from harness import postgresql_two_nodes as two_nodes
+from harness.clusters import attribute
+from harness.lab_names import lab_name
+from harness.postgresql_two_nodes import switch
+from harness.replicated_postgresql import (
+    SCRIPT,
+    SETTLE_S,
+    active_node,
+    install_scripts,
+    load,
+    prepare,
+    sql,
+    stalled,
+    three_zones,
+    until_it_boots,
+    wait_healthy,
+    waiting,
+)
+from lab.handle import Lab
+from lab.state import LabError, until
+
+pytestmark = pytest.mark.long
+
+RELEASE = "58382189"
+CRASH = "kill -QUIT $(head -n 1 /srv/postgresql/postmaster.pid)"
+
+
+class Cluster:
+    """A lab with replicating databases, and the number of rows that they have acknowledged."""
+
+    def __init__(self, lab: Lab):
+        self.lab = lab
+        self._rows = 0
+
+    def roles(self) -> list[str]:
+        """Wait until all databases replicate; returns the active node, and then the others."""
+        active = wait_healthy(self.lab)
+        return [active, *(node for node in self.lab.topology.nodes if node != active)]
+
+    def commit(self, active: str) -> None:
+        self._rows += 1
+        sql(self.lab, active, f"INSERT INTO written VALUES ({self._rows})")
+
+    def check(self) -> str:
+        """Wait for an active database, and check its rows. Returns its node."""
+        active = until(self._active, 2 * SETTLE_S, "a database to be promoted", 1)
+        assert int(sql(self.lab, active, "SELECT count(*) FROM written")) == self._rows
+        return active
+
+    def _active(self) -> str | None:
+        try:
+            return active_node(self.lab)
+        except LabError:  # no node runs its cluster yet
+            return None
+
+    def wait_refusal(self, node: str, reason: str) -> None:
+        """Wait until crm_mon says why a database is not promoted."""
+
+        def is_decided() -> bool:
+            try:
+                return reason in waiting(self.lab.cluster()).get(node, "")
+            except LabError:  # no node runs its cluster yet
+                return False
+
+        until(is_decided, SETTLE_S, f"{node} to say '{reason}'", 1)
+        assert active_node(self.lab) is None
+        refused = self.lab.exec(node, SCRIPT, "resume", check=False)
+        assert refused.returncode == 1
+        assert "may lack commits" in refused.stderr
+
+    def patch(self, node: str) -> None:
+        """Stop the database of a node, as `pcs node standby` does."""
+        self.lab.exec(node, "pcs", "node", "standby", node, "--wait")
+
+    def wait_recorded(self, active: str) -> None:
+        """Wait until a monitor has seen that a standby has the rows so far."""
+        high, low = sql(self.lab, active, "SELECT pg_current_wal_flush_lsn()").strip().split("/")
+
+        def is_recorded() -> bool:
+            found = self.lab.exec(active, "cat", "/srv/postgresql-node/confirmed", check=False)
+            return found.stdout[9:] >= f"{high:0>8}{low:0>8}"
+
+        until(is_recorded, SETTLE_S, "the position to be recorded", 1)
+
+
+@contextmanager
+def running(name: str, nodes: int, agents: Path, **options: Any) -> Iterator[Cluster]:
+    with three_zones(lab_name(name), nodes, agents=agents, **options) as lab:
+        prepare(lab)
+        load(lab)
+        yield Cluster(lab)
+
+
+@pytest.fixture(scope="class")
+def two(agents: Path) -> Iterator[Cluster]:
+    with running("pgcommits2", 2, agents) as cluster:
+        yield cluster
+
+
+@pytest.fixture(scope="class")
+def three(agents: Path) -> Iterator[Cluster]:
+    with running("pgcommits3", 3, agents) as cluster:
+        yield cluster
+
+
+class TestTwoNodes:
+    def test_standby_is_not_synchronous_before_commits_wait(self, two: Cluster) -> None:
+        """A checkpointer that is busy does not read the setting that makes commits wait."""
+        lab, (active, standby) = two.lab, two.roles()
+        two.patch(standby)
+        two.commit(active)
+        query = "SELECT pid FROM pg_stat_activity WHERE backend_type = 'checkpointer'"
+        checkpointer = sql(lab, active, query).strip()
+        lab.exec(active, "kill", "-STOP", checkpointer)
+        try:
+            lab.exec(active, "pcs", "node", "unstandby", standby)
+            states = ("HS:potential", "HS:sync")
+            until(lambda: attribute(lab, standby, "db-status") in states, SETTLE_S, "a standby", 1)
+            assert attribute(lab, standby, "db-status") == "HS:potential"
+        finally:
+            lab.exec(active, "kill", "-CONT", checkpointer)
+        assert two.roles() == [active, standby]
+
+    @pytest.mark.parametrize("restored", [1, 0], ids=["standby", "active"])
+    def test_restored_node_is_not_promoted(self, two: Cluster, restored: int) -> None:
+        """The snapshot lacks one commit, which is too recent for any monitor."""
+        lab, nodes = two.lab, two.roles()
+        snapshot = lab.snapshot(nodes[restored])
+        two.commit(nodes[0])
+        for node in nodes:
+            lab.kill(node)
+        lab.restore(nodes[restored], snapshot)
+        lab.repair()
+        assert two.check() == nodes[1 - restored]
+        two_nodes.attend(lab)
+
+    def test_restored_node_that_was_alone_is_not_promoted(self, two: Cluster) -> None:
+        """Its files say that it has all commits. The other node has more, and cannot know if all."""
+        lab, (active, standby) = two.lab, two.roles()
+        two.patch(standby)
+        two.commit(active)
+        snapshot = lab.snapshot(active)
+        lab.exec(active, "pcs", "node", "unstandby", standby)
+        two.roles()
+        two.commit(active)
+        for node in (active, standby):
+            lab.kill(node)
+        lab.restore(active, snapshot)
+        lab.repair()
+        for node in (active, standby):
+            two.wait_refusal(node, "resume")
+        lab.exec(standby, SCRIPT, "resume", "--force")
+        assert two.check() == standby
+        two_nodes.attend(lab)
+
+    def test_standby_takes_over_from_a_database_that_crashes(self, two: Cluster) -> None:
+        lab, (active, standby) = two.lab, two.roles()
+        two.commit(active)
+        lab.exec(active, "sh", "-ec", CRASH)
+        until(lambda: active_node(lab) == standby, SETTLE_S, f"{standby} to be promoted", 1)
+        two.check()
+
+    def test_role_may_be_called_master(self, two: Cluster) -> None:
+        """Pacemaker of SLES 15 has the old names of the roles."""
+        active = two.check()
+        old_names = f"""
+            mkdir -p /run/sles
+            printf '#!/bin/sh\\n%s "$@" | sed "s/Promoted/Master/; s/Unpromoted/Slave/"\\n' \\
+                "$(command -v crm_mon)" >/run/sles/crm_mon
+            chmod 755 /run/sles/crm_mon
+            PATH=/run/sles:$PATH {SCRIPT} resume --force
+        """
+        refused = two.lab.exec(active, "sh", "-ec", old_names, check=False)
+        assert "A database is active already" in refused.stderr
+
+
+class TestThreeNodes:
+    def test_lagging_standby_waits_for_a_node_that_is_patched(self, three: Cluster) -> None:
+        lab, (active, quick, slow) = three.lab, three.roles()
+        with stalled(lab, slow):
+            three.commit(active)
+            three.patch(quick)
+            with until_it_boots(lab, active):
+                lab.kill(active)
+            lab.kill(active)
+        three.wait_refusal(slow, "commits may be only on")
+        lab.exec(slow, "pcs", "node", "unstandby", quick)
+        assert three.check() == quick
+        lab.repair()
+
+    def test_restored_standby_does_not_count(self, three: Cluster) -> None:
+        """Two databases run, but only the third one has the commit."""
+        lab, (active, quick, slow) = three.lab, three.roles()
+        snapshot = lab.snapshot(quick)
+        with stalled(lab, slow):
+            three.commit(active)
+            three.wait_recorded(active)
+            three.patch(quick)
+            with until_it_boots(lab, active):
+                lab.kill(active)
+            lab.kill(active)
+        lab.restore(quick, snapshot)
+        until(lambda: quick in lab.online(), SETTLE_S, f"{quick} to be online", 1)
+        lab.exec(slow, "pcs", "node", "unstandby", quick)
+        three.wait_refusal(slow, f"commits may be only on {active};")
+        lab.repair()
+        assert three.check() == active
+
+    def test_newest_database_is_promoted_after_all_were_off(self, three: Cluster) -> None:
+        """The standby that lags boots first, and the active node comes back from a snapshot."""
+        lab, (active, quick, slow) = three.lab, three.roles()
+        snapshot = lab.snapshot(active)
+        with stalled(lab, slow):
+            three.commit(active)
+            for node in (active, quick):
+                lab.kill(node)
+        lab.kill(slow)
+        lab.restore(active, snapshot)
+        for node in (slow, active):
+            if not lab.is_running(node):
+                switch(lab, node, "on")
+        three.wait_refusal(slow, "")
+        lab.repair()
+        assert three.check() == quick
+
+    def test_database_with_other_records_does_not_start(self, three: Cluster) -> None:
+        """It would acknowledge the commits of the new timeline without having them."""
+        lab, (active, *others) = three.lab, three.roles()
+        with stalled(lab, others[0]), stalled(lab, others[1]):
+            three.patch(active)
+        until(lambda: active_node(lab) in others, SETTLE_S, "a standby to be promoted", 1)
+        lab.exec(active, "pcs", "node", "unstandby", active)
+        until(lambda: active in waiting(lab.cluster()), SETTLE_S, f"{active} to give a reason", 1)
+        assert "has records that the active database lacks" in waiting(lab.cluster())[active]
+        lab.exec(active, "crm_resource", "--wait")
+        assert "is running" not in lab.exec(active, SCRIPT, "rejoin").stdout
+        lab.exec(active, "crm_resource", "--cleanup")
+        three.roles()
+        three.check()
+
+    def test_database_that_keeps_crashing_moves(self, three: Cluster) -> None:
+        lab, (active, *others) = three.lab, three.roles()
+        three.commit(active)
+
+        def has_moved() -> bool:
+            now = active_node(lab)
+            if now == active and lab.is_running(active):
+                lab.exec(active, "sh", "-ec", CRASH, check=False)
+            return now in others
+
+        until(has_moved, SETTLE_S, "another database to be promoted", 2)
+        three.check()
+
+    def test_commits_that_the_operator_gives_up_are_not_rewound(self, three: Cluster) -> None:
+        """This is the last test of the cluster, because a row is missing afterwards."""
+        lab, (active, quick, slow) = three.lab, three.roles()
+        with stalled(lab, slow):
+            three.commit(active)
+            three.wait_recorded(active)
+            three.patch(quick)
+            with until_it_boots(lab, active):
+                lab.kill(active)
+            lab.kill(active)
+        three.wait_refusal(slow, "resume --force")
+        lab.exec(slow, SCRIPT, "resume", "--force")
+        until(lambda: active_node(lab) == slow, SETTLE_S, f"{slow} to be promoted", 1)
+        refused = lab.exec(quick, SCRIPT, "rejoin", check=False)
+        assert refused.returncode == 1
+        assert "commits that the active one lacks" in refused.stdout
+
+
+@pytest.mark.parametrize("nodes", [2, 3])
+def test_names_and_password_may_have_special_characters(agents: Path, nodes: int) -> None:
+    names = ["ip-10-0-2-10", "DB-Osaka.Example.com", "3rd"][:nodes]
+    with three_zones(lab_name(f"pgnames{nodes}"), nodes, agents=agents, node_names=names) as lab:
+        prepare(lab, password=""" a:b\\c'd"$e`f` \\""")
+        load(lab)
+        cluster = Cluster(lab)
+        for _round in range(2):
+            active, *_others = cluster.roles()
+            cluster.commit(active)
+            with until_it_boots(lab, active):
+                lab.kill(active)
+            assert cluster.check() != active
+        cluster.roles()
+
+
+def test_set_up_shows_why_it_fails(agents: Path) -> None:
+    listen = "python3 -m http.server --bind :: 5432 >/dev/null 2>&1 &"
+    mistakes = {
+        f"sed -i 's/^password=.*/password=/' {SCRIPT}": "password= is empty",
+        f"""sed -i 's/^nodes=./&a,b/' {SCRIPT}""": '"a,bn1=10.0.2.10"; allowed is NAME=ADDRESS',
+        f"{listen} until ss -Hltn sport 5432 | grep -q .; do sleep 0.1; done": "already in use",
+    }
+    with Lab.running(lab_name("pgreason"), agents=agents, with_cluster=False, nodes=3) as lab:
+        for mistake, message in mistakes.items():
+            install_scripts(lab, "n1")
+            lab.exec("n1", "sh", "-ec", mistake)
+            refused = lab.exec("n1", SCRIPT, "first", check=False)
+            assert refused.returncode == 1
+            assert message in refused.stderr
+
+
+@pytest.mark.parametrize("nodes", [2, 3])
+def test_scripts_are_upgraded_while_the_database_runs(
+    agents: Path, tmp_path: Path, nodes: int
+) -> None:
+    """The files and the CIB of the release go on working, also for a node that boots with them."""
+    for name in ("", "-two-nodes"):
+        for suffix in (".xml", "-node.sh", "-rejoin.conf", "-psql.sh", "-alert.sh"):
+            file = f"postgresql{name}{suffix}"
+            if text := release.file(RELEASE, f"xml/scenarios/{file}"):
+                (tmp_path / file).write_text(text)
+    with three_zones(lab_name(f"pgupgrade{nodes}"), nodes, agents=agents) as lab:
+        prepare(lab, tmp_path)
+        load(lab, tmp_path)
+        cluster = Cluster(lab)
+        active, *_others = cluster.roles()
+        started = sql(lab, active, "SELECT pg_postmaster_start_time()")
+        for node in lab.topology.nodes:
+            install_scripts(lab, node)
+            lab.exec(node, SCRIPT, "rejoin")
+        if nodes == 3:
+            manual.run(lab, active, manual.commands("docs/postgresql.md", "Update the scripts")[1])
+        cluster.commit(active)
+        cluster.wait_recorded(active)
+        assert sql(lab, active, "SELECT pg_postmaster_start_time()") == started
+        with until_it_boots(lab, active):
+            lab.kill(active)
+        assert cluster.check() != active
+        cluster.roles()
