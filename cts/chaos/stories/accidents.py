@@ -114,7 +114,7 @@ class Accidents:
     ) -> Iterator[None]:
         """The with statement causes an accident after which one of the nodes `lost` must be fenced."""
         site = self._site
-        may_ask = may_ask or not all(map(site.is_known, lost))
+        may_ask = may_ask or not any(map(site.is_known, lost))
         was_off = [node for node in lost if not self._lab.is_running(node)]
         began = time.monotonic()
         with self._failing(errors):
@@ -206,10 +206,13 @@ class Accidents:
         )
 
     def _may_stop_each_other(self, errors: Errors) -> bool:
-        """Return whether the loser of a split cannot learn in time that it has lost."""
-        is_slow = not self._lab.control.settings()["skip_os_shutdown"]
-        is_late = errors is not None or is_slow or "xen" in self._site.kinds.values()
-        return is_late and self._site.setting.skip_race_check
+        """Return whether the loser of a split may act before it can learn that it has lost."""
+        site = self._site
+        skips_os = self._lab.control.settings()["skip_os_shutdown"]
+        keeps_power = not skips_os or "xen" in site.kinds.values()
+        if site.setting.skip_race_check:
+            return keeps_power or errors is not None
+        return keeps_power and site.read_lag_s > 0
 
     def _lost_power(self, node: str, since: float, until_t: float) -> bool:
         return any(

@@ -13,6 +13,7 @@ from chaos.stories.plot import Setting
 
 TAG = "pacemaker"
 DELAY = "5s"
+MONITOR_S = 30  # of fence devices
 
 
 def scenario(setting: Setting) -> dict[str, Any]:
@@ -50,7 +51,7 @@ def cib(setting: Setting, topology: Topology) -> str:
 
     for name, nodes in devices(setting).items():
         parameters = _device_parameters(setting, topology, nodes)
-        _add_primitive(resources, name, "stonith:fence_ec2_instance", parameters, "30s")
+        _add_primitive(resources, name, "stonith:fence_ec2_instance", parameters, f"{MONITOR_S}s")
         if not setting.one_device:
             place = {"id": f"{name}-elsewhere", "rsc": name, "node": nodes[0], "score": "-INFINITY"}
             ET.SubElement(constraints, "rsc_location", place)
@@ -82,7 +83,8 @@ def _device_parameters(
     if setting.skip_race_check:
         parameters["skip_race_check"] = "1"
     if setting.delay == "node" and setting.nodes[0] in nodes:
-        by_node = f"{setting.nodes[0]}:{DELAY};{setting.nodes[1]}:0s"
+        # Pacemaker 2.1.5 takes the first entry whose name is a prefix: db1 also matches db10.
+        by_node = f"{setting.nodes[1]}:0s;{setting.nodes[0]}:{DELAY}"
         parameters["pcmk_delay_base"] = by_node if setting.one_device else DELAY
     return parameters
 

@@ -21,8 +21,8 @@ from chaos.stories.plot import Setting
 WHOLE_S = 180
 SWITCH_S = 120
 LOOK_S = 1.0
-# A node that joins is recorded within this time.
-RECORD_S = 30
+# The next monitor of a fence device records a node that has joined.
+RECORD_S = 2 * configuration.MONITOR_S
 
 
 class Violation(Exception):
@@ -161,10 +161,8 @@ class Site:
             self._joined.setdefault(self.instance(node), time.monotonic())
         wait = ["crm_resource", "--wait", "--timeout=10s"]
         self.wait(
-            lambda: (
-                self.lab.exec(nodes[0], *wait, check=False).returncode == 0
-                and self.serves(nodes[0])
-            ),
+            lambda: self.lab.exec(nodes[0], *wait, check=False).returncode == 0,
             WHOLE_S,
-            "recovery: the client is not served",
+            "recovery: the cluster still has actions to run",
         )
+        self.wait(lambda: self.serves(nodes[0]), WHOLE_S, "recovery: the client is not served")

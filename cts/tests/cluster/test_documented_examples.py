@@ -13,6 +13,7 @@ from typing import Any
 import pytest
 from harness import clusters, owners, services, vpn
 from harness.agent_runner import Runner
+from harness.audit import OWN_ROUTES
 from harness.aws_daemon import allow
 from harness.clusters import BY_ELASTIC_IP, BY_NAME, BY_SECONDARY_IP, Access
 from harness.ec2 import ROLE, ROUTE, Ec2
@@ -179,6 +180,7 @@ def test_fence_aws(agents: Path) -> None:
         until(lambda: lab.online() == {"n1", "n2"}, SETTLE_S, "n1 to come back")
 
 
+@pytest.mark.breaks(OWN_ROUTES)  # the agent runs without a cluster
 def test_second_interface_answers_with_the_rule(agents: Path) -> None:
     """Without the rule AWS drops the answers, which leave by the first interface."""
     (rule,) = commands("docs/agents/route-table-vip.md", "An address on a second interface")

@@ -9,6 +9,7 @@ from xml.etree import ElementTree
 import pytest
 from harness.agent_metadata import CONFIGURATION, REQUIRED, TEN_SCRIPTS, parameters, run
 from harness.agent_runner import agents
+from harness.audit import ONE_OWNER
 from harness.ec2 import Ec2
 from harness.ocf import DEGRADED, NOT_RUNNING, OK
 from lab.aws.cloud import is_read
@@ -88,6 +89,7 @@ def test_probe_goes_by_local_evidence_while_ec2_fails(lab: Lab, vip: str) -> Non
     assert done == {"probe on n1": 1, "probe on n2": 1, "monitor on n1": 1}
 
 
+@pytest.mark.breaks(ONE_OWNER)
 def test_probe_writes_nothing(lab: Lab, vip: str) -> None:
     """n2 has the address too, and one of the routes: a repair would change all of it."""
     owners = lab.route_owners(f"{VIP}/32")
