@@ -6,7 +6,6 @@
 #include "fence.h"
 
 #include "base/text.h"
-#include "ocf/cib.h"
 
 #include <stdio.h>
 #include <sys/param.h>
@@ -43,7 +42,11 @@ prepare_next_attempt(struct fence *f, const struct err *e)
     char denial[ERR_TEXT_MAX];
 
     (void)snprintf(denial, sizeof(denial), "IAM denies %s", e->action);
-    operator_ask_to_confirm(f, is_denied ? denial : e->text, 0);
+    operator_ask_to_confirm(f,
+                            is_denied               ? denial
+                            : e->code == -ERR_PARAM ? RESULT_TEXT(e)
+                                                    : e->text,
+                            0);
     while (left_ms >= PAUSE_MS && deadline_sleep(f->deadline, PAUSE_MS) == 0 &&
            !operator_has_confirmed(f)) {
         left_ms -= PAUSE_MS;
@@ -58,6 +61,28 @@ hand_over(struct fence *f)
     if (f->may_stop || (f->target.is_found && fence_is_going_off(f))) {
         late_stop_begin(f);
     }
+}
+
+/* The second half of a reboot. */
+static void
+restart(struct fence *f)
+{
+    const struct fence_target *t = &f->target;
+    struct err e = {0};
+
+    if (f->is_started || fence_start_after_stop(f, &e) == 0) {
+        (void)printf("%s was stopped and is starting\n", t->label);
+        return;
+    }
+    if (fence_may_start_later(&e)) {
+        fence_print(f, LOG_WARNING, "%s was stopped, and is started as soon as EC2 allows it: %s",
+                    t->label, e.text);
+        late_stop_start_later(f);
+    } else {
+        fence_print(f, LOG_WARNING, "%s was stopped, but does not start; start it by hand: %s",
+                    t->label, e.text);
+    }
+    operator_show_stopped(f, t->node.name, t->id, e.text);
 }
 
 /*
@@ -87,16 +112,17 @@ run_off_or_reboot(struct fence *f, struct err *e)
         return FENCE_EXIT_FAILED;
     }
     operator_end_attempts(f);
-    if (f->options->action == FENCE_OFF) {
+    if (t->hibernates && t->state == EC2_INSTANCE_STOPPED) {
+        fence_print(f, LOG_WARNING,
+                    "%s is hibernated and stays off, because a start would resume its services",
+                    t->label);
+        operator_show_hibernated(f, t->node.name, t->id);
+    } else if (f->options->action == FENCE_OFF) {
         (void)printf("%s is %s\n", t->label, ec2_instance_state_name(t->state));
     } else if (t->state == EC2_INSTANCE_TERMINATED) {
         fence_print(f, LOG_WARNING, "%s is terminated and cannot be started again", t->label);
-    } else if (fence_start_after_stop(f, e) < 0) {
-        fence_print(f, LOG_WARNING, "%s was stopped, but does not start; start it by hand: %s",
-                    t->label, e->text);
-        operator_show_stopped(f, t->node.name, t->id, e->text);
     } else {
-        (void)printf("%s was stopped and is starting\n", t->label);
+        restart(f);
     }
     if (f->options->hands_over) {
         late_stop_forget(f);
@@ -123,7 +149,7 @@ static bool
 can_fence(const struct fence *f, const struct cluster_node *node)
 {
     return node != NULL &&
-           (f->options->tag != NULL || node->instance[0] != '\0' || node->address.family != 0);
+           (f->options->tag != NULL || node->instance[0] != '\0' || node->n_addresses > 0);
 }
 
 static int
@@ -168,7 +194,10 @@ run_list(struct fence *f, struct err *e)
     OCF_FREE char *filter = must_have(strdup(o->filter == NULL ? "" : o->filter));
     char *value = filter;
     const char *name = strsep(&value, "=");
-    const struct ec2_instance_query query = {name, (const char *[]){value}, value == NULL ? 0 : 1};
+    const struct ec2_instance_query query = {.filter = name,
+                                             .values = (const char *[]){value},
+                                             .n_values = value == NULL ? 0 : 1,
+                                             .is_broad = true};
     OCF_EC2_INSTANCES struct ec2_instance_list found = {0};
 
     if (o->by_pacemaker) {
@@ -189,39 +218,13 @@ run_list(struct fence *f, struct err *e)
     return FENCE_EXIT_OK;
 }
 
-/*
- * Check that this node, which may have to fence others, has access to EC2. The monitor also fills
- * this node's caches, so that a later `off` works without the metadata service and STS.
- */
+/* Print the instance that `off` and `reboot` would take for the node. */
 static int
-run_monitor(struct fence *f, struct err *e)
+run_identify(struct fence *f, struct err *e)
 {
-    OCF_CLEANUP(cib_done) struct cib c = {0};
-    int rc = fence_look_at_nodes(f, e);
-
-    if (!f->options->by_pacemaker) {
-        return rc;
-    }
-    /*
-     * After a failed monitor Pacemaker restarts the device, again and again during an outage. It
-     * fences no node until such a start has ended, although the next level would work.
-     */
-    if (rc < 0 && f->options->next_level_ms > 0 && !fence_is_final(rc)) {
-        fence_print(f, LOG_WARNING, "only the next fencing level works at the moment: %s", e->text);
-        return FENCE_EXIT_OK;
-    }
-    TRY(rc);
-    /*
-     * The fence device works, so the monitor succeeds. Any other problem is reported in a node
-     * attribute.
-     */
-    operator_tidy(f->deadline);
-    if (cib_read(f->deadline, &c, e) < 0) {
-        log_info("fencing is not tried: %s", e->text);
-    } else {
-        late_stop_check_all(f, &c);
-        fencing_trial(&f->ctx, &c, false);
-    }
+    TRY(fence_find_target(f, e));
+    TRY(fence_read_state(f, e));
+    (void)printf("%s %s\n", f->target.id, ec2_instance_state_name(f->target.state));
     return FENCE_EXIT_OK;
 }
 
@@ -252,8 +255,8 @@ name_target(struct fence *f)
  */
 static int (*const actions[])(struct fence *f, struct err *e) = {
     [FENCE_REBOOT] = run_off_or_reboot, [FENCE_OFF] = run_off_or_reboot, [FENCE_ON] = run_on,
-    [FENCE_STATUS] = run_status,        [FENCE_MONITOR] = run_monitor,   [FENCE_LIST] = run_list,
-    [FENCE_LIST_STATUS] = run_list};
+    [FENCE_STATUS] = run_status,        [FENCE_MONITOR] = fence_monitor, [FENCE_LIST] = run_list,
+    [FENCE_LIST_STATUS] = run_list,     [FENCE_IDENTIFY] = run_identify};
 
 int
 fence_run(struct fence *f)

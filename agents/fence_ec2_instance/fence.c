@@ -60,6 +60,12 @@ fence_is_for_cluster(const struct fence *f)
     return f->options->by_pacemaker && f->options->nodename != NULL;
 }
 
+uint64_t
+fence_took_ms(const struct fence *f)
+{
+    return f->earlier_ms + deadline_now_ms(f->deadline) - f->begun_ms;
+}
+
 bool
 fence_is_off(enum ec2_instance_state state)
 {

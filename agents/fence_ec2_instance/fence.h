@@ -5,7 +5,7 @@
 #include "aws/ec2_instances.h"
 #include "base/log.h"
 #include "ocf/cib.h"
-#include "ocf/cluster_nodes.h"
+#include "ocf/node_search.h"
 #include "options.h"
 
 /* Source: ClusterLabs fence-agents, FenceAgentAPI.md, "Agent Operations and Return Values". */
@@ -20,7 +20,7 @@ struct fence_target {
     struct cluster_node node;      /* the name is "" if only an instance was named */
     char id[AWS_ID_MAX];           /* "" until the id is known */
     bool is_found;                 /* fence_find_target() has succeeded */
-    bool is_certain;               /* the instance is known to be the node */
+    bool hibernates;               /* a start would resume the processes of the node */
     enum ec2_instance_state state; /* set by the last successful fence_read_state() */
     char label[CLUSTER_NODE_NAME_MAX + AWS_ID_MAX]; /* for messages: "i-..." or "n1 (i-...)" */
 };
@@ -34,6 +34,13 @@ struct late_stop {
     bool is_banned;            /* late_stop_begin() has created the constraint */
 };
 
+/* The settings that fence_has_turn() reads when it first needs them. */
+struct turns {
+    bool are_known;
+    bool are_needed;   /* both sides of a split have quorum */
+    uint64_t delay_ms; /* the longest fencing delay */
+};
+
 /* The state of one run of the fence agent, used by all actions. */
 struct fence {
     const struct fence_options *options;
@@ -42,6 +49,8 @@ struct fence {
     struct cluster_nodes nodes; /* empty if there is no cluster */
     /* The remaining members are set by fence_run(). */
     struct fence_target target;
+    struct own_instance own;
+    struct turns turns;
     struct aws_session *session; /* NULL until fence_open_session() has succeeded */
     uint64_t begun_ms;           /* when this action began, on the monotonic clock */
     int64_t begun_s;             /* when this action began, in seconds since 1970 */
@@ -51,7 +60,8 @@ struct fence {
     uint64_t reported_ms;        /* time of fence_report_waiting()'s last message */
     int reported_code;           /* the error code that fence_report_waiting() last printed */
     bool may_stop;               /* EC2 has accepted StopInstances, or may have done so */
-    struct late_stop late_stop;  /* set by late_stop_begin() */
+    bool is_started;             /* fence_stop_and_wait() has already started the instance again */
+    struct late_stop late_stop;  /* set by late_stop_begin() and late_stop_start_later() */
 };
 
 /* --- actions.c ------------------------------------------------------------------------------ */
@@ -72,8 +82,16 @@ int fence_stop_and_wait(struct fence *f, struct err *e) OCF_MUST_CHECK;
 /*! \brief Whether the last state that EC2 has reported is `stopping` or `shutting-down`. */
 bool fence_is_going_off(const struct fence *f);
 
-/*! \brief Send one StartInstances request. */
-int fence_send_start(struct fence *f, struct err *e) OCF_MUST_CHECK;
+/*!
+ * \brief Send one StartInstances request, unless the instance hibernates
+ *
+ * \param[out] ret_before  the state before the request; may be NULL
+ */
+int fence_send_start(struct fence *f, enum ec2_instance_state *ret_before,
+                     struct err *e) OCF_MUST_CHECK;
+
+/*! \brief Whether a start that has failed with this error may succeed later without any help. */
+bool fence_may_start_later(const struct err *e);
 
 /*! \brief Start the instance, and wait until EC2 says that it is running. */
 int fence_start_and_wait(struct fence *f, struct err *e) OCF_MUST_CHECK;
@@ -85,6 +103,9 @@ int fence_start_after_stop(struct fence *f, struct err *e) OCF_MUST_CHECK;
 
 /*! \brief Set f->late_stop, and ban all services from the target node. */
 void late_stop_begin(struct fence *f);
+
+/*! \brief Set f->late_stop for an instance that is stopped, and that EC2 does not start yet. */
+void late_stop_start_later(struct fence *f);
 
 /*! \brief Wait until f->late_stop has ended, start the instance if due, and lift the ban. */
 void late_stop_wait(struct fence *f);
@@ -98,40 +119,42 @@ void late_stop_forget(const struct fence *f);
 /* --- target.c ------------------------------------------------------------------------------- */
 
 /*!
- * \brief Find the instance to fence, and check that this node may stop it
+ * \brief Set f->own from IMDS, before a search
  *
- * If this node's own instance and the target are in the same region and account, one
- * DescribeInstances call returns both instances. This node may stop another instance only while its
- * own instance is running. skip_race_check turns that check off.
- * On success, f->target.id is set.
+ * \return 0; errors as own_instance_identify(). With skip_race_check always 0
+ */
+int fence_prepare_search(struct fence *f, struct err *e) OCF_MUST_CHECK;
+
+/*!
+ * \brief Find the instance to fence, and set f->target.id. Does nothing after a success
  *
- * \return 0; -ERR_CONFLICT when this node's own instance is being stopped; -ERR_SERVICE when it is
- *         still `pending`; -ERR_NOT_FOUND; -ERR_PARAM when another node's name maps to this node's
- *         own instance; other errors from ec2_describe_instances()
+ * If only this node's own instance cannot be read, f->target.id is set too, but must not be
+ * stopped.
+ *
+ * \return 0; errors as node_search_explain(), node_search_run() and fence_prepare_search()
  */
 int fence_find_target(struct fence *f, struct err *e) OCF_MUST_CHECK;
+
+/*!
+ * \brief Check that this node's own instance is running, unless skip_race_check is set
+ *
+ * \return 0; -ERR_CONFLICT when the instance is being stopped; -ERR_SERVICE when it is still
+ *         `pending`; other errors as own_instance_read()
+ */
+int fence_check_own(struct fence *f, struct err *e) OCF_MUST_CHECK;
 
 /*! \brief Read f->target.state, after finding the instance if its id is not known yet. */
 int fence_read_state(struct fence *f, struct err *e) OCF_MUST_CHECK;
 
-/*!
- * \brief Check that the target instance, which is off, really belongs to the node to fence
- *
- * The check is needed because pcmk_host_map may name an old instance while the node runs on a new
- * instance. EC2 is asked only if f->target.is_certain is false.
- *
- * \return 0; -ERR_PARAM when another instance has the node's address; other errors from
- *         ec2_describe_instances()
- */
-int fence_prove_target(struct fence *f, struct err *e) OCF_MUST_CHECK;
+/* --- turns.c -------------------------------------------------------------------------------- */
 
-/*!
- * \brief Check that EC2 is accessible, and record each node's instance id
- *
- * Sends one request to EC2. If the fence device sets another region or role_arn, a second request
- * reads this node's own instance.
- */
-int fence_look_at_nodes(struct fence *f, struct err *e) OCF_MUST_CHECK;
+/*! \brief Whether this node may send a stop now, directly after fence_check_own(). */
+bool fence_has_turn(struct fence *f);
+
+/* --- monitor.c ------------------------------------------------------------------------------ */
+
+/*! \brief Run the action `monitor`. Returns an exit code or -ERR_x. */
+int fence_monitor(struct fence *f, struct err *e) OCF_MUST_CHECK;
 
 /* --- operator.c ----------------------------------------------------------------------------- */
 
@@ -173,6 +196,9 @@ bool operator_has_confirmed(struct fence *f);
 void operator_show_stopped(const struct fence *f, const char *node, const char *instance,
                            const char *reason);
 
+/*! \brief Show in crm_mon that a node's instance is hibernated, and must not simply be started. */
+void operator_show_hibernated(const struct fence *f, const char *node, const char *instance);
+
 /*!
  * \brief Delete any fencing-NODE and restart-NODE attributes that are out of date
  *
@@ -200,6 +226,9 @@ int fence_open_session(struct fence *f, struct err *e) OCF_MUST_CHECK;
 
 /*! \brief Whether Pacemaker runs this action to fence a node. */
 bool fence_is_for_cluster(const struct fence *f);
+
+/*! \brief The time since the first attempt to fence the target, over all runs of the agent. */
+uint64_t fence_took_ms(const struct fence *f);
 
 /*! \brief Whether this state means that the instance is off. */
 bool fence_is_off(enum ec2_instance_state state);

@@ -5,6 +5,8 @@
  *   options.c    reads the options, which option_table.c defines and metadata.c describes
  *   actions.c    runs the action, and reports its result
  *   target.c     finds the instance of a node, and checks that this node may stop it
+ *   monitor.c    checks the access to EC2, and records the instances of the nodes
+ *   turns.c      keeps two nodes from stopping each other when errors of EC2 end
  *   off.c        stops the instance, and waits until EC2 says "stopped"
  *   on.c         starts the instance
  *   late_stop.c  follows a stop that goes on while Pacemaker uses the next fencing level
@@ -86,6 +88,13 @@ run_action(const struct fence_options *o, int cancel_fd)
     }
     if (cluster_nodes_read(fence_cluster_deadline(&f), &f.nodes, &e) < 0) {
         log_info("the nodes of the cluster are not known: %s", e.text);
+    }
+    /* Without the addresses and the records, an outdated map would be the only witness. */
+    if (o->by_pacemaker && o->waits && !f.nodes.is_complete) {
+        fence_print(&f, LOG_ERR, "%s failed: Corosync or Pacemaker does not list the nodes",
+                    o->action_name);
+        cluster_nodes_done(&f.nodes);
+        return FENCE_EXIT_FAILED;
     }
     cache_open(&f.ctx.cache, getenv("HA_RSCTMP"));
     code = fence_run(&f);

@@ -11,6 +11,9 @@
  * A background process does this within seconds. If that process or its node dies, the next monitor
  * of a fence device does it, on any node. The constraint's id therefore describes the stop:
  * fence_ec2_instance.ACTION.INSTANCE.TIME.
+ *
+ * The background process also starts an instance that was stopped in time, if EC2 refuses the start
+ * only for the moment.
  */
 #include "fence.h"
 
@@ -148,12 +151,15 @@ restart(struct fence *f, const char *node)
 {
     struct err e = {0};
 
-    if (fence_send_start(f, &e) == 0) {
+    if (f->target.hibernates) {
+        operator_show_hibernated(f, node, f->target.id);
+        return true;
+    }
+    if (fence_send_start(f, NULL, &e) == 0) {
         log_notice("%s was stopped and is starting", f->target.id);
         return true;
     }
-    if (!fence_is_final(e.code) || e.code == -ERR_CANCELLED ||
-        strcmp(e.aws_code, "IncorrectInstanceState") == 0) {
+    if (fence_may_start_later(&e) || e.code == -ERR_CANCELLED) {
         log_info("%s is not started yet: %s", f->target.id, e.text);
         return false;
     }
@@ -169,7 +175,10 @@ has_ended(struct fence *f, const char *node, const struct late_stop *s)
     const struct cluster_node *known = cluster_nodes_find(&f->nodes, node);
     struct err e = {0};
 
-    (void)snprintf(f->target.id, sizeof(f->target.id), "%s", s->instance);
+    if (strcmp(f->target.id, s->instance) != 0) {
+        (void)snprintf(f->target.id, sizeof(f->target.id), "%s", s->instance);
+        f->target.hibernates = false;
+    }
     if (fence_read_state(f, &e) < 0) {
         log_info("the state of %s is not known: %s", s->instance, e.text);
         /*
@@ -234,6 +243,13 @@ late_stop_begin(struct fence *f)
     fence_print(f, LOG_WARNING, "%s runs no service until then, by the constraint %s", node,
                 s->ban);
     delete_earlier_bans(f, &c, node);
+}
+
+void
+late_stop_start_later(struct fence *f)
+{
+    f->late_stop = (struct late_stop){.restarts = true};
+    (void)snprintf(f->late_stop.instance, sizeof(f->late_stop.instance), "%s", f->target.id);
 }
 
 void

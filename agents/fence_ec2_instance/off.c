@@ -23,9 +23,16 @@
 /* Tracks the StopInstances requests of one action. */
 struct stop {
     bool skip_os_shutdown;
-    bool accepted;     /* EC2 has accepted StopInstances */
-    uint64_t again_ms; /* when StopInstances may be sent again */
-    struct err error;  /* error from the last request */
+    struct err refusal;   /* why EC2 has refused SkipOsShutdown, until that has been printed */
+    bool accepted;        /* EC2 has accepted StopInstances */
+    bool waits_for_turn;  /* the last request was not sent, because of fence_has_turn() */
+    bool has_just_begun;  /* the last answer says that the instance was running until then */
+    bool is_confirmed;    /* the last answer says that the instance was already stopped */
+    bool has_tried_start; /* see is_really_stopped() */
+    uint64_t again_ms;    /* when StopInstances may be sent again */
+    uint64_t
+        trusted_ms;   /* from when on the state `stopped` needs no confirmation; 0: not stopped */
+    struct err error; /* error from the last request */
 };
 
 bool
@@ -33,6 +40,12 @@ fence_is_going_off(const struct fence *f)
 {
     return f->target.state == EC2_INSTANCE_STOPPING ||
            f->target.state == EC2_INSTANCE_SHUTTING_DOWN;
+}
+
+static bool
+is_off_or_going_off(const struct fence *f)
+{
+    return fence_is_going_off(f) || fence_is_off(f->target.state);
 }
 
 /*
@@ -45,45 +58,71 @@ is_stop_due(const struct fence *f, const struct stop *s)
 {
     bool has_ended = s->accepted || fence_is_final(s->error.code);
 
-    return deadline_now_ms(f->deadline) >= s->again_ms && !(has_ended && fence_is_going_off(f));
+    return deadline_now_ms(f->deadline) >= s->again_ms && !(has_ended && is_off_or_going_off(f));
 }
 
 /* Send one request. Unless EC2 refuses it, it may take effect even if the call fails. */
 static int
-call_stop(struct fence *f, bool skip_os_shutdown, struct err *e)
+send_stop(struct fence *f, struct stop *s, struct err *e)
 {
-    int rc =
-        ec2_stop_instance(f->session, f->target.id, skip_os_shutdown, fence_limit_request(f), e);
+    enum ec2_instance_state before = EC2_INSTANCE_RUNNING;
+    int rc = 0;
 
+    TRY(fence_open_session(f, e));
+    rc = ec2_stop_instance(f->session, f->target.id, s->skip_os_shutdown, &before,
+                           fence_limit_request(f), e);
     f->may_stop = f->may_stop || !fence_is_final(rc) || rc == -ERR_CANCELLED;
+    s->is_confirmed = rc == 0 && fence_is_off(before);
+    s->has_just_begun = rc == 0 && before == EC2_INSTANCE_RUNNING;
+    if (rc == 0 && !s->is_confirmed) {
+        s->trusted_ms = 0;
+    }
     return rc;
 }
 
+/* Send a request if this node may. Another node may have fenced this one since the last request. */
 static int
-send_stop(struct fence *f, struct stop *s, struct err *e)
+send_stop_if_allowed(struct fence *f, struct stop *s, struct err *e)
 {
-    struct err refused = {0};
+    TRY(fence_check_own(f, e));
+    s->waits_for_turn = !s->accepted && !is_off_or_going_off(f) && !fence_has_turn(f);
+    return s->waits_for_turn ? 0 : send_stop(f, s, e);
+}
 
-    TRY(fence_open_session(f, e));
-    if (call_stop(f, s->skip_os_shutdown, e) == 0) {
-        return 0;
+/* The instance is starting or terminated, and the next DescribeInstances shows which. */
+static bool
+is_in_other_state(const struct err *e)
+{
+    return strcmp(e->aws_code, "IncorrectInstanceState") == 0;
+}
+
+/*
+ * Xen instance types, EC2-compatible endpoints and IAM policies refuse SkipOsShutdown, each with
+ * another error. Without the parameter the stop takes longer, but a slow stop is better than none.
+ */
+static bool
+may_be_due_to_skipping(const struct err *e)
+{
+    enum err_class class = err_class(e->code);
+
+    return strcmp(e->action, "ec2:StopInstances") == 0 && !is_in_other_state(e) &&
+           (class == ERR_CLASS_DENIED || class == ERR_CLASS_CONFLICT);
+}
+
+static void
+note_acceptance(struct fence *f, struct stop *s)
+{
+    if (s->refusal.code < 0) {
+        fence_print(f, LOG_WARNING,
+                    "%s: EC2 refuses to skip the shutdown of the operating system, so the stop may "
+                    "take minutes: %s",
+                    f->target.label, s->refusal.text);
+        s->refusal.code = 0;
     }
-    /*
-     * EC2-compatible endpoints may not support SkipOsShutdown, and an IAM policy may forbid that
-     * parameter. Without SkipOsShutdown the stop takes longer, but a slow stop is better than none.
-     */
-    if (!s->skip_os_shutdown ||
-        (err_class(e->code) != ERR_CLASS_DENIED && strstr(e->aws_code, "Parameter") == NULL)) {
-        return e->code;
+    if (!s->accepted) {
+        s->accepted = true;
+        (void)!deadline_sleep(f->deadline, f->options->power_wait_ms);
     }
-    refused = *e;
-    TRY(call_stop(f, false, e));
-    s->skip_os_shutdown = false;
-    fence_print(f, LOG_WARNING,
-                "%s: EC2 refuses to skip the shutdown of the operating system, so the stop may "
-                "take minutes: %s",
-                f->target.label, refused.text);
-    return 0;
 }
 
 /*
@@ -94,32 +133,63 @@ send_stop(struct fence *f, struct stop *s, struct err *e)
 static int
 request_stop(struct fence *f, struct stop *s, struct err *e)
 {
-    /*
-     * Check this node's own instance before each stop, because another node may have fenced this
-     * node in the meantime.
-     */
     int rc = fence_find_target(f, e);
 
+    if (rc == 0 && f->target.state == EC2_INSTANCE_TERMINATED) {
+        return 0;
+    }
+    s->waits_for_turn = false;
+    if (rc == 0) {
+        rc = send_stop_if_allowed(f, s, e);
+    }
+    if (rc < 0 && s->skip_os_shutdown && may_be_due_to_skipping(e)) {
+        s->skip_os_shutdown = false;
+        s->refusal = *e;
+        rc = send_stop_if_allowed(f, s, e);
+    }
     if (rc == -ERR_CONFLICT || rc == -ERR_PARAM) {
         return rc;
     }
-    if (rc == 0) {
-        rc = send_stop(f, s, e);
-    }
     s->again_ms = deadline_now_ms(f->deadline) + STOP_AGAIN_MS;
-    s->error = (struct err){0};
-    if (rc == 0 && !s->accepted) {
-        s->accepted = true;
-        (void)!deadline_sleep(f->deadline, f->options->power_wait_ms);
+    if (s->waits_for_turn && rc == 0) {
+        return 0;
     }
-    /*
-     * IncorrectInstanceState is not an error here. It means that the instance is starting or
-     * terminated, and the next DescribeInstances shows the actual state.
-     */
-    if (rc < 0 && strcmp(e->aws_code, "IncorrectInstanceState") != 0) {
-        s->error = *e;
+    s->error = rc < 0 && !is_in_other_state(e) ? *e : (struct err){0};
+    if (rc == 0) {
+        note_acceptance(f, s);
     }
     return 0;
+}
+
+/*
+ * DescribeInstances may show the state `stopped` of an earlier stop while the node is running. The
+ * answer to a request that changes the state is never out of date, so ask for one. A reboot uses
+ * its StartInstances for that, which EC2 refuses while the instance is stopping. If EC2 accepts no
+ * such request, the state counts when it has lasted longer than a read can lag.
+ */
+static bool
+is_really_stopped(struct fence *f, struct stop *s)
+{
+    enum ec2_instance_state before = EC2_INSTANCE_RUNNING;
+    uint64_t now_ms = deadline_now_ms(f->deadline);
+    bool is_first = s->trusted_ms == 0 && !s->has_tried_start;
+    struct err e = {0};
+
+    if (s->trusted_ms == 0) {
+        s->trusted_ms = now_ms + OCF_READ_LAG_MS;
+    }
+    if (s->is_confirmed || !s->accepted || (!is_first && now_ms < s->again_ms)) {
+        return s->is_confirmed || now_ms >= s->trusted_ms;
+    }
+    if (!s->has_tried_start && f->options->action == FENCE_REBOOT) {
+        f->is_started = fence_send_start(f, &before, &e) == 0 && before == EC2_INSTANCE_STOPPED;
+    }
+    s->has_tried_start = true;
+    if (f->is_started) {
+        return true;
+    }
+    s->again_ms = now_ms + STOP_AGAIN_MS;
+    return send_stop(f, s, &e) == 0 ? s->is_confirmed : now_ms >= s->trusted_ms;
 }
 
 /*
@@ -128,19 +198,26 @@ request_stop(struct fence *f, struct stop *s, struct err *e)
  * Returns 0 if the node is not off yet; `e` then holds the error of the last stop request, if any.
  */
 static int
-read_whether_stopped(struct fence *f, const struct stop *s, struct err *e)
+read_whether_stopped(struct fence *f, struct stop *s, struct err *e)
 {
-    if (f->target.id[0] == '\0') {
+    struct fence_target *t = &f->target;
+
+    if (t->id[0] == '\0') {
         *e = s->error;
         return e->code;
     }
-    TRY(fence_poll_state(f, e));
-    if (!fence_is_off(f->target.state)) {
-        *e = s->error;
-        return 0;
+    if (s->has_just_begun) {
+        s->has_just_begun = false;
+        t->state = EC2_INSTANCE_STOPPING;
+    } else if (t->state != EC2_INSTANCE_TERMINATED) {
+        TRY(fence_poll_state(f, e));
     }
-    TRY(fence_prove_target(f, e));
-    return 1;
+    *e = s->error;
+    if (t->state != EC2_INSTANCE_STOPPED) {
+        s->trusted_ms = 0;
+        return t->state == EC2_INSTANCE_TERMINATED ? 1 : 0;
+    }
+    return is_really_stopped(f, s) ? 1 : 0;
 }
 
 static void
@@ -186,12 +263,12 @@ fence_stop_and_wait(struct fence *f, struct err *e)
             return 0;
         }
         /* Give up on a permanent error, unless the instance is already stopping anyway. */
-        if (fence_is_final(e->code) && (rc < 0 || !fence_is_going_off(f))) {
+        if (fence_is_final(e->code) && (rc < 0 || !is_off_or_going_off(f))) {
             return e->code;
         }
         if (fence_report_waiting(f, e) && !f->options->hands_over) {
             ask_operator(f, e);
         }
-        TRY(fence_pause(f, read_ms, rc < 0, e));
+        TRY(fence_pause(f, read_ms, rc < 0 || s.waits_for_turn, e));
     }
 }

@@ -9,10 +9,31 @@
 #define START_MS 10000
 
 int
-fence_send_start(struct fence *f, struct err *e)
+fence_send_start(struct fence *f, enum ec2_instance_state *ret_before, struct err *e)
 {
+    enum ec2_instance_state unused = EC2_INSTANCE_STOPPED;
+
+    if (f->target.hibernates) {
+        return err_set(e, ERR_CONFLICT, "%s is hibernated, and a start would resume its services",
+                       f->target.id);
+    }
     TRY(fence_open_session(f, e));
-    return ec2_start_instance(f->session, f->target.id, fence_limit_request(f), e);
+    return ec2_start_instance(f->session, f->target.id, ret_before == NULL ? &unused : ret_before,
+                              fence_limit_request(f), e);
+}
+
+/* The request of a Spot Instance follows the state of the instance with a delay of minutes. */
+static bool
+is_spot_request_behind(const struct err *e)
+{
+    return strcmp(e->aws_code, "IncorrectSpotRequestState") == 0;
+}
+
+bool
+fence_may_start_later(const struct err *e)
+{
+    return !fence_is_final(e->code) || is_spot_request_behind(e) ||
+           strcmp(e->aws_code, "IncorrectInstanceState") == 0;
 }
 
 int
@@ -20,8 +41,9 @@ fence_start_after_stop(struct fence *f, struct err *e)
 {
     /* Set a new deadline, because the stop may have used up the action's time. */
     f->deadline = deadline_in(f->deadline.ops, f->deadline.arg, START_MS, f->deadline.cancel_fd);
-    for (uint64_t retries = f->options->retry_on; fence_send_start(f, e) < 0; retries--) {
-        if (retries == 0 || deadline_sleep(f->deadline, FENCE_PAUSE_AFTER_ERROR_MS) < 0) {
+    for (uint64_t retries = f->options->retry_on; fence_send_start(f, NULL, e) < 0; retries--) {
+        if (retries == 0 || is_spot_request_behind(e) ||
+            deadline_sleep(f->deadline, FENCE_PAUSE_AFTER_ERROR_MS) < 0) {
             return e->code;
         }
     }
@@ -46,10 +68,10 @@ fence_start_and_wait(struct fence *f, struct err *e)
                            f->target.label, ec2_instance_state_name(state));
         }
         if (rc == 0 && state == EC2_INSTANCE_STOPPED) {
-            rc = fence_send_start(f, e);
+            rc = fence_send_start(f, NULL, e);
             if (rc == 0) {
                 (void)!deadline_sleep(f->deadline, f->options->power_wait_ms);
-            } else if (fence_is_final(rc) && ++n_refused > f->options->retry_on) {
+            } else if (!fence_may_start_later(e) && ++n_refused > f->options->retry_on) {
                 return rc;
             }
         }

@@ -6,8 +6,8 @@
  *   fencing-NODE  EC2 does not report NODE as off. An operator can declare NODE down with
  *                 `pcs stonith confirm`. The attribute is deleted when the cluster knows that NODE
  *                 is down, or when NODE has rejoined the cluster.
- *   restart-NODE  NODE was fenced and does not start. The attribute is deleted when NODE has
- *                 rejoined the cluster.
+ *   restart-NODE  NODE was fenced and does not start, or is hibernated. The attribute is deleted
+ *                 when NODE has rejoined the cluster.
  */
 #include "fence.h"
 
@@ -71,16 +71,15 @@ operator_ask_to_confirm(struct fence *f, const char *problem, uint64_t patience_
 {
     const char *node = f->options->nodename == NULL ? "NODE" : f->options->nodename;
     const struct name request = name_of(REQUEST, node);
-    uint64_t took_ms = f->earlier_ms + deadline_now_ms(f->deadline) - f->begun_ms;
     char value[NODE_ATTRIBUTE_MAX];
 
     fence_print(f, LOG_ERR,
                 "if %s is certainly down, tell the cluster by: pcs stonith confirm %s (or: "
                 "stonith_admin --confirm %s)",
                 node, node, node);
-    if (fence_is_for_cluster(f) && took_ms >= patience_ms) {
+    if (fence_is_for_cluster(f) && fence_took_ms(f) >= patience_ms) {
         (void)snprintf(value, sizeof(value),
-                       "if %s is certainly down: pcs stonith confirm %s (%.200s)", node, node,
+                       "if %s is certainly down: pcs stonith confirm %s (%.440s)", node, node,
                        problem);
         ocf_time_note(&f->ctx, request.text);
         node_attribute_try(request.text, value, fence_cluster_deadline(f));
@@ -175,6 +174,20 @@ operator_show_stopped(const struct fence *f, const char *node, const char *insta
                    "%.100s does not start (%.200s): %saws ec2 start-instances --instance-ids %s",
                    node, reason,
                    is_key ? "allow kms:CreateGrant for the key of its disks, then " : "", instance);
+    if (f->options->by_pacemaker && node[0] != '\0') {
+        node_attribute_try(name_of(RESTART, node).text, value, fence_cluster_deadline(f));
+    }
+}
+
+void
+operator_show_hibernated(const struct fence *f, const char *node, const char *instance)
+{
+    char value[NODE_ATTRIBUTE_MAX];
+
+    (void)snprintf(value, sizeof(value),
+                   "%.100s is hibernated, and a start resumes its services: start %s only with a "
+                   "security group that allows nothing, and reboot it",
+                   node, instance);
     if (f->options->by_pacemaker && node[0] != '\0') {
         node_attribute_try(name_of(RESTART, node).text, value, fence_cluster_deadline(f));
     }

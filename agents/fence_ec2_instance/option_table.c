@@ -10,6 +10,7 @@ const char *const fence_action_names[] = {
     [FENCE_MONITOR] = "monitor",
     [FENCE_LIST] = "list",
     [FENCE_LIST_STATUS] = "list-status",
+    [FENCE_IDENTIFY] = "identify",
     [FENCE_VALIDATE] = "validate-all",
     [FENCE_METADATA] = "metadata",
     "manpage",
@@ -37,9 +38,9 @@ const char *const fence_action_names[] = {
 static const struct fence_option rows[] = {
     {.param = {STRING("action", action_name), .default_text = "reboot",
                .longdesc = {"Fencing action: on, off, reboot, status, monitor, list, list-status, "
-                            "validate-all or metadata.",
+                            "identify, validate-all or metadata.",
                             "フェンシングのアクション: on、off、reboot、status、monitor、list、"
-                            "list-status、validate-all、metadata。"}},
+                            "list-status、identify、validate-all、metadata。"}},
      .letter = 'o'},
     {.param = {STRING("plug", plug),
                .longdesc =

@@ -158,7 +158,7 @@ check_action(struct fence_options *o, struct err *e)
     /* Pacemaker looks for the words "unrecognized action". */
     return err_set(e, ERR_PARAM,
                    "action=\"%.60s\": unrecognized action; allowed is on, off, reboot, status, "
-                   "monitor, list, list-status, validate-all or metadata",
+                   "monitor, list, list-status, identify, validate-all or metadata",
                    o->action_name);
 }
 
@@ -173,7 +173,8 @@ check_plug(struct fence_options *o, struct err *e)
         "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.-_";
 
     /* Pacemaker omits `plug` if the node's pcmk_host_map entry has no id. */
-    if (o->plug == NULL && o->nodename == NULL && (o->waits || o->action == FENCE_STATUS)) {
+    if (o->plug == NULL && o->nodename == NULL &&
+        (o->waits || o->action == FENCE_STATUS || o->action == FENCE_IDENTIFY)) {
         return err_set(e, ERR_PARAM,
                        "plug is not set, but required: name of a cluster node, or id of its EC2 "
                        "instance, i-...");

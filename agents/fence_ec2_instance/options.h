@@ -23,6 +23,7 @@ enum fence_action {
     FENCE_MONITOR,
     FENCE_LIST,
     FENCE_LIST_STATUS,
+    FENCE_IDENTIFY,
     FENCE_VALIDATE,
     FENCE_METADATA,
 };

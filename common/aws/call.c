@@ -448,6 +448,7 @@ aws_call_all(struct aws_session *s, struct aws_call *calls, size_t n, struct dea
         calls[i].session = calls[i].session != NULL ? calls[i].session : s;
         jobs[i].item = &calls[i];
         jobs[i].timeout_ms = calls[i].timeout_ms;
+        jobs[i].no_retry = calls[i].no_retry;
     }
     get_credentials(&b, jobs, d);
     rc = http_retry_all(&s->transport, &ops, jobs, n, d);
@@ -455,6 +456,7 @@ aws_call_all(struct aws_session *s, struct aws_call *calls, size_t n, struct dea
         const struct aws_credentials_source *source = calls[i].session->credentials;
 
         calls[i].error = jobs[i].error;
+        calls[i].date_s = jobs[i].x.answer.date_s;
         http_job_done(&jobs[i]);
         if (calls[i].error.code == -ERR_DENIED && source != NULL && source->denied != NULL) {
             source->denied(source->arg);

@@ -108,7 +108,9 @@ struct aws_call {
      * ERR_UNCERTAIN.
      */
     bool write;
-    bool secret; /* the answer contains a secret */
+    bool secret;    /* the answer contains a secret */
+    bool no_retry;  /* a temporary error or throttling ends the call */
+    int64_t date_s; /* out: AWS's time of the last answer, in seconds since 1970; 0 if unknown */
 };
 
 /*! \brief Set up a Query call, with Action and Version as its first form fields. */

@@ -268,7 +268,7 @@ ec2_pages_ask(const struct ec2_pages *p, struct aws_call *c)
     char size[16];
 
     (void)snprintf(size, sizeof(size), "%u", p->size);
-    aws_call_param(c, size, "MaxResults");
+    aws_call_param(c, p->size == 0 ? NULL : size, "MaxResults");
     if (p->token[0] != '\0') {
         aws_call_param(c, p->token, "NextToken");
     }

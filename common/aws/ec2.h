@@ -134,7 +134,7 @@ bool ec2_copy_id(const struct xml_node *item, const char *name, const char *pref
  * `max` is the maximum number of items in a page.
  */
 struct ec2_pages {
-    unsigned size;             /* maximum number of items in a page */
+    unsigned size;             /* maximum number of items in a page; 0: no limit */
     char token[EC2_TOKEN_MAX]; /* NextToken for the next page; "" for the first page */
     size_t n_ids_read;         /* how many of the table ids in the query have been read */
     unsigned n_read;           /* number of pages read */

@@ -7,6 +7,13 @@
 
 #include "base/array.h"
 
+/*
+ * EC2 may cut the account's instances into pages before it applies a filter. A search by address or
+ * tag matches few instances, so it asks for the largest page. Other pages must fit AWS_ANSWER_MAX.
+ */
+#define SEARCH_PAGE 1000
+#define LIST_PAGE   100
+
 /* The names that EC2 uses for the states, in the order of enum ec2_instance_state. */
 static const char *const state_names[] = {"pending", "running",       "stopping",
                                           "stopped", "shutting-down", "terminated"};
@@ -20,7 +27,28 @@ ec2_instance_state_name(enum ec2_instance_state state)
 void
 ec2_instance_list_done(struct ec2_instance_list *list)
 {
+    for (size_t i = 0; i < list->n; i++) {
+        free(list->items[i].addresses);
+    }
     free(list->items);
+    *list = (struct ec2_instance_list){0};
+}
+
+void
+ec2_instance_list_merge(struct ec2_instance_list *list, struct ec2_instance_list *newer)
+{
+    for (size_t i = 0; i < newer->n; i++) {
+        const struct ec2_listed_instance *older = ec2_find_instance(list, newer->items[i].id);
+
+        if (older == NULL) {
+            ARRAY_PUSH(&list->items, &list->n, &newer->items[i]);
+        } else {
+            free(older->addresses);
+            list->items[older - list->items] = newer->items[i];
+        }
+    }
+    list->date_s = newer->date_s;
+    newer->n = 0;
 }
 
 const struct ec2_listed_instance *
@@ -37,10 +65,10 @@ ec2_find_instance(const struct ec2_instance_list *list, const char *id)
 /* --- DescribeInstances ----------------------------------------------------------------------- */
 
 static bool
-read_state(const struct xml_node *item, enum ec2_instance_state *ret)
+read_state(const struct xml_node *item, const char *path, enum ec2_instance_state *ret)
 {
     for (size_t i = 0; i < ARRAY_LEN(state_names); i++) {
-        if (xml_is(item, "instanceState/name", state_names[i])) {
+        if (xml_is(item, path, state_names[i])) {
             *ret = (enum ec2_instance_state)i;
             return true;
         }
@@ -59,29 +87,43 @@ find_tag(const struct xml_node *item, const char *key)
     return tag;
 }
 
-/* Check whether `address` is an IP address of any network interface in the XML subtree `n`. */
-static bool
-has_address(const struct xml_node *n, const char *address)
+/* Add the addresses of all network interfaces in the XML subtree `n`. */
+static void
+add_addresses(const struct xml_node *n, struct ec2_listed_instance *to)
 {
-    bool found = xml_is(n, "privateIpAddress", address) || xml_is(n, "ipv6Address", address);
+    static const char *const names[] = {"privateIpAddress", "ipv6Address"};
 
-    for (n = xml_first(n); n != NULL && !found; n = xml_next(n)) {
-        found = has_address(n, address);
+    for (size_t i = 0; i < ARRAY_LEN(names); i++) {
+        const char *text = xml_text(n, names[i]);
+        struct addr address = {0};
+
+        if (text != NULL && addr_parse(text, &address)) {
+            ARRAY_PUSH(&to->addresses, &to->n_addresses, &address);
+        }
     }
-    return found;
+    for (n = xml_first(n); n != NULL; n = xml_next(n)) {
+        add_addresses(n, to);
+    }
 }
 
-/* Check whether the instance `item` matches the given filter name and value. */
-static bool
-has_value(const struct xml_node *item, const char *filter, const char *value)
+/*
+ * A Spot Instance that EC2 hibernates has the same state reason as one that EC2 stops. An instance
+ * that can hibernate therefore counts as hibernated unless it was shut down on request.
+ * Source: EC2 API Reference, StateReason.
+ */
+static void
+read_reason(const struct xml_node *item, struct ec2_listed_instance *to)
 {
-    if (strcmp(filter, EC2_FILTER_IPV4) == 0 || strcmp(filter, EC2_FILTER_IPV6) == 0) {
-        return has_address(xml_find(item, "networkInterfaceSet"), value);
+    bool is_stopped = to->state == EC2_INSTANCE_STOPPED;
+
+    xml_copy(item, "stateReason/code", to->reason, sizeof(to->reason));
+    to->is_shut_down = strcmp(to->reason, "Client.UserInitiatedShutdown") == 0 ||
+                       strcmp(to->reason, "Client.InstanceInitiatedShutdown") == 0;
+    if (strcmp(to->reason, "Client.UserInitiatedHibernate") == 0) {
+        to->hibernates = is_stopped || to->state == EC2_INSTANCE_STOPPING;
+    } else if (is_stopped && !to->is_shut_down) {
+        to->hibernates = xml_is(item, "hibernationOptions/configured", "true");
     }
-    if (strncmp(filter, "tag:", strlen("tag:")) == 0) {
-        return xml_is(find_tag(item, filter + strlen("tag:")), "value", value);
-    }
-    return strcmp(filter, EC2_FILTER_ID) == 0 && xml_is(item, "instanceId", value);
 }
 
 static int
@@ -90,17 +132,29 @@ add_instance(const struct xml_node *item, const struct ec2_instance_query *query
 {
     struct ec2_listed_instance new = {0};
 
-    if (!ec2_copy_id(item, "instanceId", "i", new.id) || !read_state(item, &new.state)) {
+    if (!ec2_copy_id(item, "instanceId", "i", new.id) ||
+        !read_state(item, "instanceState/name", &new.state)) {
         return -ERR_MALFORMED;
     }
     (void)!ec2_copy_id(item, "vpcId", "vpc", new.vpc_id);
     xml_copy(find_tag(item, "Name"), "value", new.name, sizeof(new.name));
-    xml_copy(item, "stateReason/code", new.reason, sizeof(new.reason));
-    while (new.value < query->n_values &&
-           !has_value(item, query->filter, query->values[new.value])) {
-        new.value++;
+    if (query->tag != NULL) {
+        xml_copy(find_tag(item, query->tag), "value", new.tag, sizeof(new.tag));
     }
-    return ARRAY_ADD(&all->items, &all->n, EC2_INSTANCES_MAX, &new);
+    read_reason(item, &new);
+    TRY(ARRAY_ADD(&all->items, &all->n, EC2_INSTANCES_MAX, &new));
+    add_addresses(xml_find(item, "networkInterfaceSet"), &all->items[all->n - 1]);
+    return 0;
+}
+
+/* A query by id has no page size, so that one request answers it in an account of any size. */
+static unsigned
+page_size(const struct ec2_instance_query *query)
+{
+    if (query->n_values == 0 || query->is_broad) {
+        return LIST_PAGE;
+    }
+    return strcmp(query->filter, EC2_FILTER_ID) == 0 ? 0 : SEARCH_PAGE;
 }
 
 static int
@@ -120,73 +174,135 @@ read_page(const struct aws_call *c, const struct ec2_instance_query *query,
     return set == NULL ? -ERR_MALFORMED : 0;
 }
 
+static void
+ask_page(const struct ec2_instance_read *r, const struct ec2_pages *pages, struct aws_call *ret)
+{
+    aws_call_init(ret, &ec2_service, "DescribeInstances");
+    ret->session = r->session;
+    if (r->query.n_values > 0) {
+        aws_call_param(ret, r->query.filter, "Filter.1.Name");
+    }
+    for (size_t i = 0; i < r->query.n_values; i++) {
+        aws_call_param(ret, r->query.values[i], "Filter.1.Value.%zu", i + 1);
+    }
+    ec2_pages_ask(pages, ret);
+}
+
+static int
+take_page(struct ec2_instance_read *r, struct ec2_pages *pages, const struct aws_call *c)
+{
+    int rc = 0;
+
+    if (c->error.code < 0) {
+        ec2_instance_list_done(&r->found);
+        if (!ec2_pages_begin_again(pages, &c->error)) {
+            r->error = c->error;
+        }
+        return r->error.code;
+    }
+    rc = read_page(c, &r->query, &r->found);
+    if (rc < 0) {
+        return aws_invalid_reply(&r->error, (enum err_code) - rc, "%s: %s", c->action,
+                                 err_text(rc));
+    }
+    r->found.date_s = c->date_s;
+    return ec2_pages_next(pages, c, &r->error);
+}
+
+void
+ec2_describe_instances_together(struct ec2_instance_read *reads, size_t n, uint64_t page_ms,
+                                struct deadline d)
+{
+    OCF_FREE struct ec2_pages *pages = NEW(struct ec2_pages, n);
+    OCF_FREE struct aws_call *calls = NEW(struct aws_call, n);
+
+    for (size_t i = 0; i < n; i++) {
+        pages[i] = EC2_PAGES(page_size(&reads[i].query));
+    }
+    for (;;) {
+        size_t n_calls = 0;
+
+        for (size_t i = 0; i < n; i++) {
+            if (!pages[i].ended) {
+                ask_page(&reads[i], &pages[i], &calls[n_calls]);
+                calls[n_calls++].arg = &reads[i];
+            }
+        }
+        if (n_calls == 0) {
+            return;
+        }
+        (void)!aws_call_all(calls[0].session, calls, n_calls,
+                            page_ms == 0 ? d : deadline_cap(d, page_ms));
+        for (size_t i = 0; i < n_calls; i++) {
+            struct ec2_instance_read *r = calls[i].arg;
+
+            if (take_page(r, &pages[r - reads], &calls[i]) < 0) {
+                ec2_instance_list_done(&r->found);
+                pages[r - reads].ended = true;
+            }
+            aws_call_done(&calls[i]);
+        }
+    }
+}
+
 int
 ec2_describe_instances(struct aws_session *s, const struct ec2_instance_query *query,
                        struct ec2_instance_list *ret, struct deadline d, struct err *e)
 {
-    struct ec2_pages pages = EC2_PAGES(EC2_INSTANCES_PAGE);
-    OCF_EC2_INSTANCES struct ec2_instance_list all = {0};
+    struct ec2_instance_read r = {.session = s, .query = *query};
 
-    while (!pages.ended) {
-        OCF_AWS_CALL struct aws_call c;
-        int rc = 0;
-
-        aws_call_init(&c, &ec2_service, "DescribeInstances");
-        if (query->n_values > 0) {
-            aws_call_param(&c, query->filter, "Filter.1.Name");
-        }
-        for (size_t i = 0; i < query->n_values; i++) {
-            aws_call_param(&c, query->values[i], "Filter.1.Value.%zu", i + 1);
-        }
-        ec2_pages_ask(&pages, &c);
-        if (aws_call_all(s, &c, 1, d) < 0) {
-            if (!ec2_pages_begin_again(&pages, &c.error)) {
-                *e = c.error;
-                return e->code;
-            }
-            all.n = 0;
-            continue;
-        }
-        rc = read_page(&c, query, &all);
-        if (rc < 0) {
-            return aws_invalid_reply(e, (enum err_code) - rc, "%s: %s", c.action, err_text(rc));
-        }
-        TRY(ec2_pages_next(&pages, &c, e));
+    ec2_describe_instances_together(&r, 1, 0, d);
+    if (r.error.code < 0) {
+        *e = r.error;
+        return e->code;
     }
-    *ret = all;
-    all.items = NULL;
+    *ret = r.found;
     return 0;
 }
 
 /* --- stop and start -------------------------------------------------------------------------- */
 
 /*
- * StopInstances and StartInstances are idempotent. They leave the flag `write` unset, so that
- * aws_call_all() simply retries them after a lost answer.
+ * StopInstances and StartInstances are idempotent. They leave the flag `write` unset, so a lost
+ * answer is an ordinary temporary error.
  */
+static int
+change_state(struct aws_session *s, struct aws_call *c, enum ec2_instance_state *ret_before,
+             struct deadline d, struct err *e)
+{
+    TRY(aws_call_one(s, c, d, e));
+    if (!read_state(xml_root(c->answer, NULL), "instancesSet/item/previousState/name",
+                    ret_before)) {
+        return aws_invalid_reply(e, ERR_MALFORMED, "%s: the answer has no state", c->action);
+    }
+    return 0;
+}
+
 int
-ec2_stop_instance(struct aws_session *s, const char *id, bool skip_os_shutdown, struct deadline d,
-                  struct err *e)
+ec2_stop_instance(struct aws_session *s, const char *id, bool skip_os_shutdown,
+                  enum ec2_instance_state *ret_before, struct deadline d, struct err *e)
 {
     OCF_AWS_CALL struct aws_call c;
 
     aws_call_init(&c, &ec2_service, "StopInstances");
+    c.no_retry = true;
     aws_call_param(&c, id, "InstanceId.1");
     aws_call_param(&c, "true", "Force");
     if (skip_os_shutdown) {
         aws_call_param(&c, "true", "SkipOsShutdown");
     }
-    return aws_call_one(s, &c, d, e);
+    return change_state(s, &c, ret_before, d, e);
 }
 
 int
-ec2_start_instance(struct aws_session *s, const char *id, struct deadline d, struct err *e)
+ec2_start_instance(struct aws_session *s, const char *id, enum ec2_instance_state *ret_before,
+                   struct deadline d, struct err *e)
 {
     OCF_AWS_CALL struct aws_call c;
 
     aws_call_init(&c, &ec2_service, "StartInstances");
     aws_call_param(&c, id, "InstanceId.1");
-    return aws_call_one(s, &c, d, e);
+    return change_state(s, &c, ret_before, d, e);
 }
 
 /* EC2 cannot stop an instance-store-backed instance, or a Spot Instance that is part of a fleet. */

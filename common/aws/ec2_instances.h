@@ -3,6 +3,7 @@
 #define OCF_AWS_EC2_INSTANCES_H
 
 #include "aws/ec2.h"
+#include "base/address.h"
 
 /*
  * EC2 instances: their states, and how to stop and start them. All functions return 0 or the errors
@@ -23,7 +24,6 @@ enum ec2_instance_state {
 const char *ec2_instance_state_name(enum ec2_instance_state state);
 
 #define EC2_INSTANCES_MAX     10000
-#define EC2_INSTANCES_PAGE    100
 #define EC2_INSTANCE_NAME_MAX 257 /* maximum size of a tag value, including the NUL */
 
 /*
@@ -39,6 +39,8 @@ struct ec2_instance_query {
     const char *filter; /* name of a filter of DescribeInstances */
     const char *const *values;
     size_t n_values; /* 0 selects all instances */
+    const char *tag; /* key of the tag to read from each instance, or NULL */
+    bool is_broad;   /* the filter may match many instances */
 };
 
 struct ec2_listed_instance {
@@ -47,17 +49,23 @@ struct ec2_listed_instance {
     char vpc_id[AWS_ID_MAX];          /* "" for a terminated instance */
     enum ec2_instance_state state;
     char reason[64]; /* EC2's stateReason code, such as "Client.InternalError"; "": none */
-    /*
-     * Index of the first entry in the query's `values` that this instance matches. Only tag filters
-     * and the EC2_FILTER_* filters provide this index. With other filters it is set to n_values.
-     */
-    size_t value;
+    char tag[EC2_INSTANCE_NAME_MAX]; /* value of the query's tag, or "" */
+    /* Whoever stopped the instance has asked EC2, or the operating system, for a normal stop. */
+    bool is_shut_down;
+    /* The instance is, or may be, hibernating or hibernated: a start would resume its processes. */
+    bool hibernates;
+    struct addr *addresses; /* the private addresses of all its network interfaces */
+    size_t n_addresses;
 };
 
 struct ec2_instance_list {
     struct ec2_listed_instance *items;
     size_t n;
+    int64_t date_s; /* EC2's time of the last answer, in seconds since 1970; 0 if unknown */
 };
+
+/*! \brief Move all instances of \p newer into \p list, where they replace those with their ids. */
+void ec2_instance_list_merge(struct ec2_instance_list *list, struct ec2_instance_list *newer);
 
 void ec2_instance_list_done(struct ec2_instance_list *list);
 
@@ -82,23 +90,44 @@ int ec2_describe_instances(struct aws_session *s, const struct ec2_instance_quer
                            struct ec2_instance_list *ret, struct deadline d,
                            struct err *e) OCF_MUST_CHECK;
 
+/* One query of ec2_describe_instances_together(). The caller zeroes the last two members. */
+struct ec2_instance_read {
+    struct aws_session *session;
+    struct ec2_instance_query query;
+    struct ec2_instance_list found; /* empty after an error; free with ec2_instance_list_done() */
+    struct err error;
+};
+
+/*!
+ * \brief As ec2_describe_instances(), for \p n queries at the same time
+ *
+ * \param[in] page_ms  time limit for each page; 0: only the deadline applies
+ */
+void ec2_describe_instances_together(struct ec2_instance_read *reads, size_t n, uint64_t page_ms,
+                                     struct deadline d);
+
 /*!
  * \brief Stop an instance with StopInstances and Force
  *
  * The function returns when EC2 has accepted the request; the instance is then still `stopping`.
- * It is safe to repeat the request, even if the instance is already `stopping` or `stopped`.
+ * It is safe to repeat the request, even if the instance is already `stopping` or `stopped`. The
+ * function does not retry, because the caller must check before each attempt that it may still
+ * stop the instance.
  *
- * \param[in] skip_os_shutdown  if true, EC2 powers the instance off at once. If false, the
- *                              operating system gets a few minutes to shut down, despite Force
+ * \param[in]  skip_os_shutdown  if true, EC2 powers the instance off at once. If false, the
+ *                               operating system gets a few minutes to shut down, despite Force
+ * \param[out] ret_before        the state before the request. Unlike the state that
+ *                               DescribeInstances shows, it is never out of date
  *
  * Source: EC2 API Reference, StopInstances.
  */
 int ec2_stop_instance(struct aws_session *s, const char *id, bool skip_os_shutdown,
-                      struct deadline d, struct err *e) OCF_MUST_CHECK;
+                      enum ec2_instance_state *ret_before, struct deadline d,
+                      struct err *e) OCF_MUST_CHECK;
 
-/*! \brief Start an instance with StartInstances. Returns when EC2 has accepted the request. */
-int ec2_start_instance(struct aws_session *s, const char *id, struct deadline d,
-                       struct err *e) OCF_MUST_CHECK;
+/*! \brief Start an instance with StartInstances. \p ret_before is as for ec2_stop_instance(). */
+int ec2_start_instance(struct aws_session *s, const char *id, enum ec2_instance_state *ret_before,
+                       struct deadline d, struct err *e) OCF_MUST_CHECK;
 
 /* The result of ec2_try_stop(), which tests whether EC2 would stop an instance. */
 enum ec2_stop_verdict {

@@ -77,7 +77,7 @@ plan_retry(const struct http_retry_ops *ops, struct http_job *job)
         job->refreshed = true;
         return ops->refresh(ops->arg, job) == 0;
     }
-    if (class != ERR_CLASS_THROTTLED && class != ERR_CLASS_TRANSIENT) {
+    if (job->no_retry || (class != ERR_CLASS_THROTTLED && class != ERR_CLASS_TRANSIENT)) {
         return false;
     }
     pause_ms = random_pause_ms(

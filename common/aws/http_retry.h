@@ -5,13 +5,14 @@
 #include "aws/http.h"
 
 /*
- * An HTTP request and the state of its retries. The caller sets `item` and `timeout_ms`, and
- * initializes the other members with zeros.
+ * An HTTP request and the state of its retries. The caller sets `item`, `timeout_ms` and
+ * `no_retry`, and initializes the other members with zeros.
  */
 struct http_job {
     void *item; /* the caller's data for this job, for use in the callbacks */
     /* Time limit for all attempts and pauses together. If 0, only the deadline applies. */
     uint64_t timeout_ms;
+    bool no_retry; /* a temporary error or throttling ends the job */
     /* The last attempt's error (code 0 on success). A job that starts with an error is not sent. */
     struct err error;
     struct http_exchange x;             /* the last attempt */

@@ -7,6 +7,7 @@
 
 #include "base/array.h"
 #include "base/log.h"
+#include "base/netif.h"
 #include "base/parse.h"
 #include "ocf/cib.h"
 
@@ -34,29 +35,51 @@ cmap_value(const struct buf *cmap, const char *list, uint64_t n, const char *key
     return ret;
 }
 
-/* Find the address of the i-th node in corosync.conf. A host name is resolved. */
-static void
-find_address(const struct buf *cmap, unsigned i, struct deadline d, struct cluster_node *node)
+/* Find the address that Corosync has for a current or former member: "r(0) ip(10.0.0.1) ...". */
+static bool
+find_used_address(const struct buf *cmap, uint64_t id, unsigned link, struct addr *ret)
 {
-    char host[CLUSTER_NODE_NAME_MAX];
-    char seen[CLUSTER_NODE_NAME_MAX];
-    char first[CLUSTER_NODE_NAME_MAX];
-    /* Resolve the name with getent, because getaddrinfo() has no timeout. */
+    char all[CLUSTER_NODE_NAME_MAX];
+    char text[CLUSTER_NODE_NAME_MAX];
+    const char *found = NULL;
+
+    (void)snprintf(text, sizeof(text), "r(%u)", link);
+    found = strstr(cmap_value(cmap, "runtime.members", id, "ip", all), text);
+    return found != NULL && sscanf(found, "%*s ip(%255[^)]", text) == 1 && addr_parse(text, ret);
+}
+
+/* Resolve the name with getent, because getaddrinfo() has no timeout. */
+static bool
+resolve(const char *host, struct deadline d, struct addr *ret)
+{
     const char *const getent[] = {"getent", "ahosts", host, NULL};
     OCF_BUF struct buf resolved = BUF_INIT(CIB_OUTPUT_MAX);
+    char first[CLUSTER_NODE_NAME_MAX];
     struct err e = {0};
 
-    if (addr_parse(cmap_value(cmap, "nodelist.node", i, "ring0_addr", host), &node->address)) {
-        return;
-    }
-    /* Corosync lists the addresses of current and former members as "r(0) ip(10.0.0.1) ...". */
-    (void)cmap_value(cmap, "runtime.members", node->corosync_id, "ip", seen);
-    if (sscanf(seen, "%*s ip(%255[^)]", first) == 1 && addr_parse(first, &node->address)) {
-        return;
-    }
     if (cib_ask(getent, d, &resolved, &e) < 0 || sscanf(buf_str(&resolved), "%255s", first) != 1 ||
-        !addr_parse(first, &node->address)) {
+        !addr_parse(first, ret)) {
         log_info("the address of %s is not known: %s", host, e.text);
+        return false;
+    }
+    return true;
+}
+
+/* Find the addresses of the i-th node in corosync.conf. */
+static void
+find_addresses(const struct buf *cmap, unsigned i, struct deadline d, struct cluster_node *node)
+{
+    for (unsigned link = 0; link < CLUSTER_LINKS_MAX; link++) {
+        struct addr *next = &node->addresses[node->n_addresses];
+        char host[CLUSTER_NODE_NAME_MAX];
+        char key[16];
+
+        (void)snprintf(key, sizeof(key), "ring%u_addr", link);
+        if (cmap_value(cmap, "nodelist.node", i, key, host)[0] != '\0' &&
+            (addr_parse(host, next) || find_used_address(cmap, node->corosync_id, link, next) ||
+             resolve(host, d, next))) {
+            node->n_addresses++;
+        }
     }
 }
 
@@ -75,12 +98,15 @@ read_members(struct deadline d, struct cluster_nodes *ret, struct err *e)
     for (unsigned i = 0; i < CLUSTER_NODES_MAX; i++) {
         struct cluster_node new = {0};
         char id[CLUSTER_NODE_NAME_MAX];
+        char status[CLUSTER_NODE_NAME_MAX];
 
         if (!parse_number(cmap_value(&cmap, "nodelist.node", i, "nodeid", id), &new.corosync_id)) {
             break;
         }
         (void)cmap_value(&cmap, "nodelist.node", i, "name", new.name);
-        find_address(&cmap, i, d, &new);
+        (void)cmap_value(&cmap, "runtime.members", new.corosync_id, "status", status);
+        new.is_member = strcmp(status, "joined") == 0;
+        find_addresses(&cmap, i, d, &new);
         ARRAY_PUSH(&ret->items, &ret->n, &new);
     }
     return 0;
@@ -111,6 +137,11 @@ read_configured(const struct cluster_nodes *members, struct deadline d, struct c
         if (instance != NULL && resource_id_is(instance, "i")) {
             (void)snprintf(new.instance, sizeof(new.instance), "%s", instance);
         }
+        cluster_node_set_place(&new, cib_parameter(n, CLUSTER_NODE_VPC));
+        /* A host name that cannot be resolved must not make the address vanish as a witness. */
+        if (new.corosync_id != 0 && new.n_addresses == 0 && new.recorded_address.family != 0) {
+            new.addresses[new.n_addresses++] = new.recorded_address;
+        }
         ARRAY_PUSH(&ret->items, &ret->n, &new);
     }
     return 0;
@@ -132,6 +163,7 @@ cluster_nodes_read(struct deadline d, struct cluster_nodes *ret, struct err *e)
         }
         log_info("the names of the nodes are those of Corosync: %s", no_configuration.text);
     }
+    ret->is_complete = has_corosync && no_configuration.code == 0;
     for (size_t i = 0; i < members.n; i++) {
         const struct cluster_node *member = &members.items[i];
 
@@ -169,4 +201,45 @@ cluster_nodes_find_instance(const struct cluster_nodes *c, const char *instance)
         }
     }
     return NULL;
+}
+
+const struct cluster_node *
+cluster_nodes_find_own(const struct cluster_nodes *c)
+{
+    char name[CLUSTER_NODE_NAME_MAX] = "";
+    struct err ignored = {0};
+
+    for (size_t i = 0; i < c->n; i++) {
+        if (c->items[i].n_addresses > 0 &&
+            netif_has_addr(&c->items[i].addresses[0], 0, NULL, &ignored) == 1) {
+            return &c->items[i];
+        }
+    }
+    (void)gethostname(name, sizeof(name) - 1);
+    return cluster_nodes_find(c, name);
+}
+
+struct addr
+cluster_node_address_among(const struct cluster_node *node, const struct addr *items, size_t n)
+{
+    for (size_t i = 0; i < node->n_addresses; i++) {
+        if (addr_is_among(&node->addresses[i], items, n)) {
+            return node->addresses[i];
+        }
+    }
+    return (struct addr){0};
+}
+
+void
+cluster_node_set_place(struct cluster_node *node, const char *value)
+{
+    OCF_FREE char *copy = must_have(strdup(value == NULL ? "" : value));
+    char *address = copy;
+    const char *vpc_id = strsep(&address, " ");
+    bool is_valid = resource_id_is(vpc_id, "vpc");
+
+    (void)snprintf(node->vpc_id, sizeof(node->vpc_id), "%s", is_valid ? vpc_id : "");
+    if (!is_valid || address == NULL || !addr_parse(address, &node->recorded_address)) {
+        node->recorded_address = (struct addr){0};
+    }
 }

@@ -14,25 +14,30 @@
 
 #define CLUSTER_NODE_NAME_MAX 256
 #define CLUSTER_NODES_MAX     1000
+#define CLUSTER_LINKS_MAX     8
 
-/* The permanent attribute in which the fence agent records the instance of a node. */
+/* The permanent attributes in which node_record.c records the instance of a node. */
 #define CLUSTER_NODE_INSTANCE "ec2-instance"
+/* The value is "VPC ADDRESS", or "VPC" if the instance has none of the node's Corosync addresses.
+ */
+#define CLUSTER_NODE_VPC "ec2-vpc"
 
 struct cluster_node {
     char name[CLUSTER_NODE_NAME_MAX];
-    /* The instance id that the fence agent has recorded for the node, or an empty string. */
-    char instance[AWS_ID_MAX];
-    /*
-     * The node's address on the first Corosync link. The address family is 0 if the address is
-     * unknown, for example for a Pacemaker Remote node.
-     */
-    struct addr address;
-    uint64_t corosync_id; /* 0 if unknown */
+    char instance[AWS_ID_MAX]; /* the recorded instance id, or "" */
+    /* The known addresses of the Corosync links. A Pacemaker Remote node has none. */
+    struct addr addresses[CLUSTER_LINKS_MAX];
+    size_t n_addresses;
+    char vpc_id[AWS_ID_MAX];      /* the recorded VPC, or "" */
+    struct addr recorded_address; /* the family is 0 if no address is recorded */
+    uint64_t corosync_id;         /* 0 if unknown */
+    bool is_member;               /* of Corosync */
 };
 
 struct cluster_nodes {
     struct cluster_node *items;
     size_t n;
+    bool is_complete; /* both Corosync and Pacemaker have answered */
 };
 
 /*!
@@ -53,5 +58,15 @@ const struct cluster_node *cluster_nodes_find(const struct cluster_nodes *c, con
 /*! \brief Find a node by its recorded instance id. Returns NULL if there is none. */
 const struct cluster_node *cluster_nodes_find_instance(const struct cluster_nodes *c,
                                                        const char *instance);
+
+/*! \brief Find the node whose address or name this host has. Returns NULL if there is none. */
+const struct cluster_node *cluster_nodes_find_own(const struct cluster_nodes *c);
+
+/*! \brief Return the first Corosync address that is among \p items; else the family is 0. */
+struct addr cluster_node_address_among(const struct cluster_node *node, const struct addr *items,
+                                       size_t n);
+
+/*! \brief Set `vpc_id` and `recorded_address` from a value of CLUSTER_NODE_VPC, or from NULL. */
+void cluster_node_set_place(struct cluster_node *node, const char *value);
 
 #endif

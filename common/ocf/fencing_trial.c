@@ -8,18 +8,15 @@
 #include "base/log.h"
 #include "base/parse.h"
 #include "base/sha256.h"
-#include "ocf/cib.h"
+#include "ocf/fence_devices.h"
 #include "ocf/node_attribute.h"
-#include "ocf/node_search.h"
+#include "ocf/node_record.h"
 
 #include <stdio.h>
-#include <strings.h>
 
 #define LIMIT_MS  10000
 #define CACHE_KEY "fencing problems"
 #define ATTRIBUTE "fencing-problem"
-/* Pacemaker separates the entries of pcmk_host_map and pcmk_host_list by any of these. */
-#define SEPARATORS "; ,\t\n"
 
 /* The text of each problem begins with one of these characters, which gives its severity. */
 #define SERIOUS  "!" /* the node cannot be fenced */
@@ -30,7 +27,9 @@ struct trial {
     struct cib *cib;
     struct cluster_nodes nodes;
     struct deadline deadline;
-    int compared; /* result of find_instances(): 0 or -ERR_x */
+    struct own_instance own;
+    char (*instances)[AWS_ID_MAX]; /* for each node, the best guess of its instance, or "" */
+    int compared;                  /* the last error of a search, or 0 */
     /*
      * One line for each node. The line is empty if the node has no problem. Otherwise it has the
      * severity (SERIOUS or HARMLESS), the problem and the remedy. A tab precedes each remedy except
@@ -41,67 +40,13 @@ struct trial {
 
 /* --- which device is for which node --------------------------------------------------------- */
 
-/* An entry of pcmk_host_map or pcmk_host_list. */
-struct entry {
-    char node[CLUSTER_NODE_NAME_MAX];
-    char id[AWS_ID_MAX]; /* empty if the entry has only a node name */
-};
-
-/*
- * Parse the next entry of a list, and advance `*list`. Returns false if there are no more entries.
- */
-static bool
-next_entry(const char **list, struct entry *ret)
-{
-    const char *text = *list == NULL ? "" : *list + strspn(*list, SEPARATORS);
-    int len = (int)strcspn(text, SEPARATORS);
-    int name_len = (int)strcspn(text, SEPARATORS ":=");
-    int id_at = name_len < len ? name_len + 1 : len;
-
-    (void)snprintf(ret->node, sizeof(ret->node), "%.*s", name_len, text);
-    (void)snprintf(ret->id, sizeof(ret->id), "%.*s", len - id_at, text + id_at);
-    *list = text + len;
-    return len > 0;
-}
-
-static bool
-find_entry(const char *list, const char *node, struct entry *ret)
-{
-    while (next_entry(&list, ret)) {
-        if (strcasecmp(ret->node, node) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/*
- * Check whether a device fences a node. Sets ret->id to the instance id that the device's
- * parameters give for the node, or to "" if the device has to find the instance itself.
- */
-static bool
-fences_node(const struct xml_node *device, const char *node, struct entry *ret)
-{
-    const char *map = cib_parameter(device, "pcmk_host_map");
-    const char *list = cib_parameter(device, "pcmk_host_list");
-    const char *plug = cib_parameter(device, "plug");
-    const char *port = cib_setting(device, "instance_attributes", "port", "");
-    bool is_listed = find_entry(list, node, ret);
-
-    if (find_entry(map, node, ret)) {
-        return true;
-    }
-    (void)snprintf(ret->id, sizeof(ret->id), "%s", plug != NULL ? plug : port);
-    return is_listed || (map == NULL && list == NULL);
-}
-
 static bool
 has_device(const struct trial *t, const char *node)
 {
-    struct entry ignored = {0};
+    char ignored[AWS_ID_MAX];
 
     for (size_t i = 0; t->cib->devices[i] != NULL; i++) {
-        if (fences_node(t->cib->devices[i], node, &ignored)) {
+        if (fence_device_is_for(t->cib->devices[i], node, ignored)) {
             return true;
         }
     }
@@ -122,14 +67,14 @@ add_correct_map(struct trial *t, const struct xml_node *device)
 
     buf_addf(&t->problems, ": pcs stonith update %s pcmk_host_map=\"", cib_attribute(device, "id"));
     for (size_t i = 0; i < t->nodes.n; i++) {
-        const struct cluster_node *n = &t->nodes.items[i];
-        struct entry entry = {0};
+        const char *name = t->nodes.items[i].name;
+        char plug[AWS_ID_MAX];
 
-        if (fences_node(device, n->name, &entry) || !has_device(t, n->name)) {
-            const char *configured = entry.id[0] == '\0' ? "i-..." : entry.id;
+        if (fence_device_is_for(device, name, plug) || !has_device(t, name)) {
+            const char *configured = plug[0] == '\0' ? "i-..." : plug;
 
-            buf_addf(&t->problems, "%s%s:%s", separator, n->name,
-                     n->instance[0] == '\0' ? configured : n->instance);
+            buf_addf(&t->problems, "%s%s:%s", separator, name,
+                     t->instances[i][0] == '\0' ? configured : t->instances[i]);
             separator = ";";
         }
     }
@@ -149,9 +94,9 @@ add_missing_device(struct trial *t, const struct cluster_node *node)
     for (size_t i = 0; t->cib->devices[i] != NULL; i++) {
         const struct xml_node *device = t->cib->devices[i];
         const char *map = cib_parameter(device, "pcmk_host_map");
-        struct entry entry = {0};
+        struct fence_entry entry = {0};
 
-        while (cib_is_for_ec2(device) && next_entry(&map, &entry)) {
+        while (cib_is_for_ec2(device) && fence_entry_next(&map, &entry)) {
             if (cluster_nodes_find(&t->nodes, entry.node) == NULL) {
                 buf_addf(&t->problems,
                          SERIOUS "has no fence device; %.60s is for %.200s, which is no node",
@@ -164,15 +109,6 @@ add_missing_device(struct trial *t, const struct cluster_node *node)
     buf_addf(&t->problems,
              SERIOUS "has no fence device: pcs stonith create fence%s%s fence_ec2_instance",
              is_taken ? "-" : "", is_taken ? node->name : "");
-}
-
-/* Compare a parameter of the device with `value`. A NULL value matches an unset parameter. */
-static bool
-has_value(const struct xml_node *device, const char *name, const char *value)
-{
-    const char *found = cib_parameter(device, name);
-
-    return found == NULL || value == NULL ? found == value : strcmp(found, value) == 0;
 }
 
 /*
@@ -189,9 +125,9 @@ session_of(const struct trial *t, const struct xml_node *device)
     struct err e = {0};
 
     /* A dry run is only meaningful if it uses the same credentials as the device. */
-    if ((has_key && !has_value(device, "access_key", getenv("AWS_ACCESS_KEY_ID"))) ||
-        !has_value(device, "profile", own->profile) ||
-        !has_value(device, "credentials_file", own->credentials_file)) {
+    if ((has_key && !fence_device_has(device, "access_key", getenv("AWS_ACCESS_KEY_ID"))) ||
+        !fence_device_has(device, "profile", own->profile) ||
+        !fence_device_has(device, "credentials_file", own->credentials_file)) {
         return NULL;
     }
     if (ocf_aws(t->ctx, &session, &e) < 0 ||
@@ -203,7 +139,8 @@ session_of(const struct trial *t, const struct xml_node *device)
     return session;
 }
 
-static void
+/* Returns false after it has appended a problem. */
+static bool
 try_stop(struct trial *t, const struct cluster_node *node, const struct xml_node *device,
          const char *id)
 {
@@ -225,89 +162,177 @@ try_stop(struct trial *t, const struct cluster_node *node, const struct xml_node
         buf_addf(&t->problems, SERIOUS "cannot be fenced, %s %s %s", texts[verdict][0], id,
                  texts[verdict][1]);
     }
+    return verdict == EC2_STOP_UNKNOWN || verdict == EC2_STOP_POSSIBLE;
+}
+
+/* What a fence device for EC2 finds for a node. */
+struct lookup {
+    const struct xml_node *device; /* NULL if the node has no such device */
+    char plug[AWS_ID_MAX];
+    bool is_decided; /* false if the device's search could not be made */
+    struct node_search search;
+    struct node_query query;
+};
+
+static bool
+is_native(const struct xml_node *device)
+{
+    return cib_is(device, "type", "fence_ec2_instance");
+}
+
+/* Search for the node as the device would in an emergency, after recording it if it is a member. */
+static void
+look_up(struct trial *t, const struct cluster_node *node, struct lookup *l)
+{
+    struct err e = {0};
+    int rc = 0;
+
+    l->search =
+        (struct node_search){.session = session_of(t, l->device),
+                             .tag = is_native(l->device) ? cib_parameter(l->device, "tag") : NULL,
+                             .own = &t->own};
+    node_query_init(&l->query, node, l->plug);
+    if (l->search.session == NULL) {
+        return;
+    }
+    rc = node_search_run(&l->search, &l->query, 1, t->deadline, &e);
+    if (rc == 0 && is_native(l->device) &&
+        node_record_member(&t->nodes, &t->own, &l->query, t->deadline)) {
+        rc = node_search_run(&l->search, &l->query, 1, t->deadline, &e);
+    }
+    if (rc < 0) {
+        log_info("the instance of %s is not known: %s", node->name, e.text);
+        t->compared = rc;
+    }
+    l->is_decided = rc == 0;
+}
+
+/* Whether fence_ec2_instance would refuse to fence the node. */
+static bool
+is_refused(const struct lookup *l)
+{
+    return l->is_decided && is_native(l->device) && l->query.instance == NULL;
 }
 
 /*
- * Report a problem if several instances are tagged with the node's name, because fence_ec2_instance
- * then refuses to fence the node. This happens when an instance is copied together with its tags.
+ * Look the node up with each of its devices for EC2, until one finds it, because Pacemaker tries
+ * them all. Returns whether the node has a device of another kind.
  */
 static bool
-is_tag_ambiguous(struct trial *t, const struct cluster_node *node, const struct xml_node *device)
+find_device(struct trial *t, const struct cluster_node *node, struct lookup *ret)
 {
-    OCF_NODE_SEARCH struct node_search search = {.tag = cib_parameter(device, "tag")};
-    struct aws_session *session = session_of(t, device);
-    struct node_match match = {0};
+    bool has_other_kind = false;
+
+    for (size_t i = 0; t->cib->devices[i] != NULL; i++) {
+        struct lookup next = {.device = t->cib->devices[i]};
+
+        if (!fence_device_is_for(next.device, node->name, next.plug)) {
+            continue;
+        }
+        if (!cib_is_for_ec2(next.device)) {
+            has_other_kind = true;
+        } else if (ret->device == NULL || is_refused(ret)) {
+            look_up(t, node, &next);
+            node_search_done(&ret->search);
+            *ret = next;
+        }
+    }
+    return has_other_kind;
+}
+
+static void
+add_refusal(struct trial *t, const struct lookup *l)
+{
     struct err e = {0};
 
-    node_search_add(&search, node);
-    if (session != NULL && node_search_run(&search, session, t->deadline, &e) == 0) {
-        match = node_search_match(&search, node, "");
+    if (l->query.verdict == IDENTITY_UNKNOWN && l->search.tag == NULL && l->plug[0] == '\0') {
+        buf_adds(&t->problems, SERIOUS "has no known instance in this VPC");
+        add_correct_map(t, l->device);
+        return;
     }
-    if (match.second != NULL) {
-        buf_addf(&t->problems,
-                 SERIOUS "cannot be fenced, %s and %s both have the tag %s=%s\t"
-                         "remove it from the instance that is not the node",
-                 match.first->id, match.second->id, search.tag, node->name);
-    }
-    return match.second != NULL;
+    (void)node_search_explain(&l->search, &l->query, &e);
+    buf_addf(&t->problems, SERIOUS "cannot be fenced, %s\t%s", e.text, e.advice);
 }
 
-/*
- * Check whether an EC2 fence device could fence the node. `id` is the instance id that the device's
- * parameters give for the node, or "". Returns false if the device has no way to find the instance.
- */
-static bool
-try_device(struct trial *t, const struct cluster_node *node, const struct xml_node *device,
-           const char *id)
+static void
+add_wrong_map(struct trial *t, const struct lookup *l, const char *instance)
 {
-    bool finds_it = cib_is(device, "type", "fence_ec2_instance");
-    bool has_tag = cib_parameter(device, "tag") != NULL;
-    bool is_known = node->instance[0] != '\0';
-    /* fence_aws takes the instance id from pcmk_host_map, so it needs an id in each entry. */
-    bool is_named = id[0] != '\0' || (!finds_it && cib_parameter(device, "pcmk_host_map") != NULL);
+    buf_addf(&t->problems, "%sis %s, but %.60s has \"%s\" for it",
+             is_native(l->device) ? HARMLESS : SERIOUS "cannot be fenced, it ", instance,
+             cib_attribute(l->device, "id"), l->plug);
+    add_correct_map(t, l->device);
+}
 
-    if (finds_it && !is_named && has_tag && is_tag_ambiguous(t, node, device)) {
-        return true;
+/* Warn of what does not keep fence_ec2_instance from fencing today, but may after a replacement. */
+static void
+check_witnesses(struct trial *t, const struct cluster_node *node, const struct lookup *l,
+                const char *instance)
+{
+    const struct node_query *q = &l->query;
+
+    if (node == t->own.node && identity_is_copy(t->own.vpc_id, t->own.recorded_vpc)) {
+        buf_addf(&t->problems, HARMLESS "is a copy from %s and fences only in its own VPC\t%s",
+                 t->own.recorded_vpc, NODE_SEARCH_COPY_ADVICE);
+    } else if (q->mapped[0] != '\0' && strcmp(q->mapped, instance) != 0) {
+        add_wrong_map(t, l, instance);
+    } else if (q->mapped[0] == '\0' && l->search.tag != NULL && q->instance != NULL &&
+               !node_search_names(&l->search, q, q->instance)) {
+        buf_addf(&t->problems,
+                 HARMLESS "is %s, which lacks the tag %s=%s\t"
+                          "set the tag there, and remove it from all other instances",
+                 instance, l->search.tag, node->name);
+    } else if (l->is_decided && node->is_member && node->instance[0] == '\0') {
+        buf_addf(&t->problems, HARMLESS "has no record of its instance\trun this validation on %s",
+                 node->name);
     }
-    if (is_known && is_named && strcmp(id, node->instance) != 0) {
-        buf_addf(&t->problems, "%sis %s, but %.60s has \"%s\" for it",
-                 finds_it ? HARMLESS : SERIOUS "cannot be fenced, it ", node->instance,
-                 cib_attribute(device, "id"), id);
-        add_correct_map(t, device);
-    } else if (is_known || id[0] != '\0') {
-        try_stop(t, node, device, is_known ? node->instance : id);
+}
+
+/* Append the problem of a node that a device for EC2 does not refuse. */
+static void
+check_device(struct trial *t, const struct cluster_node *node, const struct lookup *l)
+{
+    const struct ec2_listed_instance *found = l->query.instance;
+    const char *known = t->instances[node - t->nodes.items];
+    const char *instance = known[0] != '\0' ? known : l->query.mapped;
+    /* fence_aws takes the instance id from pcmk_host_map, so it needs an id in each entry. */
+    bool needs_id = l->plug[0] != '\0' || cib_parameter(l->device, "pcmk_host_map") != NULL;
+
+    if (instance[0] == '\0') {
+        return;
     }
-    return is_known || is_named || has_tag || !finds_it;
+    if (!is_native(l->device) && needs_id && strcmp(l->plug, instance) != 0) {
+        add_wrong_map(t, l, instance);
+    } else if (node->is_member && found != NULL && l->query.holder == NULL &&
+               (found->state == EC2_INSTANCE_STOPPED || found->state == EC2_INSTANCE_TERMINATED)) {
+        buf_addf(&t->problems,
+                 SERIOUS "is running, but would count as fenced because %s is %s\t"
+                         "correct pcmk_host_map or the tag, then run this validation on %s",
+                 found->id, ec2_instance_state_name(found->state), node->name);
+    } else if (try_stop(t, node, l->device, instance) && is_native(l->device)) {
+        check_witnesses(t, node, l, instance);
+    }
 }
 
 /* Append the problem of a node, if it has one. */
 static void
 check_node(struct trial *t, const struct cluster_node *node)
 {
-    const struct xml_node *unable = NULL;
-    bool has_other_kind = false;
+    struct lookup l = {0};
+    bool has_other_kind = find_device(t, node, &l);
+    const struct ec2_listed_instance *found =
+        l.query.holder != NULL ? l.query.holder : l.query.instance;
 
-    for (size_t i = 0; t->cib->devices[i] != NULL; i++) {
-        const struct xml_node *device = t->cib->devices[i];
-        struct entry entry = {0};
-
-        if (!fences_node(device, node->name, &entry)) {
-            continue;
-        }
-        if (!cib_is_for_ec2(device)) {
-            has_other_kind = true;
-        } else if (try_device(t, node, device, entry.id)) {
-            return; /* it is enough to check one device for each node */
-        } else {
-            unable = device; /* another device may have the node in its map */
-        }
+    if (l.is_decided && found != NULL) {
+        (void)snprintf(t->instances[node - t->nodes.items], AWS_ID_MAX, "%s", found->id);
     }
-    if (!has_other_kind && unable == NULL) {
+    if (l.device == NULL && !has_other_kind) {
         add_missing_device(t, node);
-    } else if (!has_other_kind && t->compared == 0) {
-        buf_adds(&t->problems, SERIOUS "has no known instance in this VPC");
-        add_correct_map(t, unable);
+    } else if (l.device != NULL && !is_refused(&l)) {
+        check_device(t, node, &l);
+    } else if (l.device != NULL && (!has_other_kind || l.query.verdict != IDENTITY_UNKNOWN)) {
+        add_refusal(t, &l);
     }
+    node_search_done(&l.search);
 }
 
 /* --- nodes and their instances -------------------------------------------------------------- */
@@ -332,29 +357,29 @@ read_nodes(struct trial *t, struct err *e)
 }
 
 /*
- * Find the instances of the nodes by their addresses in this VPC. A node that is not found keeps
- * the instance that was recorded for it.
+ * Find the instances of all nodes with this node's region and credentials, so that a remedy can
+ * name them. A node that is not found keeps the instance that was recorded for it.
  */
 static int
 find_instances(struct trial *t, struct err *e)
 {
-    OCF_NODE_SEARCH struct node_search search = {0};
-    struct aws_session *session = NULL;
-    struct instance_nic nic = {0};
+    OCF_FREE struct node_query *queries = NEW(struct node_query, t->nodes.n);
+    OCF_NODE_SEARCH struct node_search search = {.own = &t->own};
 
+    t->instances = must_have(calloc(t->nodes.n, AWS_ID_MAX));
     for (size_t i = 0; i < t->nodes.n; i++) {
-        node_search_add(&search, &t->nodes.items[i]);
+        node_query_init(&queries[i], &t->nodes.items[i], NULL);
+        (void)snprintf(t->instances[i], AWS_ID_MAX, "%s", t->nodes.items[i].instance);
     }
-    TRY(ocf_nic(t->ctx, NULL, &nic, e));
-    TRY(ocf_aws(t->ctx, &session, e));
-    TRY(ocf_aws_as(t->ctx, session->region, NULL, &session, e));
-    TRY(node_search_run(&search, session, t->deadline, e));
+    TRY(own_instance_identify(t->ctx, &t->nodes, &t->own, e));
+    search.session = t->own.session;
+    TRY(node_search_run(&search, queries, t->nodes.n, t->deadline, e));
+    if (xml_select(t->cib->resources, ".//*[@type='fence_ec2_instance']") != NULL) {
+        node_record_own(&t->nodes, &t->own, t->deadline);
+    }
     for (size_t i = 0; i < t->nodes.n; i++) {
-        struct cluster_node *node = &t->nodes.items[i];
-        struct node_match match = node_search_match(&search, node, nic.vpc_id);
-
-        if (match.first != NULL) {
-            (void)snprintf(node->instance, sizeof(node->instance), "%s", match.first->id);
+        if (queries[i].holder != NULL) {
+            (void)snprintf(t->instances[i], AWS_ID_MAX, "%s", queries[i].holder->id);
         }
     }
     return 0;
@@ -378,7 +403,9 @@ digest_of(const struct trial *t, char ret[SHA256_HEX_SIZE])
                  cib_attribute(all[i], "name"), cib_attribute(all[i], "value"));
     }
     for (size_t i = 0; i < t->nodes.n; i++) {
-        buf_addf(&text, "%s %s\n", t->nodes.items[i].name, t->nodes.items[i].instance);
+        const struct cluster_node *n = &t->nodes.items[i];
+
+        buf_addf(&text, "%s %s %s\n", n->name, n->instance, n->vpc_id);
     }
     return sha256_hex(buf_str(&text), text.len, ret) == 0;
 }
@@ -406,8 +433,9 @@ read_result(struct trial *t, const char *digest)
  * did not answer.
  */
 static void
-make_result(struct trial *t, const char *digest)
+make_result(struct trial *t)
 {
+    char digest[SHA256_HEX_SIZE] = "";
     OCF_BUF struct buf text = BUF_INIT(CACHE_ENTRY_MAX);
     unsigned long long until_ms = deadline_now_ms(t->deadline);
     struct err e = {0};
@@ -421,7 +449,9 @@ make_result(struct trial *t, const char *digest)
         buf_adds(&t->problems, "\n");
     }
     until_ms += t->compared == 0 || err_class(t->compared) == ERR_CLASS_DENIED ? DAY_MS : HOUR_MS;
-    if (buf_addf(&text, "%llu %s\n%s", until_ms, digest, buf_str(&t->problems)) == 0) {
+    /* The trial may have changed the records. */
+    if (digest_of(t, digest) &&
+        buf_addf(&text, "%llu %s\n%s", until_ms, digest, buf_str(&t->problems)) == 0) {
         cache_put(&t->ctx->cache, CACHE_KEY, text.data, text.len);
     }
 }
@@ -482,12 +512,13 @@ fencing_trial(struct ocf_ctx *ctx, struct cib *c, bool is_validation)
     }
     is_new = t.nodes.n > 0 && digest_of(&t, digest) && (is_by_operator || !read_result(&t, digest));
     if (is_new) {
-        make_result(&t, digest);
+        make_result(&t);
     }
     lines = t.problems.data;
     for (size_t i = 0; i < t.nodes.n && lines != NULL; i++) {
         show_problem(&t, t.nodes.items[i].name, strsep(&lines, "\n"), is_new, is_validation);
     }
+    free(t.instances);
     buf_done(&t.problems);
     cluster_nodes_done(&t.nodes);
 }

@@ -2,19 +2,36 @@
 #ifndef OCF_AWS_NODE_SEARCH_H
 #define OCF_AWS_NODE_SEARCH_H
 
-#include "aws/ec2_instances.h"
-#include "ocf/cluster_nodes.h"
+#include "ocf/own_instance.h"
 
-#define NODE_SEARCH_MAX 200 /* maximum number of values in an EC2 filter */
+/* Ask EC2 for the facts that the rule of identity.h needs, and apply the rule. */
 
-/* A search for the instances of cluster nodes. The struct does not own `tag` and `nodes`. */
+/* A node whose instance is wanted. */
+struct node_query {
+    const struct cluster_node *node;
+    char mapped[AWS_ID_MAX]; /* the instance that pcmk_host_map or plug names, or "" */
+
+    /* node_search_run() sets the following members. They are valid until node_search_done(). */
+    enum identity_verdict verdict;
+    const struct ec2_listed_instance *instance; /* see struct identity */
+    const struct ec2_listed_instance *holder;
+};
+
+/*! \brief Set up a query. \p plug may be NULL, and is ignored unless it is an instance id. */
+void node_query_init(struct node_query *q, const struct cluster_node *node, const char *plug);
+
+/* A search as a fence device makes it. The caller owns what the pointers refer to. */
 struct node_search {
-    const char *tag; /* key of the tag whose value is the node name, or NULL to search by address */
-    const struct cluster_node *nodes[NODE_SEARCH_MAX];
-    size_t n;
+    struct aws_session *session; /* for the region and the account of the device */
+    const char *tag;             /* the option `tag` of the device, or NULL */
+    struct own_instance *own;    /* updated by each answer that lists this node */
+    const char *extra_id;        /* another instance to read, or NULL */
+    uint64_t page_ms;            /* time limit for each request; 0: only the deadline */
+
     /* node_search_run() sets the following members. */
-    char filter[CLUSTER_NODE_NAME_MAX]; /* name of the filter of DescribeInstances */
-    struct ec2_instance_list found;     /* `value` of each item is an index into `nodes` */
+    struct ec2_instance_list found;
+    /* Why this node's instance, if that is in another region or account, could not be read. */
+    struct err own_error;
 };
 
 void node_search_done(struct node_search *s);
@@ -22,30 +39,30 @@ void node_search_done(struct node_search *s);
 #define OCF_NODE_SEARCH OCF_CLEANUP(node_search_done)
 
 /*!
- * \brief Add a node to search for
+ * \brief Decide which instances \p n nodes are
  *
- * A search by address skips a node that has no address, or whose address family differs from that
- * of the first node.
+ * The instances whose ids are known are read first, because a search by address or tag is slow in
+ * an account with many instances. Usually that one request settles all verdicts.
+ *
+ * \return 0, also if a verdict is a refusal; errors as ec2_describe_instances()
  */
-void node_search_add(struct node_search *s, const struct cluster_node *node);
-
-/*! \brief Look up all added nodes with DescribeInstances. Does nothing if there are none. */
-int node_search_run(struct node_search *s, struct aws_session *session, struct deadline d,
+int node_search_run(struct node_search *s, struct node_query *queries, size_t n, struct deadline d,
                     struct err *e) OCF_MUST_CHECK;
 
-/* The instances that match a node. The pointers are valid until node_search_done(). */
-struct node_match {
-    const struct ec2_listed_instance *first;  /* NULL if no instance matches */
-    const struct ec2_listed_instance *second; /* NULL unless several instances match */
-};
+/*! \brief Whether the map of the query, or else the tag of the search, names the instance. */
+bool node_search_names(const struct node_search *s, const struct node_query *q,
+                       const struct ec2_listed_instance *i);
 
 /*!
- * \brief Find the instance of a node in the result of node_search_run()
+ * \brief Describe a refusal: what each witness says, and as the advice, how to settle it
  *
- * \param[in] vpc_id  the VPC of this node. A search by address ignores instances in other VPCs,
- *                    which may use the same addresses
+ * \return -ERR_NOT_FOUND for IDENTITY_UNKNOWN, else -ERR_PARAM
  */
-struct node_match node_search_match(const struct node_search *s, const struct cluster_node *node,
-                                    const char *vpc_id);
+int node_search_explain(const struct node_search *s, const struct node_query *q, struct err *e);
+
+/* The advice for a node that is a copy. */
+#define NODE_SEARCH_COPY_ADVICE                                                                    \
+    "correct the fence devices, then run cibadmin --delete-all --force --xpath "                   \
+    "\"//nodes//nvpair[@name='" CLUSTER_NODE_INSTANCE "' or @name='" CLUSTER_NODE_VPC "']\""
 
 #endif

@@ -88,7 +88,7 @@ are_all_nodes_known(const struct node_interfaces *m)
         return false;
     }
     for (size_t i = 0; i < m->nodes->n; i++) {
-        if (m->nodes->items[i].address.family == 0 && m->nodes->items[i].instance[0] == '\0') {
+        if (m->nodes->items[i].n_addresses == 0 && m->nodes->items[i].instance[0] == '\0') {
             return false;
         }
         is_any_found = is_any_found || m->items[i].eni_id[0] != '\0';

@@ -12,7 +12,7 @@ node_interfaces_find(struct node_interfaces *m, struct aws_session *s, const cha
     size_t n = MIN(m->nodes->n, ADDR_LIST_MAX);
 
     for (size_t i = 0; i < n; i++) {
-        addresses[i] = m->nodes->items[i].address;
+        addresses[i] = m->nodes->items[i].addresses[0];
     }
     return ec2_find_address_owners(s, vpc_id, addresses, n, m->items, d, e);
 }

@@ -13,6 +13,8 @@ from lab.state import REPOSITORY
 # The first one, and one that also has the agents that do not call AWS and the fence agent.
 FIRST = "a137a52a0bdd990e61116094af2d499558220f59"
 SECOND = "dec7c98dab209abade15889778afe678022b0e3b"
+# Version 0.2.0.
+THIRD = "58382189f4391e30b09949f195db1feefb8b30f6"
 
 
 def _git(*arguments: str) -> subprocess.CompletedProcess[str]:

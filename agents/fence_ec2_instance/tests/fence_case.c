@@ -13,6 +13,7 @@ fence_case_setup(void **state)
 
     fake_program("stonith_admin", "echo '<pacemaker-result/>'");
     fake_program("cibadmin", "exit 102");
+    fake_program("crmadmin", "exit 0");
     fake_program("attrd_updater", "echo \"$@\" >>\"$CHANGES\"");
     fake_program("crm_attribute", "[ $1 = --query ] || echo \"$@\" >>\"$CHANGES\"");
     return rc;
@@ -36,12 +37,18 @@ run(struct fake *f, const struct fence_case *c, char *ret_messages, size_t size)
     OCF_CLOSE int input = open(fake_file(f, "stdin", c->options), O_RDONLY | O_CLOEXEC);
     OCF_CLOSE int changed = open(fake_file(f, "changes", ""), O_RDONLY | O_CLOEXEC);
     OCF_CLEANUP(fence_options_done) struct fence_options o;
-    struct fence fence = {
-        .options = &o, .deadline = fake_deadline(f, ACTION_MS), .nodes = c->nodes};
+    /* A monitor changes the records of the nodes. */
+    OCF_FREE struct cluster_node *nodes = NEW(struct cluster_node, c->nodes.n + 1);
+    struct fence fence = {.options = &o,
+                          .deadline = fake_deadline(f, ACTION_MS),
+                          .nodes = {.items = nodes, .n = c->nodes.n}};
     struct fake_instance_stderr capture;
     struct err e = {0};
     int code = 0;
 
+    for (size_t i = 0; i < c->nodes.n; i++) {
+        nodes[i] = c->nodes.items[i];
+    }
     assert_int_equal(setenv("CHANGES", fake_path(f, "changes"), 1), 0);
     assert_int_equal(setenv("PCMK_service", c->by_pacemaker ? "pacemaker-fenced" : "", 1), 0);
     assert_int_equal(fence_options_read(1, NULL, input, &o, &e), 0);

@@ -26,22 +26,32 @@
 /* Members of a rule. */
 #define SHOWS(part, instances) .body = (part), .status = 200, .answer = ANSWER(instances)
 #define IS(id, state)                                                                              \
-    SHOWS("Filter.1.Name=instance-id&Filter.1.Value.1=" id "&MaxResults", INSTANCE(id, state, ""))
+    SHOWS("Filter.1.Name=instance-id&Filter.1.Value.1=" id, INSTANCE(id, state, ""))
 #define NOBODY SHOWS("Action=DescribeInstances", "")
 #define FAILS(action, status_, code)                                                               \
     .body = "Action=" action, .status = (status_), .answer = FAKE_EC2_ERROR(code, "m")
 #define DENIES(action) FAILS(action, 403, "UnauthorizedOperation")
-#define STOPS(id)                                                                                  \
-    .body = "Action=StopInstances&Version=2016-11-15&InstanceId.1=" id, .status = 200,             \
-    .answer = "<StopInstancesResponse/>"
-#define STARTS .body = "Action=StartInstances", .status = 200, .answer = "<StartInstancesResponse/>"
-#define ALWAYS .times = FAKE_ALWAYS
+#define CHANGES(request, before)                                                                   \
+    .body = (request), .status = 200,                                                              \
+    .answer = "<R><instancesSet><item><previousState><name>" before                                \
+              "</name></previousState></item></instancesSet></R>"
+#define STOP_FINDS(id, before)                                                                     \
+    CHANGES("Action=StopInstances&Version=2016-11-15&InstanceId.1=" id, before)
+#define STOPS(id) STOP_FINDS(id, "running")
+#define STARTS    CHANGES("Action=StartInstances", "stopped")
+#define ALWAYS    .times = FAKE_ALWAYS
 
 /* A member of a case. */
 #define FAILED .code = FENCE_EXIT_FAILED
 
 /* Rules. */
 #define OWN_ID IMDS_GIVES_TOKEN, IMDS_GIVES("/latest/meta-data/instance-id", OWN)
+/* A read shows the end of a stop, and the answer to another request confirms it. */
+#define HAS_STOPPED(id)                                                                            \
+    {IS(id, "stopped")},                                                                           \
+    {                                                                                              \
+        STOP_FINDS(id, "stopped")                                                                  \
+    }
 #define OWN_RUNS                                                                                   \
     OWN_ID,                                                                                        \
     {                                                                                              \

@@ -14,8 +14,27 @@ off_ends_only_when_ec2_says_stopped(void **state)
          .script = {OWN_RUNS,
                     {STOPS(TARGET)},
                     {IS(TARGET, "stopping"), .times = 20},
-                    {IS(TARGET, "stopped")}},
-         .sends = "&Force=true&SkipOsShutdown=true", .n_sent = 1},
+                    HAS_STOPPED(TARGET)},
+         .sends = "&Force=true&SkipOsShutdown=true", .n_sent = 2},
+        {"the instance was stopped before", DO("off"),
+         .script = {OWN_RUNS, {STOP_FINDS(TARGET, "stopped")}, {IS(TARGET, "stopped")}}},
+        {"reads show an earlier stop", DO("off"),
+         .script = {OWN_RUNS,
+                    {STOPS(TARGET)},
+                    {IS(TARGET, "stopped"), ALWAYS},
+                    {STOP_FINDS(TARGET, "stopping"), .times = 40},
+                    {STOP_FINDS(TARGET, "stopped")}}},
+        {"reads show an earlier stop for a while, and EC2 refuses to stop", DO("off"),
+         .script = {OWN_RUNS,
+                    {DENIES("StopInstances"), .times = 2},
+                    {IS(TARGET, "stopped"), .times = 30},
+                    {IS(TARGET, "running")}},
+         FAILED},
+        {"the answer to the stop has no state", DO("off"),
+         .script = {OWN_KEEPS_RUNNING,
+                    {.body = "Action=StopInstances", .status = 200, .answer = "<R/>", ALWAYS},
+                    {IS(TARGET, "running"), ALWAYS}},
+         FAILED, .says = {"the answer has no state"}},
         {"a terminated instance", DO("off"),
          .script = {OWN_RUNS,
                     {FAILS("StopInstances", 400, "IncorrectInstanceState")},
@@ -25,12 +44,12 @@ off_ends_only_when_ec2_says_stopped(void **state)
          .script = {OWN_RUNS,
                     {DENIES("StopInstances"), .times = 2},
                     {IS(TARGET, "stopping"), .times = 10},
-                    {IS(TARGET, "stopped")}},
+                    {IS(TARGET, "stopped"), ALWAYS}},
          .says = {"IAM denies ec2:StopInstances"}},
         {"the stop has no answer, and the operator has stopped the instance by hand", DO("off"),
-         .script = {OWN_RUNS,
+         .script = {OWN_KEEPS_RUNNING,
                     {.body = "Action=StopInstances", .error = ERR_CONNECT, ALWAYS},
-                    {IS(TARGET, "stopped")}}},
+                    {IS(TARGET, "stopped"), ALWAYS}}},
         {"an instance that never stops", DO("off"),
          .script = {OWN_RUNS, {STOPS(TARGET)}, {IS(TARGET, "stopping"), ALWAYS}}, FAILED,
          .says = {TARGET " is still stopping", "still waiting, EC2 reports the state stopping",
@@ -56,27 +75,31 @@ off_ends_only_when_ec2_says_stopped(void **state)
          .script = {OWN_KEEPS_RUNNING,
                     {FAILS("StopInstances", 400, "IncorrectInstanceState")},
                     {STOPS(TARGET)},
-                    {STOPS(TARGET), ALWAYS},
-                    {IS(TARGET, "pending"), .times = 20},
-                    {IS(TARGET, "stopped")}}},
+                    {IS(TARGET, "pending"), .times = 5},
+                    HAS_STOPPED(TARGET)}},
         {"the stop is repeated for an instance that was started again", DO("off"),
          .script = {OWN_KEEPS_RUNNING,
                     {STOPS(TARGET), .times = 2},
-                    {STOPS(TARGET), ALWAYS},
                     {IS(TARGET, "stopping"), .times = 20},
-                    {IS(TARGET, "running"), .times = 20},
-                    {IS(TARGET, "stopped")}}},
+                    {IS(TARGET, "running")},
+                    HAS_STOPPED(TARGET)}},
         {"the operating system may shut down", DO("off") "skip_os_shutdown=0",
-         .script = {OWN_RUNS, {STOPS(TARGET "&Force=true")}, {IS(TARGET, "stopped")}},
+         .script = {OWN_RUNS, {STOPS(TARGET "&Force=true")}, HAS_STOPPED(TARGET)},
          .sends = "SkipOsShutdown", .n_sent = 0},
         {"SkipOsShutdown is not known", DO("off"),
          .script = {OWN_RUNS,
                     {FAILS("StopInstances", 400, "UnknownParameter")},
                     {STOPS(TARGET)},
-                    {IS(TARGET, "stopped")}},
+                    HAS_STOPPED(TARGET)},
+         .says = {"refuses to skip the shutdown"}, .sends = "SkipOsShutdown", .n_sent = 1},
+        {"a Xen instance type", DO("off"),
+         .script = {OWN_RUNS,
+                    {FAILS("StopInstances", 400, "OperationNotPermitted")},
+                    {STOPS(TARGET)},
+                    HAS_STOPPED(TARGET)},
          .says = {"refuses to skip the shutdown"}, .sends = "SkipOsShutdown", .n_sent = 1},
         {"SkipOsShutdown is denied", DO("off"),
-         .script = {OWN_RUNS, {DENIES("StopInstances")}, {STOPS(TARGET)}, {IS(TARGET, "stopped")}},
+         .script = {OWN_RUNS, {DENIES("StopInstances")}, {STOPS(TARGET)}, HAS_STOPPED(TARGET)},
          .says = {"refuses to skip the shutdown"}, .sends = "SkipOsShutdown", .n_sent = 1},
     };
 
@@ -99,14 +122,15 @@ off_stops_nobody_unless_the_own_instance_runs(void **state)
          .script = {OWN_ID,
                     {IN(FAKE_REGION), IS(OWN, "running")},
                     {IN(REMOTE), STOPS(TARGET)},
-                    {IN(REMOTE), IS(TARGET, "stopped")}}},
+                    {IN(REMOTE), IS(TARGET, "stopped")},
+                    {IN(REMOTE), STOP_FINDS(TARGET, "stopped")}}},
         {"only the other region answers", DO("off") THERE,
          .script = {OWN_ID,
                     {IN(FAKE_REGION), .error = ERR_CONNECT, ALWAYS},
                     {IN(REMOTE), IS(TARGET, "running"), ALWAYS}},
          FAILED, .says = {"cannot check this node's own instance"}},
         {"skip_race_check", DO("off") "skip_race_check=1",
-         .script = {{STOPS(TARGET)}, {IS(TARGET, "stopped")}}},
+         .script = {{STOPS(TARGET)}, HAS_STOPPED(TARGET)}},
     };
 
     (void)state;
@@ -120,8 +144,7 @@ off_waits_until_the_own_instance_runs(void **state)
     unsigned checks = 0;
 
     FAKE_SCRIPT(f, {IS(OWN, "pending"), .times = 2}, OWN_KEEPS_RUNNING,
-                {IS(TARGET, "running"), .times = 20}, {STOPS(TARGET), ALWAYS},
-                {IS(TARGET, "stopped")});
+                {IS(TARGET, "running"), .times = 10}, {STOPS(TARGET)}, HAS_STOPPED(TARGET));
     (void)fence_case_run(
         f, &(struct fence_case){.options = DO("off"), .says = {"own instance is pending"}});
     for (size_t i = 0; strstr(f->requests[i].body, "StopInstances") == NULL; i++) {
@@ -175,9 +198,9 @@ off_outlasts_each_fault_that_ends(void **state)
                         fault_of(&faults[i], "Action=StopInstances", 3),
                         fault_of(&faults[i], "Value.1=" TARGET, 3),
                         OWN_KEEPS_RUNNING,
-                        {STOPS(TARGET), ALWAYS},
+                        {STOP_FINDS(TARGET, "stopped"), ALWAYS},
                         {IS(TARGET, "running"), .times = 20},
-                        {IS(TARGET, "stopped")}}},
+                        {IS(TARGET, "stopped"), ALWAYS}}},
             {"a fault that lasts", DO("off") THERE,
              .script = {OWN_KEEPS_RUNNING, fault_of(&faults[i], "=" TARGET, FAKE_ALWAYS)}, FAILED,
              .says = {"still trying: ", "pcs stonith confirm n2"}},
@@ -201,11 +224,34 @@ reboot_succeeds_with_the_stop(void **state)
          .script = {OWN_RUNS, {STOPS(TARGET)}, {IS(TARGET, "stopping"), ALWAYS}}, FAILED,
          .says = {"pcs stonith confirm n2"}},
         {"the start is denied", DO("reboot"), .by_pacemaker = true,
-         .script = {IS_STOPPED, {DENIES("StartInstances"), .times = 2}},
+         .script = {IS_STOPPED,
+                    {STOP_FINDS(TARGET, "stopped")},
+                    {DENIES("StartInstances"), .times = 3}},
          .says = {"start it by hand"}},
         {"the start has no answer", DO("reboot"),
-         .script = {IS_STOPPED, {.body = "Action=StartInstances", .error = ERR_CONNECT, ALWAYS}},
-         .says = {"start it by hand"}},
+         .script = {IS_STOPPED,
+                    {STOP_FINDS(TARGET, "stopped")},
+                    {.body = "Action=StartInstances", .error = ERR_CONNECT, ALWAYS}},
+         .says = {"is started as soon as EC2 allows it"}},
+        {"the request of a Spot Instance is not ready", DO("reboot"), .waits = true,
+         .script = {IS_STOPPED,
+                    {STOP_FINDS(TARGET, "stopped")},
+                    {IS(TARGET, "stopped"), ALWAYS},
+                    {FAILS("StartInstances", 400, "IncorrectSpotRequestState"), .times = 20},
+                    {STARTS}},
+         .never_says = "by hand"},
+        {"a read shows an earlier stop", DO("reboot"),
+         .script = {IS_STOPPED,
+                    {FAILS("StartInstances", 400, "IncorrectInstanceState")},
+                    {STOP_FINDS(TARGET, "stopping")},
+                    {IS(TARGET, "stopping"), ALWAYS}},
+         FAILED},
+        {"a read shows an earlier stop, and somebody has started the instance", DO("reboot"),
+         .script = {IS_STOPPED,
+                    {CHANGES("Action=StartInstances", "running")},
+                    {STOPS(TARGET)},
+                    {IS(TARGET, "stopping"), ALWAYS}},
+         FAILED},
         {"a terminated instance", DO("reboot"),
          .script = {OWN_RUNS, {STOPS(TARGET)}, {IS(TARGET, "terminated")}},
          .says = {"terminated and cannot be started again"}},
@@ -216,6 +262,45 @@ reboot_succeeds_with_the_stop(void **state)
     FAKE_SCRIPT(f, {IS(TARGET, "stopping")}, IS_STOPPED, {STARTS});
     (void)fence_case_run(f, &(struct fence_case){.options = DO("reboot")});
     assert_non_null(strstr(f->requests[f->n_requests - 1].body, "Action=StartInstances"));
+}
+
+#define WITH(state, more) SHOWS("Value.1=" TARGET, INSTANCE(TARGET, state, more))
+#define BECAUSE(code)     "<stateReason><code>" code "</code></stateReason>"
+#define CAN_HIBERNATE     "<hibernationOptions><configured>true</configured></hibernationOptions>"
+
+/* A script without a rule for StartInstances fails the test at a start. */
+static void
+hibernated_instance_is_never_started(void **state)
+{
+#define STAYS_OFF .by_pacemaker = true, .says = { "is hibernated and stays off" }
+    static const struct fence_case cases[] = {
+        {"by the user", DO("reboot"), STAYS_OFF,
+         .script = {OWN_RUNS,
+                    {STOP_FINDS(TARGET, "stopped")},
+                    {WITH("stopped", BECAUSE("Client.UserInitiatedHibernate"))}}},
+        {"by a Spot interruption", DO("reboot"), STAYS_OFF,
+         .script = {OWN_RUNS,
+                    {STOP_FINDS(TARGET, "stopped")},
+                    {WITH("stopped", CAN_HIBERNATE BECAUSE("Server.SpotInstanceShutdown"))}}},
+        {"the stop replaces the reason", DO("reboot"), STAYS_OFF,
+         .script = {OWN_RUNS,
+                    {STOP_FINDS(TARGET, "stopping")},
+                    {WITH("stopping", BECAUSE("Client.UserInitiatedHibernate"))},
+                    {WITH("stopped", BECAUSE("Client.UserInitiatedShutdown"))},
+                    {STOP_FINDS(TARGET, "stopped")}}},
+        {"the action on", DO("on"), FAILED, .says = {"a start would resume its services"},
+         .script = {{WITH("stopped", BECAUSE("Client.UserInitiatedHibernate")), ALWAYS}}},
+        {"an instance that can hibernate was stopped", DO("reboot"),
+         .script = {OWN_RUNS,
+                    {STOPS(TARGET)},
+                    {WITH("stopped", CAN_HIBERNATE BECAUSE("Client.UserInitiatedShutdown"))},
+                    {STARTS}}},
+    };
+
+    (void)state;
+    fence_cases_run(cases, 1);
+    assert_non_null(strstr(fence_case_changes(), "--name=restart-n2 --update=n2 is hibernated"));
+    fence_cases_run(cases, ARRAY_LEN(cases));
 }
 
 static void
@@ -272,8 +357,10 @@ monitor_and_list_ask_ec2(void **state)
                     {IN(FAKE_REGION), IS(OWN, "running")},
                     {IN(REMOTE), SHOWS("Value.1=i-00000000&", "")}}},
         {"the other region denies", "action=monitor\n" THERE,
-         .script = {OWN_ID, {IN(REMOTE), DENIES("DescribeInstances")}}, FAILED,
-         .says = {"monitor failed: IAM denies ec2:DescribeInstances"}},
+         .script = {OWN_ID,
+                    {IN(FAKE_REGION), IS(OWN, "running")},
+                    {IN(REMOTE), DENIES("DescribeInstances")}},
+         FAILED, .says = {"monitor failed: IAM denies ec2:DescribeInstances"}},
         {"EC2 does not know the only instance", DO("monitor"),
          .script = {OWN_ID,
                     {SHOWS("Value.1=" TARGET "&Filter.1.Value.2=" OWN,
@@ -298,7 +385,7 @@ monitor_fills_the_cache_for_off(void **state)
     struct fake *f = *state;
 
     FAKE_SCRIPT(f, OWN_RUNS, {SHOWS("Value.2=" OWN, INSTANCE(OWN, "running", ""))}, {STOPS(TARGET)},
-                {IS(TARGET, "stopped")});
+                HAS_STOPPED(TARGET));
     (void)fence_case_run(f, &(struct fence_case){.options = "action=monitor"});
     (void)fence_case_run(f, &(struct fence_case){.options = DO("off")});
 }
@@ -313,6 +400,7 @@ main(void)
         FAKE_TEST(off_ended_by_a_signal_fails),
         cmocka_unit_test(off_outlasts_each_fault_that_ends),
         FAKE_TEST(reboot_succeeds_with_the_stop),
+        cmocka_unit_test(hibernated_instance_is_never_started),
         cmocka_unit_test(on_ends_when_ec2_says_running),
         cmocka_unit_test(status_is_off_only_when_the_instance_cannot_run),
         cmocka_unit_test(monitor_and_list_ask_ec2),

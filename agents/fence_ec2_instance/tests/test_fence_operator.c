@@ -47,11 +47,10 @@ off_ends_when_an_operator_has_just_confirmed(void **state)
                                            FAILED,
                                            .says = {"the cluster already knows that n2 is down"},
                                            .never_says = "confirm"};
-    static const struct fence_case goes_on = {"not confirmed", OFF,
-                                              .script = {OWN_RUNS,
-                                                         {STOPS(TARGET)},
-                                                         {IS(TARGET, "stopping"), .times = 12},
-                                                         {IS(TARGET, "stopped")}}};
+    static const struct fence_case goes_on = {
+        "not confirmed", OFF,
+        .script = {
+            OWN_RUNS, {STOPS(TARGET)}, {IS(TARGET, "stopping"), .times = 11}, HAS_STOPPED(TARGET)}};
 
     (void)state;
     for (size_t i = 0; i < ARRAY_LEN(histories); i++) {
@@ -75,7 +74,7 @@ off_asks_for_a_confirmation_only_if_it_is_needed(void **state)
          .script = {OWN_RUNS,
                     {STOPS(TARGET)},
                     {IS(TARGET, "stopping"), .times = 50},
-                    {IS(TARGET, "stopped")}},
+                    HAS_STOPPED(TARGET)},
          .says = {"still waiting"}, .changes = ""},
         {"IAM denies the stop", OFF,
          .script = {OWN_RUNS, {DENIES("StopInstances"), .times = 2}, {IS(TARGET, "running")}},
@@ -97,11 +96,11 @@ static void
 off_withdraws_the_request_of_an_earlier_attempt(void **state)
 {
     static const struct fence_case fails = {
-        OFF, .script = {OWN_RUNS, {STOPS(TARGET)}, {IS(TARGET, "stopping"), .times = 69}}, FAILED,
+        OFF, .script = {OWN_RUNS, {STOPS(TARGET)}, {IS(TARGET, "stopping"), .times = 68}}, FAILED,
         .says = {"pcs stonith confirm n2"},
         .changes = REQUEST "(" TARGET " is still stopping at the end of power_timeout)\n"};
     static const struct fence_case succeeds = {
-        OFF, .script = {{IS(OWN, "running")}, {STOPS(TARGET)}, {IS(TARGET, "stopped")}},
+        OFF, .script = {{IS(OWN, "running")}, {STOPS(TARGET)}, HAS_STOPPED(TARGET)},
         .changes = WITHDRAWN};
 
     (void)fence_case_run(*state, &fails);

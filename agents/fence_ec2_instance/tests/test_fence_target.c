@@ -19,38 +19,102 @@
 #define STRANGER          INSTANCE(OLD, "running", HAS(OTHER_VPC, "10.0.4.10", ""))
 #define COPY_OF_N2(state) INSTANCE(OLD, state, HAS("", "", "n2"))
 
+#define BY_ID      "Filter.1.Name=instance-id&Filter.1.Value.1="
 #define BY_ADDRESS "Filter.1.Name=network-interface.addresses.private-ip-address&Filter.1.Value.1="
-#define OF_N2      BY_ADDRESS "10.0.4.10&MaxResults"
-#define OF_BOTH    BY_ADDRESS "10.0.4.10&Filter.1.Value.2=127.0.0.1"
-#define OF_ALL     BY_ADDRESS "127.0.0.1&Filter.1.Value.2=10.0.4.10&"
+#define OF_BOTH    BY_ADDRESS "10.0.4.10&Filter.1.Value.2=127.0.0.1&MaxResults=1000"
+#define BY_TAG     "Filter.1.Name=tag%3Anode&Filter.1.Value.1=n2&"
 
 /* The node n1 has this host's address, and n2 is another one. */
-#define IPV4(...) .address = {.family = AF_INET, .ip.bytes = {__VA_ARGS__}, .prefix_len = 32}
-#define NODE_N1                                                                                    \
+#define IPV4(...)                                                                                  \
     {                                                                                              \
-        "n1", OWN, IPV4(127, 0, 0, 1)                                                              \
+        .family = AF_INET, .ip.bytes = {__VA_ARGS__}, .prefix_len = 32                             \
     }
+#define N1_IN(vpc)                                                                                 \
+    {                                                                                              \
+        "n1", OWN, {IPV4(127, 0, 0, 1)}, 1, vpc, IPV4(127, 0, 0, 1), 1, true                       \
+    }
+#define NODE_N2(id)                                                                                \
+    .name = "n2", .instance = id, .addresses = {IPV4(10, 0, 4, 10)}, .n_addresses = 1
+#define WAS_IN(vpc) .vpc_id = vpc, .recorded_address = IPV4(10, 0, 4, 10)
 
-static struct cluster_node unknown[] = {NODE_N1, {"n2", "", IPV4(10, 0, 4, 10)}};
-static struct cluster_node recorded[] = {NODE_N1, {"n2", TARGET, IPV4(10, 0, 4, 10)}};
-static struct cluster_node remote[] = {NODE_N1, {.name = "n2"}};
+static struct cluster_node unknown[] = {N1_IN(FAKE_VPC), {NODE_N2("")}};
+static struct cluster_node joined[] = {N1_IN(FAKE_VPC), {NODE_N2(""), .is_member = true}};
+static struct cluster_node recorded[] = {N1_IN(FAKE_VPC),
+                                         {NODE_N2(TARGET), WAS_IN(FAKE_VPC), .is_member = true}};
+static struct cluster_node replaced[] = {N1_IN(FAKE_VPC),
+                                         {NODE_N2(OLD), WAS_IN(FAKE_VPC), .is_member = true}};
+static struct cluster_node upgraded[] = {N1_IN(FAKE_VPC), {NODE_N2(OLD), .is_member = true}};
+static struct cluster_node far[] = {N1_IN(FAKE_VPC), {NODE_N2(OLD), WAS_IN(OTHER_VPC)}};
+static struct cluster_node copied[] = {N1_IN(OTHER_VPC),
+                                       {NODE_N2(OLD), WAS_IN(OTHER_VPC), .is_member = true}};
+static struct cluster_node remote[] = {N1_IN(FAKE_VPC), {.name = "n2"}};
 
 #define IN(cluster)     .by_pacemaker = true, .nodes = {cluster, 2}
 #define OFF(plug)       "action=off\nnodename=n2\nplug=" plug "\n"
 #define WRONG_MAP(plug) TARGET " is the instance of n2, not " plug ": correct pcmk_host_map"
+#define IS_STOPPED(id)  {STOPS(id)}, HAS_STOPPED(id)
+#define GONE(id)        INSTANCE(id, "terminated", "")
+#define THERE           .url = "ec2." REMOTE
 
-/* One request finds both instances. */
+/* The scripts have all requests: one comes before the stop, unless the map is wrong. */
 static void
 node_in_the_same_vpc_is_found_by_its_address(void **state)
 {
-#define IS_FOUND                                                                                   \
-    .script = { OWN_ID, {SHOWS(OF_BOTH, STRANGER N1 N2)}, {STOPS(TARGET)}, {IS(TARGET, "stopped")} }
+#define SEARCHES {SHOWS(OF_BOTH, STRANGER N1 N2)}, IS_STOPPED(TARGET)
+#define READS    .script = { OWN_ID, {SHOWS(BY_ID TARGET, N1 N2 STRANGER)}, IS_STOPPED(TARGET) }
     static const struct fence_case cases[] = {
-        {"no map", OFF("n2"), IN(unknown), IS_FOUND},
-        {"an entry without an id", OFF(""), IN(unknown), IS_FOUND},
-        {"the right id", OFF(TARGET), IN(unknown), IS_FOUND},
-        {"an old id", OFF(OLD), IN(unknown), IS_FOUND, .says = {WRONG_MAP(OLD)}},
-        {"the own id", OFF(OWN), IN(unknown), IS_FOUND, .says = {WRONG_MAP(OWN)}},
+        {"no map", OFF("n2"), IN(unknown), .script = {OWN_ID, SEARCHES}},
+        {"an entry without an id", OFF(""), IN(unknown), .script = {OWN_ID, SEARCHES}},
+        {"a tag", OFF("n2") "tag=node", IN(unknown), .script = {OWN_ID, SEARCHES}},
+        {"the right id", OFF(TARGET), IN(unknown), READS},
+        {"a record", OFF("n2"), IN(recorded), READS},
+        {"a record and another id", OFF(OLD), IN(recorded), READS, .says = {WRONG_MAP(OLD)}},
+        {"a record and another tag", OFF("n2") "tag=x", IN(recorded), READS,
+         .says = {"lacks the tag x=n2"}},
+        {"another id", OFF(OLD), IN(unknown),
+         .script = {OWN_ID, {SHOWS(BY_ID OLD, N1 STRANGER)}, SEARCHES}, .says = {WRONG_MAP(OLD)}},
+        {"the own id", OFF(OWN), IN(unknown), .script = {OWN_RUNS, SEARCHES},
+         .says = {WRONG_MAP(OWN)}},
+        {"the tag is on a predecessor", OFF("n2") "tag=x", IN(unknown),
+         .script = {OWN_ID, {SHOWS("tag%3Ax", COPY_OF_N2("stopped"))}, SEARCHES}},
+        {"skip_race_check", OFF("n2") "skip_race_check=1", IN(unknown),
+         .script = {OWN_ID, IMDS_GIVES("/latest/meta-data/mac", FAKE_MAC), IMDS_GIVES_IDS,
+                    SEARCHES}},
+    };
+
+    (void)state;
+    fence_cases_run(cases, ARRAY_LEN(cases));
+}
+
+static void
+node_in_another_region_is_found_by_its_address(void **state)
+{
+#define N2_THERE INSTANCE(TARGET, "running", HAS(OTHER_VPC, "10.0.4.10", "n2"))
+#define OWN_IS_READ                                                                                \
+    OWN_ID,                                                                                        \
+    {                                                                                              \
+        .url = "ec2." FAKE_REGION, SHOWS(BY_ID OWN, N1)                                            \
+    }
+    static const struct fence_case cases[] = {
+        {"a record", OFF("n2") "region=" REMOTE, IN(far),
+         .script = {OWN_IS_READ, {THERE, SHOWS(BY_ID OLD, STRANGER)}, IS_STOPPED(OLD)}},
+        {"an old record and the right map", OFF(TARGET) "region=" REMOTE, IN(upgraded),
+         .script = {OWN_IS_READ,
+                    {THERE, SHOWS(BY_ID OLD, GONE(OLD) N2_THERE)},
+                    {THERE, SHOWS(OF_BOTH, N2_THERE)},
+                    IS_STOPPED(TARGET)}},
+        {"the search is denied", OFF(TARGET) "region=" REMOTE, IN(unknown),
+         .script = {OWN_IS_READ,
+                    {THERE, SHOWS(BY_ID TARGET, N2_THERE)},
+                    {DENIES("DescribeInstances&Version=2016-11-15&" BY_ADDRESS)},
+                    IS_STOPPED(TARGET)}},
+        {"an old record and an old map", OFF(OLD) "region=" REMOTE, IN(upgraded),
+         .script = {OWN_IS_READ,
+                    {THERE, SHOWS(BY_ID OLD, GONE(OLD))},
+                    {THERE, SHOWS(OF_BOTH, N2_THERE)}},
+         FAILED,
+         .says = {"its address is on " TARGET " (" OTHER_VPC "), the record names " OLD
+                  " (terminated), the map names " OLD " (terminated)"}},
     };
 
     (void)state;
@@ -59,58 +123,99 @@ node_in_the_same_vpc_is_found_by_its_address(void **state)
 
 /* A script without a rule for StopInstances fails the test at a stop. */
 static void
-other_node_is_fenced_only_by_its_own_instance(void **state)
+no_other_instance_is_stopped(void **state)
 {
-#define WAS(id)                                                                                    \
-    OWN_ID, {SHOWS(OF_BOTH, N1)}, {STOPS(id)},                                                     \
-    {                                                                                              \
-        IS(id, "terminated")                                                                       \
-    }
 #define NOT_N2 OWN " is the instance of this node, n1, and not of n2"
     static const struct fence_case cases[] = {
-        {"EC2 still lists an old instance of the node", OFF(OLD), IN(unknown),
-         .script = {WAS(OLD),
-                    {SHOWS(OF_N2, INSTANCE(TARGET, "running", HAS(OTHER_VPC, "10.0.4.10", "")))}},
-         FAILED, .says = {" has the address of n2: correct pcmk_host_map"}},
-        {"nobody has the address any more", OFF(OLD), IN(unknown),
-         .script = {WAS(OLD), {SHOWS(OF_N2, "")}}},
-        {"the node is known to have been the instance", OFF("n2"), IN(recorded),
-         .script = {WAS(TARGET)}},
+        {"the instance is terminated", OFF("n2"), IN(recorded),
+         .script = {OWN_ID, {SHOWS(BY_ID TARGET, N1 GONE(TARGET))}, {SHOWS(OF_BOTH, N1 STRANGER)}}},
+        {"another instance has got the address", OFF(OLD), IN(replaced),
+         .script = {OWN_ID, {SHOWS(BY_ID OLD, N1 GONE(OLD))}, {SHOWS(OF_BOTH, N1 N2)}}, FAILED,
+         .says = {"pcs node attribute n2 ec2-instance=" TARGET, "pcs stonith confirm n2"}},
+        {"EC2 no longer lists the instance", OFF("n2"), IN(recorded),
+         .script = {OWN_ID, {SHOWS(BY_ID TARGET, N1)}, {SHOWS(OF_BOTH, N1)}}, FAILED,
+         .says = {"no instance has its address, the record names " TARGET " (not listed)",
+                  "pcs stonith confirm n2"}},
+        {"this node is a copy", OFF(OLD), IN(copied),
+         .script = {OWN_ID, {SHOWS(BY_ID OLD, N1 STRANGER)}, {SHOWS(OF_BOTH, N1 STRANGER)}}, FAILED,
+         .says = {"this node is a copy from " OTHER_VPC, "cibadmin --delete-all"}},
         {"the own instance", OFF(OWN), IN(remote), .script = {OWN_RUNS}, FAILED, .says = {NOT_N2}},
-        {"the own instance in another region", OFF(OWN) "region=" REMOTE, IN(remote),
-         .script = {OWN_RUNS}, FAILED, .says = {NOT_N2}},
         {"nothing is known", OFF("n2"), IN(unknown),
          .script = {OWN_ID, {SHOWS(OF_BOTH, N1 STRANGER)}}, FAILED,
-         .says = {"no instance of n2 is known in this VPC: set pcmk_host_map"}},
-        {"a tag", OFF("n2") "tag=node", IN(unknown),
+         .says = {"no instance of n2 is known", "set pcmk_host_map"}},
+        {"a tag of two instances", OFF("n2") "tag=node", IN(remote),
+         .script = {OWN_RUNS, {SHOWS(BY_TAG, N2 COPY_OF_N2("stopped"))}}, FAILED,
+         .says = {"the tag is on " TARGET " (running), the tag is on " OLD " (stopped)"}},
+        {"on starts the node and not its predecessor", "action=on\nnodename=n2\nplug=" OLD,
+         IN(recorded),
          .script = {OWN_ID,
-                    {SHOWS("Filter.1.Name=tag%3Anode&Filter.1.Value.1=n2&Filter.1.Value.2=n1",
-                           N1 N2 COPY_OF_N2("terminated"))},
-                    {STOPS(TARGET)},
-                    {IS(TARGET, "stopped")}}},
-        {"a tag of two instances", OFF("n2") "tag=node", IN(unknown),
-         .script = {OWN_ID, {SHOWS("tag%3Anode", N1 N2 COPY_OF_N2("stopped"))}}, FAILED,
-         .says = {TARGET " and " OLD " both have tag:node=n2"}},
+                    {SHOWS(BY_ID TARGET "&", N1 N2 COPY_OF_N2("stopped"))},
+                    {IS(TARGET, "running")}}},
     };
 
     (void)state;
     fence_cases_run(cases, ARRAY_LEN(cases));
 }
 
-/* One request for each monitor, and one change of the configuration for each new instance. */
+/* Version 0.2.0 needed as many: its own state, the stop, the state of the instance, the start. */
 static void
-monitor_records_instances_and_shows_stops_that_nobody_wanted(void **state)
+reboot_in_another_region_takes_four_round_trips(void **state)
 {
-#define SEES(instances) "action=monitor", .script = { OWN_ID, {SHOWS(OF_ALL, N1 instances)} }
+    static const struct fence_case reboot = {.options = "action=reboot\nnodename=n2\nplug=" OLD
+                                                        "\nregion=" REMOTE,
+                                             IN(far),
+                                             .script = {OWN_IS_READ,
+                                                        {THERE, SHOWS(BY_ID OLD, STRANGER)},
+                                                        {STOPS(OLD)},
+                                                        {IS(OLD, "stopped")},
+                                                        {STARTS}}};
+    struct fake *f = *state;
+
+    (void)fence_case_run(f, &reboot);
+    assert_int_equal(f->n_waves - fake_count(f, "/latest/"), 4);
+}
+
+/* A search has more time than one request, because an account may have many pages of instances. */
+static void
+search_has_a_time_limit_for_each_page(void **state)
+{
+    static const struct fence_case slow = {
+        .options = OFF("n2"),
+        IN(unknown),
+        .script = {OWN_ID,
+                   {.body = OF_BOTH,
+                    .times = 3,
+                    .takes_ms = 4000,
+                    .status = 200,
+                    .answer = "<DescribeInstancesResponse><reservationSet/><nextToken>t</"
+                              "nextToken></DescribeInstancesResponse>"},
+                   SEARCHES}};
+
+    (void)fence_case_run(*state, &slow);
+}
+
+/* One request for each monitor, and a change of the configuration only for a new instance. */
+static void
+monitor_records_members_and_shows_stops_that_nobody_wanted(void **state)
+{
+#define SEES(instances) "action=monitor", .script = { OWN_ID, {SHOWS(BY_ID OWN, N1 instances)} }
+#define FINDS(instances)                                                                           \
+    "action=monitor", .script = {OWN_ID, {SHOWS(BY_ID OWN, N1)}, {SHOWS(BY_ADDRESS, N1 instances)}}
+#define SET(name, value) "--node=n2 --lifetime=forever --name=" name " --update=" value "\n"
+#define PLACE            SET("ec2-vpc", FAKE_VPC " 10.0.4.10")
 #define SHOWN(reason, first)                                                                       \
     "--name=restart-n2 --update=n2 does not start (" reason "): " first                            \
     "aws ec2 start-instances --instance-ids " TARGET "\n"
     static const struct fence_case cases[] = {
-        {"a new instance", SEES(STRANGER N2), IN(unknown),
-         .changes = "--node=n2 --lifetime=forever --name=ec2-instance --update=" TARGET "\n"},
+        {"a new node", FINDS(STRANGER N2), IN(joined),
+         .changes = PLACE SET("ec2-instance", TARGET)},
+        {"a new instance", FINDS(N2), IN(replaced), .changes = SET("ec2-instance", TARGET)},
+        {"a record of 0.2.0", FINDS(N2), IN(upgraded),
+         .changes = PLACE SET("ec2-instance", TARGET)},
+        {"no member", FINDS(N2), IN(unknown), .changes = ""},
+        {"a copy stays a copy", FINDS(STRANGER N2), IN(copied),
+         .changes = SET("ec2-instance", TARGET)},
         {"a known instance", SEES(STRANGER N2), IN(recorded), .changes = ""},
-        {"a tag of two instances", "action=monitor\ntag=node", IN(unknown),
-         .script = {OWN_ID, {SHOWS("tag%3Anode", N1 N2 COPY_OF_N2("stopped"))}}, .changes = ""},
         {"no key", SEES(N2_IS("stopped", "Client.InternalError")), IN(recorded),
          .changes = SHOWN("Client.InternalError",
                           "allow kms:CreateGrant for the key of its disks, then ")},
@@ -123,10 +228,24 @@ monitor_records_instances_and_shows_stops_that_nobody_wanted(void **state)
         {"no reason", SEES(N2_IS("stopped", "")), IN(recorded), .changes = ""},
         {"running again", SEES(N2_IS("running", "Client.InternalError")), IN(recorded),
          .changes = ""},
+        {"hibernated", SEES(N2_IS("stopped", "Client.UserInitiatedHibernate")), IN(recorded)},
     };
 
     (void)state;
     fence_cases_run(cases, ARRAY_LEN(cases));
+    assert_non_null(strstr(fence_case_changes(), "--name=restart-n2 --update=n2 is hibernated"));
+}
+
+/* Corosync has not noticed yet that the node is terminated, and a stranger has its address. */
+static void
+monitor_records_no_member_that_does_not_answer(void **state)
+{
+    static const struct fence_case dead = {"dead", FINDS(N2), IN(replaced), .changes = ""};
+
+    (void)state;
+    fake_program("crmadmin", "exit 124");
+    fence_cases_run(&dead, 1);
+    fake_program("crmadmin", "exit 0");
 }
 
 /* Pacemaker asks in the emergency, too, and EC2 may not answer then: the scripts are empty. */
@@ -152,8 +271,12 @@ main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(node_in_the_same_vpc_is_found_by_its_address),
-        cmocka_unit_test(other_node_is_fenced_only_by_its_own_instance),
-        cmocka_unit_test(monitor_records_instances_and_shows_stops_that_nobody_wanted),
+        cmocka_unit_test(node_in_another_region_is_found_by_its_address),
+        cmocka_unit_test(no_other_instance_is_stopped),
+        FAKE_TEST(reboot_in_another_region_takes_four_round_trips),
+        FAKE_TEST(search_has_a_time_limit_for_each_page),
+        cmocka_unit_test(monitor_records_members_and_shows_stops_that_nobody_wanted),
+        cmocka_unit_test(monitor_records_no_member_that_does_not_answer),
         cmocka_unit_test(pacemaker_learns_without_ec2_which_nodes_can_be_fenced),
     };
 

@@ -37,7 +37,8 @@ ec2_describe_instances_reads_every_state(void **state)
         {"<html/>", -ERR_MALFORMED, 0},
     };
     static const char *const ids[] = {OTHER, ID};
-    static const struct ec2_instance_query query = {EC2_FILTER_ID, ids, 2};
+    static const struct ec2_instance_query query = {
+        .filter = EC2_FILTER_ID, .values = ids, .n_values = 2};
     struct fake *f = *state;
 
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
@@ -51,13 +52,13 @@ ec2_describe_instances_reads_every_state(void **state)
         assert_int_equal(found.n, cases[i].code == 0 ? 1 : 0);
         if (found.n == 1) {
             assert_int_equal(found.items[0].state, cases[i].state);
-            assert_int_equal(found.items[0].value, 1);
             assert_non_null(strstr(cases[i].answer, ec2_instance_state_name(cases[i].state)));
         }
-        free(found.items);
+        ec2_instance_list_done(&found);
     }
     assert_non_null(strstr(f->requests[0].body, "&Filter.1.Name=instance-id&Filter.1.Value.1=" OTHER
                                                 "&Filter.1.Value.2=" ID));
+    assert_null(strstr(f->requests[0].body, "MaxResults"));
 }
 
 #define INTERFACES                                                                                 \
@@ -72,52 +73,59 @@ ec2_describe_instances_reads_every_state(void **state)
                       "ipv6AddressesSet>"                                                          \
                       "</item></networkInterfaceSet></item>"
 
-/* The caller learns which value belongs to which instance. */
 static void
-ec2_describe_instances_finds_the_value_of_each_instance(void **state)
+ec2_describe_instances_reads_addresses_and_a_tag(void **state)
 {
-    static const struct {
-        const char *filter;
-        const char *values[2];
-        size_t value;
-    } cases[] = {
-        {EC2_FILTER_IPV4, {"10.0.0.2", "10.0.0.10"}, 1},
-        {EC2_FILTER_IPV4, {"10.0.0.1", "x"}, 0},
-        {EC2_FILTER_IPV6, {"2001:db8::", "2001:db8::1"}, 1},
-        {"tag:Name", {"n", "n1"}, 1},
-        {"tag:name", {"n", "n1"}, 2},
-        {"vpc-id", {"vpc-0123456789abcdef0", ""}, 2},
-    };
+    static const char *const addresses[] = {"10.0.0.1", "10.0.0.10", "2001:db8::1"};
+    struct ec2_instance_query query = {
+        .filter = EC2_FILTER_IPV4, .values = addresses, .n_values = 1, .tag = "Name"};
+    OCF_EC2_INSTANCES struct ec2_instance_list found = {0};
+    OCF_EC2_INSTANCES struct ec2_instance_list newer = {0};
     struct fake *f = *state;
+    struct err e = {0};
 
-    for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        const struct ec2_instance_query query = {cases[i].filter, cases[i].values, 2};
-        struct ec2_instance_list found = {0};
-        struct err e = {0};
-
-        FAKE_SCRIPT(f, {.status = 200, .answer = ANSWER(RESERVATION(INTERFACES), "")});
-        assert_int_equal(
-            ec2_describe_instances(&f->session, &query, &found, fake_deadline(f, 30000), &e), 0);
-        assert_int_equal(found.n, 1);
-        assert_int_equal(found.items[0].value, cases[i].value);
-        assert_string_equal(found.items[0].vpc_id, "vpc-0123456789abcdef0");
-        free(found.items);
+    FAKE_SCRIPT(f, {.body = "MaxResults=1000",
+                    .times = 2,
+                    .status = 200,
+                    .date_s = 1234,
+                    .answer = ANSWER(RESERVATION(INTERFACES), "")});
+    assert_int_equal(
+        ec2_describe_instances(&f->session, &query, &found, fake_deadline(f, 30000), &e), 0);
+    assert_int_equal(found.date_s, 1234);
+    assert_string_equal(found.items[0].vpc_id, "vpc-0123456789abcdef0");
+    assert_string_equal(found.items[0].tag, "n1");
+    assert_int_equal(found.items[0].n_addresses, ARRAY_LEN(addresses));
+    for (size_t i = 0; i < ARRAY_LEN(addresses); i++) {
+        assert_string_equal(ADDR_TEXT(&found.items[0].addresses[i]), addresses[i]);
     }
+    query.tag = "name";
+    assert_int_equal(
+        ec2_describe_instances(&f->session, &query, &newer, fake_deadline(f, 30000), &e), 0);
+    ec2_instance_list_merge(&found, &newer);
+    assert_int_equal(found.n, 1);
+    assert_string_equal(found.items[0].tag, "");
 }
+
+#define WAS(state)                                                                                 \
+    .status = 200, .answer = "<R><instancesSet><item><previousState><name>" state                  \
+                             "</name></previousState></item></instancesSet></R>"
 
 static void
 ec2_stop_and_start_send_the_documented_parameters(void **state)
 {
     struct fake *f = *state;
+    struct deadline d = fake_deadline(f, 30000);
+    enum ec2_instance_state before = EC2_INSTANCE_PENDING;
     struct err e = {0};
 
-    /* A lost answer is no problem: the request is repeated. */
-    FAKE_SCRIPT(f, {.error = ERR_NETWORK, .sent = true},
-                {.status = 200, .answer = "<StopInstancesResponse/>", .times = 2},
-                {.status = 200, .answer = "<StartInstancesResponse/>"});
-    assert_int_equal(ec2_stop_instance(&f->session, ID, true, fake_deadline(f, 30000), &e), 0);
-    assert_int_equal(ec2_stop_instance(&f->session, ID, false, fake_deadline(f, 30000), &e), 0);
-    assert_int_equal(ec2_start_instance(&f->session, ID, fake_deadline(f, 30000), &e), 0);
+    FAKE_SCRIPT(f, {.error = ERR_NETWORK, .sent = true}, {WAS("running")}, {WAS("stopping")},
+                {WAS("stopped")});
+    assert_int_equal(ec2_stop_instance(&f->session, ID, true, &before, d, &e), -ERR_NETWORK);
+    assert_int_equal(ec2_stop_instance(&f->session, ID, true, &before, d, &e), 0);
+    assert_int_equal(before, EC2_INSTANCE_RUNNING);
+    assert_int_equal(ec2_stop_instance(&f->session, ID, false, &before, d, &e), 0);
+    assert_int_equal(ec2_start_instance(&f->session, ID, &before, d, &e), 0);
+    assert_int_equal(before, EC2_INSTANCE_STOPPED);
     assert_string_equal(f->requests[1].body,
                         "Action=StopInstances&Version=2016-11-15&InstanceId.1=" ID
                         "&Force=true&SkipOsShutdown=true");
@@ -131,7 +139,8 @@ static void
 ec2_describe_instances_reads_all_pages(void **state)
 {
     static const char *const vpc = "vpc-1";
-    const struct ec2_instance_query of_vpc = {"vpc-id", &vpc, 1};
+    const struct ec2_instance_query of_vpc = {
+        .filter = "vpc-id", .values = &vpc, .n_values = 1, .is_broad = true};
     struct fake *f = *state;
     struct ec2_instance_list all = {0};
     struct err e = {0};
@@ -154,7 +163,7 @@ ec2_describe_instances_reads_all_pages(void **state)
     assert_string_equal(all.items[1].id, OTHER);
     assert_string_equal(all.items[1].name, "");
     assert_int_equal(all.items[1].state, EC2_INSTANCE_STOPPED);
-    free(all.items);
+    ec2_instance_list_done(&all);
 }
 
 static void
@@ -186,7 +195,7 @@ main(void)
 {
     const struct CMUnitTest tests[] = {
         FAKE_TEST(ec2_describe_instances_reads_every_state),
-        FAKE_TEST(ec2_describe_instances_finds_the_value_of_each_instance),
+        FAKE_TEST(ec2_describe_instances_reads_addresses_and_a_tag),
         FAKE_TEST(ec2_stop_and_start_send_the_documented_parameters),
         FAKE_TEST(ec2_describe_instances_reads_all_pages),
         FAKE_TEST(ec2_describe_instances_fails_with_the_error_of_any_page),

@@ -15,6 +15,8 @@
     "'nodelist.node.0.ring0_addr (str) = 10.0.2.10' 'nodelist.node.1.nodeid (u32) = 2' "           \
     "'nodelist.node.1.ring0_addr (str) = 10.0.4.10'"
 
+#define N2_IS_MEMBER CMAP " 'runtime.members.2.status (str) = joined'"
+
 #define PAIR(name, value) "<nvpair id='x' name='" name "' value='" value "'/>"
 #define DEVICE(id, type, options)                                                                  \
     "<primitive id='" id "' class='stonith' type='" type "'><instance_attributes id='x'>" options  \
@@ -35,18 +37,19 @@
     {                                                                                              \
         .body = (part), .times = FAKE_ALWAYS, .status = (status_), .answer = (text)                \
     }
-#define VPC_IS_KNOWN     IMDS_GIVES_TOKEN, IMDS_GIVES("/latest/meta-data/mac", FAKE_MAC), IMDS_GIVES_IDS
+#define VPC_IS_KNOWN     IMDS_GIVES_TOKEN, IMDS_GIVES("/latest/meta-data/instance-id", I1)
 #define DRY_RUN_SUCCEEDS ANSWERS("DryRun=true", 412, FAKE_EC2_ERROR("DryRunOperation", "m"))
 #define MAY_NOT_READ                                                                               \
     ANSWERS("Action=DescribeInstanceAttribute", 403, FAKE_EC2_ERROR("UnauthorizedOperation", "")), \
         ANSWERS("Action=DescribeSpotInstanceRequests", 403,                                        \
                 FAKE_EC2_ERROR("UnauthorizedOperation", "m"))
+#define BOTH INSTANCE(I1, "10.0.2.10", "n1") INSTANCE(I2, "10.0.4.10", "n2")
 #define BOTH_INSTANCES                                                                             \
-    ANSWERS("private-ip-address", 200,                                                             \
-            DESCRIBED(INSTANCE(I1, "10.0.2.10", "n1") INSTANCE(I2, "10.0.4.10", "n2"))),           \
-        ANSWERS("Action=DescribeInstances", 200, DESCRIBED(""))
+    ANSWERS("Action=DescribeInstances", 200, DESCRIBED(BOTH INSTANCE(OLD, "10.0.4.11", "old")))
 
 static char exit_reason[RESULT_TEXT_MAX];
+static const char *cmap = CMAP;
+static const char *record_of_n2 = "";
 static const char *own_profile; /* the parameter profile of the resource */
 
 /* Let the programs of the cluster answer, and try fencing. Returns what a validation prints. */
@@ -62,13 +65,15 @@ try_devices(struct fake *f, const char *devices, bool is_fresh)
     char script[8192];
 
     (void)snprintf(script, sizeof(script),
-                   "nodes=\"<nodes><node id='1' uname='n1'/><node id='2' uname='n2'/></nodes>\"\n"
+                   "nodes=\"<nodes><node id='1' uname='n1'/><node id='2' uname='n2'>"
+                   "<instance_attributes>%s</instance_attributes></node></nodes>\"\n"
                    "case \"$*\" in *nodes*) echo \"$nodes\"; exit;; esac\n"
                    "cat <<END\n<configuration><crm_config/>$nodes<resources>%s</resources>"
                    "</configuration>\nEND",
-                   devices);
+                   record_of_n2, devices);
     fake_program("cibadmin", script);
-    fake_program("corosync-cmapctl", CMAP);
+    fake_program("corosync-cmapctl", cmap);
+    fake_program("crmadmin", "exit 0");
     fake_program("crm_attribute", "exit 0");
     fake_instance_init(f, &ctx, NULL);
     params = *ctx.aws_params;
@@ -218,22 +223,63 @@ device_with_other_credentials_is_not_tried(void **state)
     own_profile = NULL;
 }
 
-/* Somebody has copied an instance, and its tags with it. */
+/* A rebuilt node has left its tag on its predecessor. */
 static void
-tag_of_two_instances_is_reported(void **state)
+instance_without_the_tag_is_reported(void **state)
 {
     struct fake *f = *state;
 
-    FAKE_SCRIPT(
-        f, VPC_IS_KNOWN, DRY_RUN_SUCCEEDS, MAY_NOT_READ,
-        ANSWERS("tag%3AName&Filter.1.Value.1=n2", 200,
-                DESCRIBED(INSTANCE(I2, "10.0.4.10", "n2") INSTANCE(OLD, "10.0.4.11", "n2"))),
-        BOTH_INSTANCES);
+    FAKE_SCRIPT(f, VPC_IS_KNOWN, DRY_RUN_SUCCEEDS, MAY_NOT_READ,
+                ANSWERS("Action=DescribeInstances", 200,
+                        DESCRIBED(INSTANCE(I1, "10.0.2.10", "n1") INSTANCE(I2, "10.0.4.10", "")
+                                      INSTANCE(OLD, "10.0.4.11", "n2"))));
     assert_string_equal(
         try_devices(f, DEVICE("fence", "fence_ec2_instance", PAIR("tag", "Name")), true),
-        "ERROR: n2 cannot be fenced, " I2 " and " OLD
-        " both have the tag Name=n2; remove it from the "
-        "instance that is not the node\n");
+        "WARNING: n2 is " I2 ", which lacks the tag Name=n2; set the tag there, and remove it from "
+        "all other instances\n");
+}
+
+/* The trial shows what fencing would do, and only a member proves that it has a new instance. */
+static void
+record_of_another_instance_is_reported_or_renewed(void **state)
+{
+    static const char one[] = DEVICE("fence", "fence_ec2_instance", "");
+    struct fake *f = *state;
+
+    FAKE_SCRIPT(f, VPC_IS_KNOWN, DRY_RUN_SUCCEEDS, MAY_NOT_READ,
+                ANSWERS("Action=DescribeInstances", 200, DESCRIBED(BOTH)));
+    record_of_n2 = PAIR("ec2-instance", OLD);
+    assert_string_equal(
+        try_devices(f, one, true),
+        "ERROR: n2 cannot be fenced, the instance of n2 is uncertain: its address is on " I2
+        " (" FAKE_VPC "), the record names " OLD " (not listed); if n2 is " I2
+        ", run pcs node attribute n2 ec2-instance=" I2 "\n");
+    assert_null(strstr(fake_program_arguments(), "--name=ec2-instance"));
+    cmap = N2_IS_MEMBER;
+    assert_string_equal(try_devices(f, one, true), "");
+    assert_non_null(strstr(fake_program_arguments(), "--name=ec2-instance\n--update=" I2));
+    cmap = CMAP;
+    record_of_n2 = "";
+}
+
+/* Without an address in EC2, nothing but this warning stands against an old record. */
+static void
+member_that_would_count_as_fenced_is_reported(void **state)
+{
+    struct fake *f = *state;
+
+    FAKE_SCRIPT(f, VPC_IS_KNOWN, DRY_RUN_SUCCEEDS, MAY_NOT_READ,
+                ANSWERS("Action=DescribeInstances", 200,
+                        DESCRIBED(INSTANCE(I1, "10.0.2.10",
+                                           "n1") "<item><instanceId>" OLD
+                                                 "</instanceId><instanceState><name>terminated</"
+                                                 "name></instanceState></item>")));
+    record_of_n2 = PAIR("ec2-instance", OLD);
+    cmap = N2_IS_MEMBER;
+    assert_non_null(strstr(try_devices(f, DEVICE("fence", "fence_ec2_instance", ""), true),
+                           "ERROR: n2 is running, but would count as fenced because " OLD));
+    cmap = CMAP;
+    record_of_n2 = "";
 }
 
 /* Refused calls fill audit logs, so only a change or an operator has them repeated. */
@@ -268,11 +314,13 @@ failed_comparison_is_no_problem_and_is_repeated(void **state)
     static const char one[] = DEVICE("fence", "fence_ec2_instance", "");
     struct fake *f = *state;
 
-    FAKE_SCRIPT(f, VPC_IS_KNOWN,
-                {.body = "Action=DescribeInstances",
-                 .status = 400,
-                 .answer = FAKE_EC2_ERROR("InvalidAction", "m")},
-                ANSWERS("Action=DescribeInstances", 200, DESCRIBED("")));
+    FAKE_SCRIPT(
+        f, VPC_IS_KNOWN,
+        {.body = "Action=DescribeInstances",
+         .times = 3,
+         .status = 400,
+         .answer = FAKE_EC2_ERROR("InvalidAction", "m")},
+        ANSWERS("Action=DescribeInstances", 200, DESCRIBED(INSTANCE(I1, "10.9.9.9", "n1"))));
     assert_string_equal(try_devices(f, one, false), "");
     assert_string_equal(try_devices(f, one, false), "");
     f->mono_ms += 3600000;
@@ -286,7 +334,9 @@ main(void)
         FAKE_TEST(wrong_maps_are_named_with_the_right_one),
         FAKE_TEST(instances_that_ec2_would_not_stop_are_named),
         FAKE_TEST(device_with_other_credentials_is_not_tried),
-        FAKE_TEST(tag_of_two_instances_is_reported),
+        FAKE_TEST(instance_without_the_tag_is_reported),
+        FAKE_TEST(record_of_another_instance_is_reported_or_renewed),
+        FAKE_TEST(member_that_would_count_as_fenced_is_reported),
         FAKE_TEST(result_is_kept_for_a_day),
         FAKE_TEST(failed_comparison_is_no_problem_and_is_repeated),
     };

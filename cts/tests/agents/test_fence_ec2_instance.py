@@ -119,6 +119,66 @@ def test_agent_hands_over_when_ec2_refuses_or_is_silent(
     assert machines.instance_state(TARGET) == "running"
 
 
+@pytest.fixture
+def on_demand_again(machines: Lab) -> Iterator[None]:
+    yield
+    machines.control.make_instance(TARGET, "on-demand")
+    machines.control.settings(spot_request_s=0)
+
+
+@pytest.mark.parametrize("action", ["off", "reboot"])
+def test_state_of_an_earlier_stop_is_no_success(machines: Lab, cloud: Ec2, action: str) -> None:
+    target = [machines.topology.member(TARGET).instance]
+    cloud.call("StopInstances", InstanceIds=target, SkipOsShutdown=True)
+    until(lambda: machines.instance_state(TARGET) == "stopped", 60, "the instance to stop")
+    machines.fault("ec2", "stale", action="DescribeInstances", param=600)
+    cloud.call("StartInstances", InstanceIds=target)
+    until(lambda: machines.instance_state(TARGET) == "running", 60, "the instance to run")
+    machines.control.settings(skip_os_shutdown=False, os_shutdown=False, stopping_s=None)
+    assert fence(machines, action, "--power-timeout=3").returncode == FAILED
+    assert machines.instance_state(TARGET) == "stopping"
+
+
+@pytest.mark.usefixtures("on_demand_again")
+def test_xen_instance_is_stopped_with_a_shutdown(machines: Lab) -> None:
+    machines.control.make_instance(TARGET, "xen")
+    machines.control.settings(stopping_s=1)
+    assert fence(machines, "off").returncode == OK
+    assert machines.instance_state(TARGET) == "stopped"
+
+
+@pytest.mark.usefixtures("on_demand_again")
+def test_hibernated_instance_is_not_resumed(machines: Lab) -> None:
+    machines.control.make_instance(TARGET, "hibernation")
+    machines.control.settings(stopping_s=1)
+    machines.hibernate(TARGET)
+    done = fence(machines, "reboot")
+    assert machines.instance_state(TARGET) == "stopped"
+    assert done.returncode == OK
+    assert "is hibernated" in done.stderr
+
+
+@pytest.mark.usefixtures("on_demand_again")
+def test_spot_instance_is_started_when_its_request_allows_it(machines: Lab) -> None:
+    machines.control.make_instance(TARGET, "spot-persistent")
+    machines.control.settings(spot_request_s=6)
+    assert fence(machines, "reboot").returncode == OK
+    until(lambda: machines.instance_state(TARGET) == "running", 60, "the instance to start")
+    until(lambda: not waits_in_background(machines), 30, "the process to end")
+
+
+def test_search_of_a_large_account_outlasts_api_timeout(machines: Lab, cloud: Ec2) -> None:
+    target = machines.topology.member(TARGET).instance
+    cloud.call("CreateTags", Resources=[target], Tags=[{"Key": "node", "Value": TARGET}])
+    machines.control.settings(other_instances=3000)
+    machines.fault("ec2", "slow", action="DescribeInstances", param=800)
+    options = ["--tag=node", "--api-timeout=3s", "--power-timeout=30"]
+    done = machines.exec(NODE, AGENT, "-o", "off", "-n", TARGET, *options, check=False)
+    machines.control.settings(other_instances=0)
+    assert done.returncode == OK, done.stderr
+    assert machines.instance_state(TARGET) == "stopped"
+
+
 def test_off_repeats_requests_that_failed(machines: Lab) -> None:
     for kind in ("reset", "throttle", "expired"):
         machines.fault("ec2", kind, count=2)

@@ -23,7 +23,7 @@ from lab.handle import Lab
 from lab.state import until
 
 LAB_NAME, NODES = lab_name("upgrade"), 3
-RELEASES = [release.FIRST, release.SECOND]
+RELEASES = [release.FIRST, release.SECOND, release.THIRD]
 LINK_LOCAL = "169.254.10.10"
 FENCE_AGENT = "fence_ec2_instance"
 # In the agents' directory, which the nodes share with this host.
@@ -105,7 +105,7 @@ def agents(tmp_path_factory: pytest.TempPathFactory) -> Path:
 @pytest.fixture(
     params=[
         *((release.FIRST, agent) for agent in AGENTS),
-        *((release.SECOND, agent) for agent in [*AGENTS, *LOCAL_AGENTS]),
+        *((commit, agent) for commit in RELEASES[1:] for agent in [*AGENTS, *LOCAL_AGENTS]),
     ],
     ids=lambda param: f"{short(param[0])}-{param[1].name}",
 )

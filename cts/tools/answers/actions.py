@@ -41,6 +41,7 @@ READ_OF_ERRORS = (
     "Message",
     "Messages/Message",
 )
+_STATE_BEFORE = ("instancesSet/item/previousState/name",)
 _ZONE = "Id Name Config/PrivateZone"
 _CHANGE = _below("ChangeInfo", "Id Status")
 _ROUTE = "RouteTableId={table}&NetworkInterfaceId={eni}&DestinationCidrBlock="
@@ -83,6 +84,7 @@ ACTIONS = {
         read=_below(
             "reservationSet/item/instancesSet/item",
             "instanceId vpcId instanceState/name stateReason/code rootDeviceType instanceLifecycle "
+            "hibernationOptions/configured "
             "tagSet/item/key tagSet/item/value networkInterfaceSet/item/privateIpAddress "
             "networkInterfaceSet/item/privateIpAddressesSet/item/privateIpAddress "
             "networkInterfaceSet/item/ipv6AddressesSet/item/ipv6Address",
@@ -203,8 +205,8 @@ ACTIONS = {
             ),
         ),
     ),
-    "StartInstances": Action("InstanceId.1={instance}"),
-    "StopInstances": Action("InstanceId.1={instance}&Force=true"),
+    "StartInstances": Action("InstanceId.1={instance}", _STATE_BEFORE),
+    "StopInstances": Action("InstanceId.1={instance}&Force=true", _STATE_BEFORE),
     "UnassignIpv6Addresses": Action(_IPV6, after="AssignIpv6Addresses"),
     "UnassignPrivateIpAddresses": Action(_IPV4, after="AssignPrivateIpAddresses"),
 }

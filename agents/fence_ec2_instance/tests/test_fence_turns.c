@@ -1,0 +1,144 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Test when a node of a split cluster may send a stop. */
+#include "fence_case.h"
+
+#define STEP_MS 250
+#define SPAN_MS 120000
+#define N_STEPS (SPAN_MS / STEP_MS)
+#define GAP_MS  5000
+
+#define PAIR(name, value) "<nvpair name='" name "' value='" value "'/>"
+
+static void
+set_cluster(const char *two_node, const char *properties, const char *options)
+{
+    char script[1024];
+
+    (void)snprintf(script, sizeof(script), "echo 'runtime.votequorum.two_node (u8) = %s'",
+                   two_node);
+    fake_program("corosync-cmapctl", script);
+    (void)snprintf(script, sizeof(script),
+                   "echo \"<configuration><crm_config><cluster_property_set>%s"
+                   "</cluster_property_set></crm_config><nodes/><resources>"
+                   "<primitive class='stonith'><instance_attributes>%s</instance_attributes>"
+                   "</primitive></resources></configuration>\"",
+                   properties, options);
+    fake_program("cibadmin", script);
+}
+
+/* Note for each step after a split whether a node that begins after `delay_ms` has its turn. */
+static void
+play(struct fake *f, uint64_t id, uint64_t delay_ms, int64_t split_s, bool ret[N_STEPS])
+{
+    static const struct fence_options options = {
+        .by_pacemaker = true, .nodename = "n", .waits = true, .quiet = true};
+    const struct cluster_node own = {.corosync_id = id};
+    struct fence fence = {.options = &options,
+                          .deadline = fake_deadline(f, HOUR_MS),
+                          .begun_ms = f->mono_ms,
+                          .own.node = &own,
+                          .target.node.corosync_id = 3 - id};
+
+    for (uint64_t ms = 0; ms < SPAN_MS; ms += STEP_MS) {
+        fence.earlier_ms = ms - delay_ms;
+        fence.own.read_s = split_s + (int64_t)(ms / MS_PER_S);
+        ret[ms / STEP_MS] = ms >= delay_ms && fence_has_turn(&fence);
+    }
+}
+
+static size_t
+count_turns(const bool turns[N_STEPS], size_t from)
+{
+    size_t n = 0;
+
+    for (size_t i = from; i < N_STEPS; i++) {
+        n += turns[i] ? 1 : 0;
+    }
+    return n;
+}
+
+/* Only the first turns are as close as the delay makes them. */
+static void
+assert_apart(const bool winner[N_STEPS], const bool loser[N_STEPS], uint64_t delay_ms)
+{
+    for (uint64_t a = 0; a < SPAN_MS; a += STEP_MS) {
+        for (uint64_t b = 0; b < SPAN_MS; b += STEP_MS) {
+            bool are_first = a < 3000 && b < delay_ms + 3000;
+
+            if (winner[a / STEP_MS] && loser[b / STEP_MS] && !are_first) {
+                assert_true((a > b ? a - b : b - a) >= GAP_MS);
+            }
+        }
+    }
+}
+
+static void
+two_nodes_never_have_their_turns_at_the_same_time(void **state)
+{
+    static const struct {
+        const char *two_node;
+        const char *properties;
+        const char *options;
+        uint64_t delay_ms;
+    } clusters[] = {
+        {"1", "", PAIR("pcmk_delay_base", "n1:5s;n2:0s"), 5000},
+        {"1", "", PAIR("pcmk_delay_max", "30"), 22000},
+        {"1", "", PAIR("delay", "10") PAIR("pcmk_delay_base", "5s"), 15000},
+        {"1", PAIR("priority-fencing-delay", "15s"), "", 15000},
+        {"0", PAIR("no-quorum-policy", "ignore"), PAIR("pcmk_delay_base", "5s"), 5000},
+    };
+    bool winner[N_STEPS];
+    bool loser[N_STEPS];
+
+    for (size_t i = 0; i < ARRAY_LEN(clusters); i++) {
+        set_cluster(clusters[i].two_node, clusters[i].properties, clusters[i].options);
+        /* Half a round later the nodes have swapped their turns, so this covers both orders. */
+        for (int64_t split_s = FAKE_WALL_S; split_s < FAKE_WALL_S + 16; split_s++) {
+            play(*state, 1, 0, split_s, winner);
+            play(*state, 2, clusters[i].delay_ms, split_s, loser);
+            assert_apart(winner, loser, clusters[i].delay_ms);
+            assert_true(winner[0] && loser[clusters[i].delay_ms / STEP_MS]);
+            assert_true(count_turns(winner, N_STEPS - 16000 / STEP_MS) > 0);
+            assert_true(count_turns(loser, N_STEPS - 16000 / STEP_MS) > 0);
+        }
+    }
+}
+
+static void
+node_with_quorum_on_its_side_never_waits(void **state)
+{
+    bool turns[N_STEPS];
+
+    set_cluster("0", "", PAIR("pcmk_delay_base", "5s"));
+    play(*state, 1, 0, FAKE_WALL_S, turns);
+    assert_int_equal(count_turns(turns, 0), N_STEPS);
+}
+
+/* The other node wins while EC2 refuses the requests of this one. */
+static void
+own_state_is_read_before_each_request(void **state)
+{
+    static const struct fence_case loses = {
+        .options = DO("off"),
+        .script = {OWN_ID,
+                   {IS(OWN, "running"), .times = 2},
+                   {FAILS("StopInstances", 503, "Unavailable"), .times = 2},
+                   {IS(TARGET, "running"), ALWAYS},
+                   {IS(OWN, "stopping")}},
+        FAILED,
+        .says = {"this node's own instance is stopping"}};
+
+    (void)fence_case_run(*state, &loses);
+}
+
+int
+main(void)
+{
+    const struct CMUnitTest tests[] = {
+        FAKE_TEST(two_nodes_never_have_their_turns_at_the_same_time),
+        FAKE_TEST(node_with_quorum_on_its_side_never_waits),
+        FAKE_TEST(own_state_is_read_before_each_request),
+    };
+
+    return cmocka_run_group_tests(tests, fence_case_setup, fake_program_teardown);
+}
