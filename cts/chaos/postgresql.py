@@ -209,9 +209,8 @@ def main() -> int:
         volume.require(list(volume.KINDS))
         options.output.mkdir(parents=True, exist_ok=True)
         # The agents of a release are in build/agents of its tree.
-        product = Product(
-            options.agents.parents[1] if options.release else REPOSITORY, options.agents
-        )
+        tree = options.agents.parents[1] if options.release else REPOSITORY
+        product = Product(tree / "xml" / "scenarios", options.agents)
         run = Run(options.nodes, product, options.output, options.names, options.release)
         say(f"stories {seeds[0]} to {seeds[-1]} on {options.nodes} nodes; logs in {options.output}")
         with multiprocessing.Pool(labs, _leave_interrupt_to_parent) as pool:

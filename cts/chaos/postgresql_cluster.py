@@ -10,9 +10,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from harness import manual, pages
 from harness import replicated_postgresql as postgresql
-from harness.replicated_postgresql import SCRIPT
 from lab import cluster, volume
 from lab.handle import Lab
 from lab.state import LabError
@@ -35,9 +33,9 @@ _SUBNETS, _HOSTS = ("10.0.2", "10.0.4", "10.0.6"), (*range(4, 100), *range(101, 
 
 @dataclass(frozen=True)
 class Product:
-    """What is tested: a source tree with its scripts and manual, and the agents that were built from it."""
+    """What is tested: the directories of the ready configurations and of the agents."""
 
-    tree: Path
+    scenarios: Path
     agents: Path
 
 
@@ -67,39 +65,11 @@ def address(lab: Lab, node: str) -> str:
 
 
 def set_up(lab: Lab, product: Product) -> None:
-    """Create the databases and load the ready configuration, as the product's own manual says."""
-    first, *others = nodes = lab.topology.nodes
-    name = postgresql.scenario(lab)
-    scenarios = product.tree / "xml" / "scenarios"
-    blocks = pages.blocks(pages.section(product.tree / "docs" / f"{name}.md", "Set-up"))
-    installation = "".join(each for each in blocks if "/usr/share/" in each or "/usr/lib/" in each)
-    listed = " ".join(f"{node}={address(lab, node)}" for node in nodes)
-    for node in nodes:
-        postgresql.mount_own_ocf_functions(lab, node)
-        manual.run(lab, node, installation.replace("/usr/share/ocf-aws/scenarios", str(scenarios)))
-        lab.exec(node, "sed", "-i", f's/^nodes=.*/nodes="{listed}"/', SCRIPT)
-    lab.exec(first, SCRIPT, "first")
-    postgresql.create_table(lab, first)
-    for node in others:
-        lab.exec(node, SCRIPT, "standby", address(lab, first))
-    lab.exec(first, SCRIPT, "stop")
-    configuration = _configuration(lab, scenarios / f"{name}.xml")
-    lab.exec(first, "pcs", "cluster", "cib-upgrade")
-    lab.exec(first, "cibadmin", "--replace", "--scope=configuration", "--xml-text", configuration)
-    postgresql.wait_healthy(lab)
-
-
-def _configuration(lab: Lab, file: Path) -> str:
-    """Return a ready configuration with the names and addresses of the lab's nodes."""
-    (configuration,) = ET.parse(file).getroot().iterfind("configuration")
-    nodes = lab.topology.nodes
-    for entry, node in zip(configuration.iterfind("nodes/node"), nodes, strict=True):
-        entry.set("uname", node)
-    own = {"node_list": " ".join(nodes), "master_ip": ",".join(address(lab, n) for n in nodes)}
-    for name, value in own.items():
-        for pair in configuration.iterfind(f".//nvpair[@name='{name}']"):
-            pair.set("value", value)
-    return ET.tostring(configuration, encoding="unicode")
+    """Create the databases and load the product's ready configuration."""
+    # The first CIB of the lab has an older schema than that of a new cluster.
+    lab.exec(next(iter(lab.topology.nodes)), "pcs", "cluster", "cib-upgrade")
+    postgresql.prepare(lab, product.scenarios)
+    postgresql.load(lab, product.scenarios)
 
 
 def answer(lab: Lab, node: str, *argv: str) -> str | None:

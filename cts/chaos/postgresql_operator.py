@@ -127,9 +127,10 @@ class Operator:
 
     def _end_planned_work(self, asked: str, status: ET.Element) -> bool:
         """End maintenance mode and standby mode; returns whether there was any."""
+        # A node that is still joining is also shown as in standby mode.
         commands = [
             ["node", "unstandby", node.attrib["name"]]
-            for node in status.iterfind("./nodes/node[@standby='true'][@standby_onfail='false']")
+            for node in status.iterfind("./nodes/node[@standby='true'][@pending='false']")
         ]
         if status.find("./summary/cluster_options[@maintenance-mode='true']") is not None:
             commands.append(["property", "set", "maintenance-mode=false"])
