@@ -22,10 +22,12 @@ _NOT_PAUSED = ("corosync", "corosync-qdevic", "sbd")
 def take(state: State, name: str) -> str:
     """Copy the disks of a node, as they are at one moment; returns the name of the snapshot."""
     directory = _new_directory(state)
+    places = [state.node(name) / part for part in _DIRECTORIES]
     with _at_rest(state, name):
-        for part, place in _parts(state, name).items():
-            if place.exists():
-                _copy(place, directory / part)
+        # One process for all directories keeps the pause short.
+        _copy(*filter(Path.exists, places), directory)
+        for part, image in _images(state, name).items():
+            _copy(image, directory / part)
     state.event("snapshot", node=name, snapshot=directory.name)
     return directory.name
 
@@ -41,16 +43,17 @@ def require(state: State, snapshot: str) -> None:
 
 def put_back(state: State, name: str, snapshot: str) -> None:
     """Replace the disks of a node that is off."""
-    for part, place in _parts(state, name).items():
+    directories = {part: state.node(name) / part for part in _DIRECTORIES}
+    for part, place in (directories | _images(state, name)).items():
         if place.is_dir():
             shutil.rmtree(place)
         if (saved := state.snapshots / snapshot / part).exists():
             _copy(saved, place)
 
 
-def _parts(state: State, name: str) -> dict[str, Path]:
-    """Return the directories and volumes of a node, by their names in a snapshot."""
-    return {part: state.node(name) / part for part in _DIRECTORIES} | {
+def _images(state: State, name: str) -> dict[str, Path]:
+    """Return the files of a node's volumes, by their names in a snapshot."""
+    return {
         f"{kind}.image": state.volume(name, kind) / volume.IMAGE
         for kind in volume.kinds_of(state, name)
     }
@@ -65,8 +68,8 @@ def _new_directory(state: State) -> Path:
             return directory
 
 
-def _copy(source: Path, target: Path) -> None:
-    netns.run(["cp", "--archive", "--sparse=always", "-T", str(source), str(target)])
+def _copy(*paths: Path) -> None:
+    netns.run(["cp", "--archive", "--sparse=always", *map(str, paths)])
 
 
 @contextlib.contextmanager
