@@ -8,7 +8,10 @@
 #include "base/log.h"
 #include "base/parse.h"
 #include "ocf/actions.h"
+#include "ocf/fence_devices.h"
 #include "ocf/watchdog.h"
+
+#include <strings.h>
 
 /* Recommended fencing timeout. EC2 stops most instances in seconds, but some take minutes. */
 #define FENCING_S 180
@@ -40,23 +43,24 @@ static void
 check_delay(struct cib *c, const struct xml_node *const *devices)
 {
     static const char problem[] = "two nodes that lose each other may fence each other";
-    const char *first = cib_setting(devices[0], "instance_attributes", "pcmk_delay_base", "0");
-    const struct xml_node *node = xml_first(c->nodes);
+    const char *one = cib_attribute(xml_first(c->nodes), "uname");
+    const char *other = cib_attribute(xml_next(xml_first(c->nodes)), "uname");
+    uint64_t first_ms = fence_device_delay_ms(devices[0], one);
     size_t n = 0;
 
     for (; devices[n] != NULL; n++) {
-        const char *base = cib_setting(devices[n], "instance_attributes", "pcmk_delay_base", "0");
-
-        /* A value with a separate delay for each node has the form "n1:0;n2:5s". */
-        if (strcmp(first, base) != 0 || strchr(base, ':') != NULL ||
+        if (fence_device_delay_ms(devices[n], one) != first_ms ||
+            fence_device_delay_ms(devices[n], other) != first_ms ||
             cib_parameter(devices[n], "pcmk_delay_max") != NULL) {
             return;
         }
     }
-    if (n == 1 && xml_next(node) != NULL) {
-        cib_missing(c, "%s: pcs stonith update %s pcmk_delay_base=\"%s:5s;%s:0s\"", problem,
-                    cib_attribute(devices[0], "id"), cib_attribute(node, "uname"),
-                    cib_attribute(xml_next(node), "uname"));
+    if (n == 1 && other[0] != '\0') {
+        bool is_prefix = strncasecmp(one, other, strlen(one)) == 0;
+
+        cib_missing(c, "%s: pcs stonith update %s pcmk_delay_base=\"%s:%s;%s:%s\"", problem,
+                    cib_attribute(devices[0], "id"), is_prefix ? other : one,
+                    is_prefix ? "0s" : "5s", is_prefix ? one : other, is_prefix ? "5s" : "0s");
     } else {
         cib_missing(c, "%s: pcs stonith update %s pcmk_delay_base=5s", problem,
                     cib_attribute(devices[n - 1], "id"));

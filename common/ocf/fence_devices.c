@@ -79,6 +79,23 @@ longest_ms(const char *list)
 }
 
 uint64_t
+fence_device_delay_ms(const struct xml_node *device, const char *node)
+{
+    const char *list = cib_parameter(device, "pcmk_delay_base");
+    struct fence_entry entry = {0};
+
+    while (fence_entry_next(&list, &entry)) {
+        if (entry.value[0] == '\0') {
+            return longest_ms(entry.node);
+        }
+        if (strncasecmp(node, entry.node, strlen(entry.node)) == 0) {
+            return longest_ms(entry.value);
+        }
+    }
+    return 0;
+}
+
+uint64_t
 fence_devices_delay_ms(const struct cib *c)
 {
     uint64_t ret = 0;

@@ -28,6 +28,13 @@ bool fence_device_is_for(const struct xml_node *device, const char *node,
  */
 bool fence_device_has(const struct xml_node *device, const char *name, const char *value);
 
+/*!
+ * \brief The delay that pcmk_delay_base of a device gives to the fencing of a node
+ *
+ * Pacemaker 2.1 takes the first entry with which the name begins, so "node1:5s" is for node10 too.
+ */
+uint64_t fence_device_delay_ms(const struct xml_node *device, const char *node);
+
 /*! \brief The longest time for which any node waits before it fences another one. */
 uint64_t fence_devices_delay_ms(const struct cib *c);
 

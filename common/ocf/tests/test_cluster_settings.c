@@ -132,6 +132,11 @@ missing_settings_are_named_with_their_command(void **state)
     c = complete;
     c.first = c.second = complete.first;
     assert_string_equal(check_configuration(state, &c), delay);
+    c.first = c.second = PAIR("pcmk_reboot_timeout", "180s") PAIR("pcmk_delay_base", "n1:5s;n2:0s");
+    assert_string_equal(check_configuration(state, &c), ok);
+    /* Pacemaker takes the first entry for both nodes, because their names begin with it. */
+    c.first = c.second = PAIR("pcmk_reboot_timeout", "180s") PAIR("pcmk_delay_base", "n:5s;n2:0s");
+    assert_string_equal(check_configuration(state, &c), delay);
 
     c = complete;
     c.second = PAIR("pcmk_reboot_timeout", "90s");
