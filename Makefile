@@ -39,7 +39,7 @@
 #   make release     archive, source packages and SHA256SUMS of a clean clone, in build/release
 #   make contact     write CONTACT into packages and pages
 
-VERSION  := 0.2.0
+VERSION  := 0.3.0
 # The web address and the mail address of the project, as "https://HOST/PATH NAME@HOST". Run
 # `make contact` after a change.
 CONTACT  :=
