@@ -17,12 +17,14 @@ from acceptance.connection import Unreachable
 from acceptance.language import tr
 from acceptance.remote import aws, commands, faults
 from acceptance.services import ADDRESS_AGENTS, REDIRECTING_AGENTS, Service, present_addresses
-from acceptance.trial import Trial, monitor_time_s
+from acceptance.trial import Broken, Trial, monitor_time_s
 
 NAMES = (
     *("move", "move-back", "kill", "address", "redirect", "power-off", "isolate", "split"),
     *("api", "metadata", "volume", "stop-times"),
 )
+# EC2 may refuse the start of a Spot Instance for a while.
+_RESTART_S = 300
 
 
 @dataclass(frozen=True)
@@ -45,18 +47,24 @@ def planned_move(name: str, title: str) -> Case:
     return Case(name, title, promise, _move)
 
 
+def inapplicable(name: str) -> Case:
+    """Return a case that the operator has selected, but for which the cluster has no resource."""
+    return Case(name, name, "", lambda _trial: None, tr("no resource to which this case applies"))
+
+
 def _kill(trial: Trial) -> None:
+    listener = trial.service.listener
+    assert listener is not None
     trial.active.machine.call(faults.expect_repair)
-    trial.active.machine.call(faults.kill_listeners, trial.service.port)
-    resources = trial.cluster.configuration.resources
-    trial.expect_repair(one for one in resources if not one.is_ours and not one.is_fence_device)
+    trial.active.machine.call(faults.kill_listeners, listener.port, listener.resource.description)
+    trial.expect_repair(listener.resource)
 
 
 def _remove_address(resource: Resource, trial: Trial) -> None:
     trial.active.machine.call(faults.expect_repair)
     for address in present_addresses(resource, trial.active):
         trial.active.machine.call(faults.remove_address, address)
-    trial.expect_repair([resource])
+    trial.expect_repair(resource)
 
 
 def _redirect(resource: Resource, trial: Trial) -> None:
@@ -69,8 +77,37 @@ def _redirect(resource: Resource, trial: Trial) -> None:
     trial.standby.machine.call(
         faults.take_over, resource.id, overrides, timeout_s=commands.TIMEOUT_S
     )
-    trial.expect_repair([resource])
+    trial.expect_repair(resource)
     measurements.propagation(trial, resource, began)
+
+
+def _restarts_by_fencing(cluster: Cluster) -> bool:
+    """Return whether all fencing goes through EC2, and ends with a start of the instance."""
+    configuration = cluster.configuration
+    devices = [one for one in configuration.resources if one.is_fence_device]
+    actions = {one.parameter("pcmk_reboot_action", "reboot") for one in devices}
+    actions.add(configuration.property("stonith-action", "reboot"))
+    has_watchdog = is_true(configuration.property("have-watchdog"))
+    return actions == {"reboot"} and devices == cluster.ec2_devices and not has_watchdog
+
+
+def _expect_restart(trial: Trial) -> None:
+    """The test has stopped the instance itself, so only a start shows that fencing has reached it."""
+    active = trial.active
+    if not _restarts_by_fencing(trial.cluster):
+        trial.result.note(tr("this case does not show that fencing stops the node; isolate does"))
+        return
+
+    def is_started() -> bool:
+        state = trial.standby.machine.call(aws.instance_state, active.region, active.instance)
+        return state in ("pending", "running")
+
+    what = tr(
+        "fencing to start {instance}, the instance of {node}",
+        instance=active.instance,
+        node=active.name,
+    )
+    trial.wait(is_started, what, _RESTART_S)
 
 
 def _power_off(trial: Trial) -> None:
@@ -78,6 +115,7 @@ def _power_off(trial: Trial) -> None:
     trial.standby.machine.call(aws.require_ec2, trial.active.region, "StopInstances", options)
     trial.expect_failover()
     trial.judge_time()
+    _expect_restart(trial)
 
 
 def _end_cut(trial: Trial) -> None:
@@ -92,7 +130,8 @@ def _cut(function: Callable[[float], None], may_stay: bool, trial: Trial) -> Non
         trial.active.machine.call(function, trial.cluster.timeout_s, timeout_s=5)
     try:
         trial.expect_failover(may_stay)
-    except Exception:
+    except Broken:
+        # After any other error, the recovery ends the cut when the fencing is over.
         _end_cut(trial)
         raise
     trial.judge_time()
@@ -135,10 +174,11 @@ def _of_resources(service: Service) -> Iterator[Case]:
     repaired = tr(
         "A monitor notices it within its interval and timeout, and the cluster reacts as on-fail says."
     )
-    program = f"{service.program}, TCP {service.port}" if service.port else "?"
-    unknown = tr("the program of the service is not known for certain; name its port with --port")
+    listener = service.listener
+    program = f"{listener.program}, TCP {listener.port}" if listener else "?"
+    unknown = tr("no single program is known to belong to the service's resources; see --port")
     title = tr("Service killed ({program})", program=program)
-    yield Case("kill", title, repaired, _kill, "" if service.port else unknown)
+    yield Case("kill", title, repaired, _kill, "" if listener else unknown)
     for one in service.resources:
         assigns = is_true(one.parameter("assign_address", "true"))
         if one.agent in ADDRESS_AGENTS and one.words("ip") and assigns:
@@ -159,7 +199,8 @@ def plan(cluster: Cluster, service: Service, fis_role: str | None) -> Iterator[C
     without_nft = [one.name for one in cluster.nodes.values() if not one.facts["has_nft"]]
     cannot_cut = without_nft and tr("install nftables on {nodes}", nodes=", ".join(without_nft))
     taken = tr("The node is fenced, and only then another node serves the clients.")
-    yield Case("power-off", tr("Active node powered off by EC2"), taken, _power_off, cannot_stop)
+    given_up = tr("The node counts as fenced, and only then another node serves the clients.")
+    yield Case("power-off", tr("Active node powered off by EC2"), given_up, _power_off, cannot_stop)
     isolate = partial(_cut, faults.isolate, False)
     yield Case("isolate", tr("Active node cut off"), taken, isolate, cannot_cut or "")
     one_side = tr("One side is fenced, and the other one serves the clients.")

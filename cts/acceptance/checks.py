@@ -5,6 +5,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from acceptance import fencing
 from acceptance.cluster import Cluster, Node, at_once
 from acceptance.language import tr
 from acceptance.remote import aws, commands, node
@@ -31,7 +32,8 @@ def _health(cluster: Cluster, services: list[Service]) -> Result:
     if not cluster.ours:
         result.fail(tr("the cluster has no resource with an agent of ocf:aws"))
     elif not services:
-        result.note(tr("no resource leads clients to one active node, so there are no cases"))
+        text = tr("no resource leads clients to one active node, so there are no cases")
+        result.note(text, Verdict.WARNING)
     return result
 
 
@@ -58,10 +60,12 @@ def _validation(cluster: Cluster) -> Iterator[Result]:
         def validate(one: Node, name: str = resource.id) -> tuple[int, str]:
             return one.machine.call(node.validate, name, timeout_s=commands.TIMEOUT_S)
 
+        if not nodes:
+            result.skip(tr("{id} may run on no node", id=resource.id))
         for one, (code, output) in zip(nodes, at_once(validate, nodes)):
             lines = output.strip().splitlines()
             errors = [line for line in lines if line.startswith("ERROR")]
-            for line in errors or (lines[:1] if code != 0 else []):
+            for line in errors or (lines[:1] or [str(code)] if code != 0 else []):
                 result.fail(f"{one.name}: {line}")
             for line in lines:
                 if line.startswith("WARNING"):
@@ -102,20 +106,23 @@ def _role(cluster: Cluster) -> Result:
     return result
 
 
-def _answer(service: Service) -> Result:
+def _answer(service: Service, has_client: bool) -> Result:
     result = Result(f"client:{service.name}", tr("Clients reach {name}", name=service.name))
     if service.target is not None:
         result.note(service.question)
     elif service.was_asked:
         result.fail(service.silence)
+    elif has_client:
+        result.note(tr("not checked: {reason}", reason=service.silence), Verdict.WARNING)
     else:
         result.skip(service.silence)
     return result
 
 
-def run(cluster: Cluster, services: list[Service]) -> Iterator[Result]:
+def run(cluster: Cluster, services: list[Service], has_client: bool) -> Iterator[Result]:
     yield _health(cluster, services)
     yield _monitors(cluster)
     yield from _validation(cluster)
     yield _role(cluster)
-    yield from map(_answer, services)
+    yield fencing.check(cluster)
+    yield from (_answer(service, has_client) for service in services)

@@ -125,7 +125,7 @@ def _describe(one: Node) -> dict[str, str]:
 
 
 def _plan(
-    cluster: Cluster, found: list[Service], options: argparse.Namespace
+    cluster: Cluster, found: list[Service], options: argparse.Namespace, run: Run
 ) -> list[tuple[Service, Case]]:
     if len(cluster.nodes) < 2:
         raise Failed(tr("a failover needs two nodes"))
@@ -133,10 +133,15 @@ def _plan(
         (service, case)
         for service in found
         for case in cases.plan(cluster, service, options.fis_role)
-        if case.name in (options.case or cases.NAMES)
     ]
+    if options.case:
+        names = dict.fromkeys(case.name for _service, case in plan)
+        run.left_out = [name for name in names if name not in options.case]
+        plan = [(service, case) for service, case in plan if case.name in options.case]
+        absent = [name for name in dict.fromkeys(options.case) if name not in names]
+        plan += [(service, cases.inapplicable(name)) for service in found[:1] for name in absent]
     # The times of EC2 are the same for all services.
-    first = next((service for service in found if service.target), None)
+    first = next((service for service in found if service.target), found and found[0])
     plan = [
         (service, case) for service, case in plan if case.name != "stop-times" or service is first
     ]
@@ -180,7 +185,7 @@ def _test(
     run.nodes = [_describe(one) for one in cluster.nodes.values()]
     hints = Hints(options.resource, options.port, options.connect, options.request)
     found = services.find(cluster, asker, hints)
-    for result in checks.run(cluster, found):
+    for result in checks.run(cluster, found, has_client=asker is not None):
         run.checks.append(result)
         screen.result(result)
     run.measurements += measurements.read(cluster)
@@ -188,7 +193,7 @@ def _test(
         return
     if run.verdict == Verdict.FAILED:
         raise Failed(tr("a check has failed; correct that before the cluster is disrupted"))
-    plan = _plan(cluster, found, options)
+    plan = _plan(cluster, found, options, run)
     _confirm(plan, run, screen, ask=not options.yes)
     Player(cluster, asker, run, screen).play_all(plan)
 
@@ -198,7 +203,7 @@ def _write(run: Run, directory: Path) -> None:
     text, page = directory / f"{name}.txt", directory / f"{name}.html"
     text.write_text(report.text(run), encoding="utf-8")
     page.write_text(report.page(run), encoding="utf-8")
-    Screen().say(f"\n{run.verdict.word}: {page} {text}")
+    Screen().say(f"\n{run.conclusion}: {page} {text}")
 
 
 def main(arguments: list[str]) -> int:
@@ -209,8 +214,8 @@ def main(arguments: list[str]) -> int:
         signal.signal(getattr(signal, name), signal.default_int_handler)
     nodes = [Machine(host, options.ssh, as_root=True) for host in options.hosts]
     asker = Machine(options.client, options.ssh, as_root=False) if options.client else None
-    # The commands of --request and --rejoin may contain passwords.
-    shown = re.sub(r"(--request|--rejoin)([=\0])[^\0]*", r"\1\2...", "\0".join(arguments))
+    # These commands may contain passwords.
+    shown = re.sub(r"(--request|--rejoin|--ssh)([=\0])[^\0]*", r"\1\2...", "\0".join(arguments))
     run = Run(shlex.join([PROGRAM, *shown.split("\0")]))
     code = FAILED
     try:

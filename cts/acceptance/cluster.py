@@ -14,7 +14,7 @@ from typing import Any, TypeVar
 from acceptance.configuration import Configuration
 from acceptance.connection import Machine, Unreachable
 from acceptance.language import tr
-from acceptance.remote import aws, node, recovery
+from acceptance.remote import aws, node, recovery, server
 from acceptance.remote.commands import Failed
 from acceptance.remote.status import Status
 
@@ -135,7 +135,16 @@ class Cluster:
 
     def arm(self) -> None:
         """Let each node restore the cluster if its connection ends."""
-        at_once(self._arm, self.nodes.values())
+        # The program of an earlier connection keeps the node's lock until it notices the silence.
+        deadline = time.monotonic() + server.SILENCE_S + 5 * _POLL_S
+        while True:
+            try:
+                at_once(self._arm, self.nodes.values())
+                return
+            except Failed:
+                if time.monotonic() > deadline:
+                    raise
+            time.sleep(_POLL_S)
 
     def _step(self, one: Node) -> list[str]:
         try:

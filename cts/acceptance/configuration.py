@@ -3,9 +3,11 @@
 
 from __future__ import annotations
 
+import copy
 import re
 import xml.etree.ElementTree as ET
 from dataclasses import dataclass
+from typing import Any
 
 _DEFAULT_TIMEOUT = "20s"
 _UNITS_S = {"": 1, "ms": 0.001, "msec": 0.001, "s": 1, "sec": 1, "m": 60, "min": 60}
@@ -27,6 +29,7 @@ class Resource:
     """A primitive."""
 
     id: str
+    standard: str  # such as ocf or systemd
     agent: str  # the type alone, such as route-table-vip
     is_ours: bool
     is_fence_device: bool
@@ -42,6 +45,16 @@ class Resource:
     def parameter(self, name: str, default: str = "") -> str:
         return self.values.get(name, [default])[0]
 
+    @property
+    def parameters(self) -> dict[str, str]:
+        return {name: values[0] for name, values in self.values.items()}
+
+    @property
+    def description(self) -> dict[str, Any]:
+        """Return the resource for remote.processes."""
+        found = {"id": self.id, "standard": self.standard, "agent": self.agent}
+        return found | {"parameters": self.parameters}
+
     def words(self, name: str) -> list[str]:
         """Return the items of a list, for all nodes."""
         return [
@@ -56,11 +69,51 @@ def _pairs(element: ET.Element, path: str) -> dict[str, list[str]]:
     return found
 
 
+def _expand(root: ET.Element) -> None:
+    """Replace each id-ref by what it refers to, and add its template to each primitive."""
+    known = {(one.tag, one.get("id")): one for one in root.iter()}
+    # Pairs come first, because a set that is referred to may refer to pairs.
+    for tag in ("nvpair", "instance_attributes", "meta_attributes", "operations"):
+        for one in root.findall(f".//{tag}[@id-ref]"):
+            original = known[tag, one.attrib.pop("id-ref")]
+            one.attrib = original.attrib | one.attrib
+            one.extend(copy.deepcopy(original))
+    for one in root.findall(".//primitive[@template]"):
+        template = copy.deepcopy(known["template", one.attrib["template"]])
+        one.attrib = template.attrib | one.attrib
+        own_names = _pairs(one, "./instance_attributes")
+        own_actions = {(op.get("name"), op.get("role")) for op in one.iterfind("./operations/op")}
+        for part in template:
+            if part.tag == "instance_attributes":
+                part[:] = [pair for pair in part if pair.get("name") not in own_names]
+            elif part.tag == "operations":
+                part[:] = [op for op in part if (op.get("name"), op.get("role")) not in own_actions]
+        one.extend(template)
+
+
+def _colocations(root: ET.Element) -> list[set[str]]:
+    """Return the ids that each colocation keeps on one node."""
+    return [
+        {one.get("rsc", ""), one.get("with-rsc", "")} - {""}
+        | {member.attrib["id"] for member in one.iter("resource_ref")}
+        for one in root.iterfind("./constraints/rsc_colocation")
+        if not one.get("score", "").startswith(("-", "0"))
+    ]
+
+
 class Configuration:
     """The section "configuration" of a CIB."""
 
     def __init__(self, text: str):
         root = ET.fromstring(text)
+        # Agents keep state in the properties and in the attributes of nodes, so those are left out.
+        self.fixed = {
+            section.tag: ET.canonicalize(ET.tostring(section), strip_text=True)
+            for section in root
+            if section.tag not in ("crm_config", "nodes")
+        }
+        _expand(root)
+        self._colocations = _colocations(root)
         properties = _pairs(root, "./crm_config/cluster_property_set")
         # Pacemaker 3.0.2 has new names for the properties of fencing.
         self._properties = {
@@ -73,12 +126,14 @@ class Configuration:
         self.resources = [
             self._resource(found) for found in root.iterfind("./resources//primitive")
         ]
-        # Agents keep state in the properties and in the attributes of nodes, so those are left out.
-        self.fixed = {
-            section.tag: ET.canonicalize(ET.tostring(section), strip_text=True)
-            for section in root
-            if section.tag not in ("crm_config", "nodes")
-        }
+
+    def companions(self, resource: Resource) -> list[Resource]:
+        """Return a resource and those that its group and colocations keep on its node."""
+        bonds = [{one.id, *one.parents} for one in self.resources] + self._colocations
+        names = {resource.id}
+        while more := {name for bond in bonds if bond & names for name in bond} - names:
+            names |= more
+        return [one for one in self.resources if one.id in names]
 
     def property(self, name: str, default: str = "") -> str:
         return self._properties.get(name, default)
@@ -97,6 +152,7 @@ class Configuration:
         levels = _pairs(element, "./operations/op/instance_attributes").get("OCF_CHECK_LEVEL", [])
         return Resource(
             id=element.attrib["id"],
+            standard=element.get("class", ""),
             agent=element.get("type", ""),
             is_ours=element.get("provider") == "aws",
             is_fence_device=element.get("class") == "stonith",

@@ -17,7 +17,7 @@ from pathlib import Path
 from typing import Any, TypeVar
 
 from acceptance.language import tr
-from acceptance.remote import server
+from acceptance.remote import client, node, server
 from acceptance.remote.commands import Failed
 
 Result = TypeVar("Result")
@@ -27,7 +27,12 @@ CALL_S = 60
 _HEARTBEAT_S = 10
 _SSH_OPTIONS = ("BatchMode=yes", "ConnectTimeout=15", "ServerAliveInterval=5")
 # Each module imports only those before it.
-_MODULES = ("commands", "status", "aws", "node", "recovery", "faults", "client", "server")
+_MODULES = (
+    *("commands", "status", "aws", "processes", "node"),
+    *("recovery", "faults", "client", "server"),
+)
+# The functions of these modules may run twice.
+_REPEATABLE = (node.__name__, client.__name__)
 # Loads the modules from the first line of the input. sudo removes the variable SSH_CONNECTION.
 _LOADER = """
 import json, os, sys, types
@@ -133,6 +138,8 @@ class Machine:
         self._session: _Session | None = None
         self._connecting = threading.Lock()
         self._closed = False
+        # The number of connections so far.
+        self.connections = 0
         # The machine's clock minus time.monotonic() here.
         self.offset_s = 0.0
         # Calls that each new connection makes first.
@@ -176,6 +183,7 @@ class Machine:
                 except BaseException:
                     session.close()
                     raise
+                self.connections += 1
                 threading.Thread(target=self._beat, args=(session,), daemon=True).start()
             return self._session
 
@@ -189,6 +197,13 @@ class Machine:
     def call(
         self, function: Callable[..., Result], *arguments: Any, timeout_s: float = CALL_S
     ) -> Result:
+        """Call a function there. One that only reads survives the end of its connection."""
+        session = self._connect()
+        try:
+            return self._invoke(session, function, arguments, timeout_s)["result"]
+        except Unreachable:
+            if not session.ended.is_set() or function.__module__ not in _REPEATABLE:
+                raise
         return self.timed(function, *arguments, timeout_s=timeout_s)[1]
 
     def close(self) -> None:

@@ -8,9 +8,6 @@ JAPANESE = {
     "A monitor notices it within its interval and timeout, and the cluster reacts as on-fail says.": (
         "監視操作が、監視間隔とタイムアウトの合計時間内に検知し、クラスターが on-fail の設定どおりに動作する。"
     ),
-    "the program of the service is not known for certain; name its port with --port": (
-        "サービスのプログラムを特定できません。--port でポートを指定してください"
-    ),
     "Service killed ({program})": "サービスの強制終了 ({program})",
     "The node is fenced, and only then another node serves the clients.": (
         "ノードがフェンシングされ、その後に別のノードがクライアントに応答する。"
@@ -200,4 +197,46 @@ JAPANESE = {
     "waited {seconds:.0f} s in vain for {what}": (
         "{what}を {seconds:.0f} 秒待ちましたが、確認できませんでした"
     ),
+    "no single program is known to belong to the service's resources; see --port": (
+        "サービスのリソースに属するプログラムを 1 つに特定できません。--port の説明を参照してください"
+    ),
+    "no resource is known to listen on a port; name it with --port": (
+        "リソースが待ち受けるポートを特定できません。--port で指定してください"
+    ),
+    "no resource to which this case applies": "この試験項目の対象となるリソースがありません",
+    "{id} may run on no node": "{id} を実行できるノードがありません",
+    "not checked: {reason}": "未確認: {reason}",
+    "Fencing finds the instance of each node": (
+        "フェンシングが各ノードのインスタンスを正しく特定する"
+    ),
+    "the device takes {found} for {node}, whose instance is {instance}; correct its map or tag": (
+        "デバイスは {found} を {node} と見なしますが、実際のインスタンスは {instance} です。マップかタグを修正してください"
+    ),
+    "the parameters of the device depend on rules": (
+        "デバイスのパラメーターがルールによって変わります"
+    ),
+    "pcmk_host_map names no instance for {node}": (
+        "pcmk_host_map に {node} のインスタンスがありません"
+    ),
+    "the fence agent on {node} is too old": (
+        "{node} のフェンスエージェントが古いため、問い合わせできません"
+    ),
+    "{caller} has no device for EC2 that fences {target}": (
+        "{caller} には、{target} を EC2 でフェンシングできるデバイスがありません"
+    ),
+    "The node counts as fenced, and only then another node serves the clients.": (
+        "ノードがフェンシング済みとなり、その後に別のノードがクライアントに応答する。"
+    ),
+    "this case does not show that fencing stops the node; isolate does": (
+        "フェンシングがノードを停止できることは、この項目ではなく isolate で確認します"
+    ),
+    "fencing to start {instance}, the instance of {node}": (
+        "フェンシングによる {node} のインスタンス {instance} の起動"
+    ),
+    "the status and a request after the fault": "障害発生後の状態と要求の結果",
+    "the connection to {host} has ended": "{host} との接続が切れました",
+    "played again: {reason}": "再実施: {reason}",
+    "unknown; this Corosync has no statistics": ("不明 (この Corosync には統計情報がありません)"),
+    "Cases that were not selected: {names}": "選択されなかった試験項目: {names}",
+    "incomplete ({verdict} as far as tested)": "未完了 (実施した範囲では{verdict})",
 }

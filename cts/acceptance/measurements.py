@@ -100,7 +100,10 @@ def stop_time(options: tuple[str, ...], trial: Trial) -> None:
 
 
 def _of_node(cluster: Cluster, one: Node) -> Iterator[tuple[str, str]]:
-    pauses = ", ".join(map(_time, one.facts["pauses_s"])) or tr("none")
+    if one.facts["pauses_s"] is None:
+        pauses = tr("unknown; this Corosync has no statistics")
+    else:
+        pauses = ", ".join(map(_time, one.facts["pauses_s"])) or tr("none")
     token = _time(one.facts["token_s"])
     yield (
         tr("{node}: pauses that Corosync has recorded (token {token})", node=one.name, token=token),

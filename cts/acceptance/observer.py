@@ -13,6 +13,7 @@ from typing import NamedTuple
 
 from acceptance.cluster import Cluster, Node
 from acceptance.connection import Machine, Unreachable
+from acceptance.language import tr
 from acceptance.remote import client, node
 from acceptance.remote.commands import Failed
 from acceptance.remote.status import Status
@@ -93,10 +94,15 @@ class Record:
 _NOTHING = Status("<pacemaker-result/>")
 
 
-def _watch_node(one: Node, record: Record) -> None:
+def _watch_node(one: Node, boot: str, record: Record) -> None:
+    connections = one.machine.connections
     while not record.enough_views.is_set():
         try:
             at, text = one.machine.timed(node.crm_mon, timeout_s=5)
+            if one.machine.connections != connections:
+                if one.machine.call(node.boot) == boot:
+                    raise Failed(tr("the connection to {host} has ended", host=one.machine.host))
+                connections = one.machine.connections
         except Unreachable:
             at, text = time.monotonic(), None
         except Failed as error:
@@ -116,13 +122,17 @@ def _watch_client(asker: Machine, record: Record, stop: threading.Event) -> None
 
 
 @contextlib.contextmanager
-def observing(cluster: Cluster, asker: Machine, service: Service) -> Iterator[Record]:
-    """Fill a record for the duration of a with statement."""
+def observing(
+    cluster: Cluster, asker: Machine, service: Service, boots: dict[str, str]
+) -> Iterator[Record]:
+    """Fill a record for the duration of a with statement. `boots` has node.boot() of each node."""
     record, stop = Record(service), threading.Event()
     asker.call(client.start, service.target)
     threading.Thread(target=_watch_client, args=(asker, record, stop), daemon=True).start()
     for one in cluster.nodes.values():
-        threading.Thread(target=_watch_node, args=(one, record), daemon=True).start()
+        threading.Thread(
+            target=_watch_node, args=(one, boots[one.name], record), daemon=True
+        ).start()
     try:
         yield record
     finally:

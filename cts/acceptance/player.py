@@ -20,6 +20,9 @@ from acceptance.screen import Screen
 from acceptance.services import Service
 from acceptance.trial import STEADY_S, Broken, Trial
 
+# How often a case is played at most, if connections end meanwhile.
+_PLAYS = 3
+
 
 @dataclass
 class Player:
@@ -59,9 +62,8 @@ class Player:
                 trial.result.notes += [one for one in problems if one not in trial.result.notes]
         trial.time_outage()
 
-    def _check_fencing(self, trial: Trial, boots: dict[str, str]) -> None:
+    def _check_fencing(self, trial: Trial, alive: set[str]) -> None:
         """Raise Failed if fencing does not work: another case could damage the data."""
-        alive = [name for name, boot in self._boots().items() if boot == boots[name]]
         not_reset = sorted(trial.lost.intersection(alive))
         for name in not_reset:
             trial.result.fail(tr("{node} counted as fenced, but was not reset", node=name))
@@ -73,7 +75,7 @@ class Player:
         try:
             answered = partial(trial.record.is_answered, since, STEADY_S)
             trial.wait(answered, tr("the service to answer again"))
-        except Broken as error:
+        except (Broken, Failed) as error:
             trial.result.fail(str(error))
         if trial.result.verdict == Verdict.FAILED or (trial.noticed and not trial.served):
             # The outage has ended only with the recovery.
@@ -88,7 +90,27 @@ class Player:
             )
 
     def play(self, case: Case, service: Service, result: Result) -> None:
-        """Fill in the result of a case. Raises Failed if the test cannot go on."""
+        """Fill in the result of a case. Raises Failed if the test cannot go on.
+
+        A tunnel to a machine may end at any time, that of EC2 Instance Connect after an hour. The
+        client then stops asking, or the node undoes the fault, so that play says nothing.
+        """
+        measured = len(self.run.measurements)
+        for number in range(1, _PLAYS + 1):
+            hosts = ", ".join(self._play_once(case, service, result))
+            if not hosts:
+                return
+            ended = tr("the connection to {host} has ended", host=hosts)
+            if number == _PLAYS:
+                result.fail(ended)
+                return
+            again = tr("played again: {reason}", reason=ended)
+            self.screen.say(f"    {again}")
+            result.verdict, result.notes, result.outage = Verdict.PASSED, [again], None
+            del self.run.measurements[measured:]
+
+    def _play_once(self, case: Case, service: Service, result: Result) -> list[str]:
+        """Returns the hosts whose connection has ended although they kept running."""
         if problems := "; ".join(self.cluster.problems()):
             if not self.has_begun:
                 raise Failed(tr("the cluster is not healthy: {problems}", problems=problems))
@@ -102,10 +124,12 @@ class Player:
         standbys = service.standbys(self.cluster, status, active)
         if not standbys:
             result.fail(tr("no other node may run {name}", name=service.name))
-            return
+            return []
         self.has_begun = True
         self.cluster.arm()
-        with observing(self.cluster, self.asker, service) as record:
+        with observing(self.cluster, self.asker, service, boots) as record:
+            machines = [self.asker, *(one.machine for one in self.cluster.nodes.values())]
+            connections = {machine: machine.connections for machine in machines}
             trial = Trial(
                 self.cluster,
                 service,
@@ -121,8 +145,11 @@ class Player:
             record.enough_views.set()
             ended = time.monotonic()
             self._restore()
-            self._check_fencing(trial, boots)
+            alive = {name for name, boot in self._boots().items() if boot == boots[name]}
+            self._check_fencing(trial, alive)
             self._check_return(trial, ended)
+        running = [self.asker, *(self.cluster.nodes[name].machine for name in sorted(alive))]
+        return [one.host for one in running if one.connections != connections[one]]
 
     def play_all(self, plan: list[tuple[Service, Case]]) -> None:
         for number, (service, case) in enumerate(plan, 1):
@@ -148,7 +175,9 @@ class Player:
             raise
         except KeyboardInterrupt:
             if result.verdict != Verdict.FAILED:
-                result.skip(tr("interrupted"))
+                # A warning would count as a case that has succeeded.
+                result.verdict = Verdict.SKIPPED
+                result.note(tr("interrupted"))
             if self.has_begun:
                 self.screen.say(
                     tr("Restoring the cluster. After another Ctrl-C the nodes do it alone.")

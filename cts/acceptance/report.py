@@ -45,6 +45,8 @@ def _summary(run: Run) -> list[str]:
         found.append(tr("The test has ended early: {reason}", reason=run.aborted))
     elif run.cases:
         found.append(tr("The cluster was healthy at the end, with its configuration unchanged."))
+    if run.left_out:
+        found.append(tr("Cases that were not selected: {names}", names=", ".join(run.left_out)))
     if not run.cases:
         found.append(tr("Nothing was broken, so this report does not show that failover works."))
     return found
@@ -70,7 +72,7 @@ def lines(result: Result) -> list[str]:
 
 def text(run: Run) -> str:
     sections = {
-        _title(run): [f"{_date(run)}: {run.verdict.word}", *_summary(run), run.command],
+        _title(run): [f"{_date(run)}: {run.conclusion}", *_summary(run), run.command],
         tr("Cases"): [line for one in run.cases for line in lines(one)],
         tr("Checks"): [line for one in run.checks for line in lines(one)],
         tr("Measurements"): [f"{what}: {value}" for what, value in run.measurements],
@@ -99,8 +101,8 @@ def _row(texts: Iterable[str]) -> str:
     return "<tr>" + "".join(f"<td>{escape(text)}</td>" for text in texts) + "</tr>"
 
 
-def _badge(verdict: Verdict) -> str:
-    return f'<span class="verdict {verdict.name}">{escape(verdict.word)}</span>'
+def _badge(verdict: Verdict, words: str = "") -> str:
+    return f'<span class="verdict {verdict.name}">{escape(words or verdict.word)}</span>'
 
 
 def _entry(result: Result, cells: Iterable[str] = ()) -> str:
@@ -134,6 +136,7 @@ def page(run: Run) -> str:
     ]
     heads = [tr("verdict"), tr("case"), tr("began"), tr("outage (s)"), *keys, ""]
     summary = "".join(f"<br>{escape(line)}" for line in _summary(run))
+    colour = run.verdict if run.is_complete or run.verdict > Verdict.PASSED else Verdict.SKIPPED
     tables = [
         _table(tr("Cases"), heads, (_entry(one, _times(one, longest_s)) for one in run.cases)),
         _table(tr("Checks"), [tr("verdict"), tr("check")], map(_entry, run.checks)),
@@ -146,7 +149,7 @@ def page(run: Run) -> str:
 <html lang="{language.current}"><meta charset="utf-8"><title>{escape(_title(run))}</title>
 <style>{_STYLE}</style>
 <h1>{escape(_title(run))}</h1>
-<p>{_badge(run.verdict)} {_date(run)}{summary}</p>
+<p>{_badge(colour, run.conclusion)} {_date(run)}{summary}</p>
 <p><code>{escape(run.command)}</code></p>
 {"".join(tables)}</html>
 """

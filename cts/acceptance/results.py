@@ -51,14 +51,17 @@ class Result:
 
     def note(self, text: str, verdict: Verdict = Verdict.PASSED) -> None:
         self.notes.append(text)
-        self.verdict = max(self.verdict, verdict)
+        if verdict > Verdict.PASSED:
+            self.verdict = max(self.verdict, verdict)
 
     def fail(self, text: str) -> None:
         self.note(text, Verdict.FAILED)
 
     def skip(self, reason: str) -> None:
+        """Say that something was not tested. That hides no failure or warning."""
         self.notes.append(reason)
-        self.verdict = Verdict.SKIPPED
+        if self.verdict == Verdict.PASSED:
+            self.verdict = Verdict.SKIPPED
 
 
 @dataclass
@@ -74,6 +77,8 @@ class Run:
     cases: list[Result] = field(default_factory=list)
     # What was measured, and its value.
     measurements: list[tuple[str, str]] = field(default_factory=list)
+    # The names of the cases that apply, but were not selected.
+    left_out: list[str] = field(default_factory=list)
     # Why the run has ended early.
     aborted: str = ""
 
@@ -81,3 +86,15 @@ class Run:
     def verdict(self) -> Verdict:
         results = [one.verdict for one in (*self.checks, *self.cases)]
         return Verdict.FAILED if self.aborted else max([Verdict.PASSED, *results])
+
+    @property
+    def is_complete(self) -> bool:
+        skipped = any(one.verdict == Verdict.SKIPPED for one in (*self.checks, *self.cases))
+        return bool(self.cases) and not skipped and not self.left_out
+
+    @property
+    def conclusion(self) -> str:
+        """Return the verdict in words, which never claim more than was tested."""
+        if self.is_complete or self.verdict == Verdict.FAILED:
+            return self.verdict.word
+        return tr("incomplete ({verdict} as far as tested)", verdict=self.verdict.word)

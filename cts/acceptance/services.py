@@ -6,7 +6,7 @@ from __future__ import annotations
 import ipaddress
 import re
 from dataclasses import dataclass, field
-from typing import Any
+from typing import Any, NamedTuple
 
 from acceptance.cluster import Cluster, Node, at_once
 from acceptance.configuration import Resource, seconds
@@ -19,10 +19,10 @@ ADDRESS_AGENTS = ("route-table-vip", "transit-gateway-vip", "secondary-ip")
 # These agents change something in AWS when the service moves.
 REDIRECTING_AGENTS = (*ADDRESS_AGENTS, "elastic-ip", "route53-record")
 _PROBE = "nlb-health-probe"
-# ssh, mail, DNS, rpcbind, pcsd, Pacemaker Remote, LLMNR, the quorum device, Hawk, DRBD, Cockpit,
-# exporters of Prometheus, booth and Zabbix.
-_OTHER_PORTS = {22, 25, 53, 111, 2224, 3121, 5355, 5403, 7630, *range(7788, 7800), 9090}
-_OTHER_PORTS |= {9100, 9664, 9929, 10050}
+# Stands for the operator's command, which may contain a password.
+_REQUEST = "--request"
+# These agents serve the cluster, not clients. What SAPStartSrv starts belongs to a SAPInstance.
+_NO_SERVERS = ("drbd", "booth-site", "SAPStartSrv")
 
 
 class UnknownService(Exception):
@@ -39,15 +39,24 @@ class Hints:
     request: str | None = None
 
 
+class Listener(NamedTuple):
+    """A program of a resource, and its port."""
+
+    resource: Resource
+    program: str
+    port: int
+
+
 @dataclass
 class Service:
     """The AWS resources of a group, or one that is in no group."""
 
     name: str
     resources: list[Resource]
-    # The port and program on the active node; None if they are not known for certain.
-    port: int | None = None
-    program: str = ""
+    # The resources that may serve the clients.
+    servers: list[Resource] = field(default_factory=list)
+    # None unless exactly one program of the servers listens.
+    listener: Listener | None = None
     # How the client asks; see client.ask(). None if it has got no answer, for the reason `silence`.
     target: dict[str, Any] | None = None
     silence: str = ""
@@ -79,7 +88,9 @@ class Service:
     @property
     def question(self) -> str:
         assert self.target is not None
-        return self.target.get("command") or "{host}:{port} ({protocol})".format(**self.target)
+        if "command" in self.target:
+            return _REQUEST
+        return "{host}:{port} ({protocol})".format(**self.target)
 
 
 def present_addresses(resource: Resource, active: Node) -> list[str]:
@@ -104,25 +115,38 @@ def _host(service: Service, active: Node) -> str | None:
     return found[0] if found else None
 
 
-def _programs(one: Node) -> dict[int, str]:
-    """Return the program of each port; an empty name for the kernel."""
-    found = one.machine.call(node.listeners)
-    return {port["port"]: min(port["processes"].values(), default="") for port in found}
+def _servers(service: Service, cluster: Cluster) -> list[Resource]:
+    """Return the resources that run with the service; all others if no constraint names any."""
+    configuration = cluster.configuration
+
+    def may_serve(one: Resource) -> bool:
+        return not (one.is_ours or one.is_fence_device or one.agent in _NO_SERVERS)
+
+    companions = list(filter(may_serve, configuration.companions(service.resources[0])))
+    return companions or list(filter(may_serve, configuration.resources))
 
 
-def _find_port(service: Service, cluster: Cluster, active: Node, hints: Hints) -> list[int]:
-    """Set the service's port if only one program can be meant. Returns the possible ports."""
-    programs = _programs(active)
-    probes = {int(one.parameter("port", "0")) for one in cluster.ours if one.agent == _PROBE}
-    ports = programs.keys() - _OTHER_PORTS - probes
-    # A standby usually does not run the service. A replicated database is the exception.
-    others = [one for one in cluster.nodes.values() if one is not active]
-    only_here = ports.difference(*at_once(_programs, others))
-    found = [hints.port] if hints.port else sorted(only_here or ports)
-    names = {programs.get(port, "") for port in found}
-    if len(names) == 1 and "" not in names and "systemd" not in names:
-        service.port, service.program = found[0], names.pop()
-    return found
+def _standard_port(server: Resource) -> int | None:
+    """Return the port of clients for agents that have several, or whose server is the kernel."""
+    number = server.parameter("InstanceNumber")
+    if server.agent in ("SAPHana", "SAPHanaController") and number.isdigit():
+        return 30013 + 100 * int(number)
+    return 2049 if server.agent == "nfsserver" else None
+
+
+def _find_ports(service: Service, active: Node, hints: Hints) -> list[int]:
+    """Return the ports of the service's resources, and set its listener."""
+    servers = {one.id: one for one in service.servers}
+    found = active.machine.call(node.listeners, [one.description for one in service.servers])
+    named = (
+        [hints.port] if hints.port else sorted(filter(None, map(_standard_port, service.servers)))
+    )
+    owned = [one for one in found if one["owner"] and (not named or one["port"] in named)]
+    ports = named or sorted({one["port"] for one in owned})
+    if len({(one["owner"], one["program"]) for one in owned}) == 1:
+        first = min(owned, key=lambda one: one["port"])
+        service.listener = Listener(servers[first["owner"]], first["program"], first["port"])
+    return ports
 
 
 def _find_target(
@@ -132,7 +156,7 @@ def _find_target(
     if hints.request:
         if asker.call(client.ask, {"command": hints.request})[0]:
             service.target = {"command": hints.request}
-        asked = hints.request
+        asked = _REQUEST
     else:
         protocols = at_once(lambda place: asker.call(client.find_protocol, *place), places)
         for (host, port), protocol in reversed(list(zip(places, protocols))):
@@ -153,13 +177,16 @@ def _examine(service: Service, cluster: Cluster, asker: Machine | None, hints: H
         service.silence = tr("the service does not run")
         return
     active = cluster.nodes[name]
-    ports = _find_port(service, cluster, active, hints)
+    service.servers = _servers(service, cluster)
+    ports = _find_ports(service, active, hints)
     host = None if hints.connect or hints.request else _host(service, active)
     places = [hints.connect] if hints.connect else [(host, port) for port in ports if host]
     if asker is None:
         service.silence = tr("name a machine of the clients with --client")
     elif places or hints.request:
         _find_target(service, places, asker, hints)
+    elif host:
+        service.silence = tr("no resource is known to listen on a port; name it with --port")
     else:
         service.silence = tr("say with --connect HOST:PORT where clients reach the service")
 

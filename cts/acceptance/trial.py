@@ -165,15 +165,26 @@ class Trial:
         self._forbid_fencing()
         self._forbid_failures()
 
-    def expect_repair(self, resources: Iterable[Resource]) -> None:
-        """A monitor of one of the resources fails, and the cluster starts the service again."""
+    def expect_repair(self, resource: Resource) -> None:
+        """A monitor of the resource fails, and the cluster starts the service again."""
+        # The service may miss its address before the address's own monitor runs.
+        witnesses = {resource.id}
+        if resource.is_ours:
+            witnesses |= {one.id for one in self.cluster.configuration.companions(resource)}
 
-        def failed() -> View | None:
-            return next(filter(self._failures, self._views()), None)
+        def failed() -> tuple[float, Failure] | None:
+            found = ((view.time, one) for view in self._views() for one in self._failures(view))
+            return next(
+                (
+                    (at, one)
+                    for at, one in found
+                    if one.resource in witnesses and one.node == self.active.name
+                ),
+                None,
+            )
 
-        view = self.wait(failed, tr("a monitor to notice the fault"), monitor_time_s(resources))
-        self.noticed = view.time
-        failure = self._failures(view)[0]
+        what = tr("a monitor to notice the fault")
+        self.noticed, failure = self.wait(failed, what, monitor_time_s([resource]))
         self.result.note(str(failure))
         on_fail = {one.id: one.on_fail for one in self.cluster.configuration.resources}
         if on_fail[failure.resource] in ("stop", "block"):
@@ -215,6 +226,12 @@ class Trial:
         self._wait_served(self.fenced, lambda _view: True)
         self._require_one_owner()
 
+    def _has_seen(self, since: float) -> bool:
+        views = [view for view in self._views() if view.time >= since and view.status.nodes]
+        # A lost node is reported by the others.
+        seen = any(view.node == self.active.name or view.status.unclean for view in views)
+        return seen and bool(self.record.answers_between(since))
+
     def expect_calm(self, for_s: float) -> None:
         """Nothing happens to the service for some time, or has happened since the fault."""
         end = time.monotonic() + for_s
@@ -228,6 +245,9 @@ class Trial:
             self.progress(tr("{seconds:.0f} s without a disturbance", seconds=for_s))
             self._require_one_owner()
             time.sleep(INTERVAL_S)
+        # Without a status and a request from the end of that time, nothing is known about it.
+        last = time.monotonic()
+        self.wait(lambda: self._has_seen(last), tr("the status and a request after the fault"), 30)
         self._forbid_fencing()
         self._forbid_failures()
         here = self.record.views_of(self.active.name, self.began)

@@ -15,13 +15,11 @@ import urllib.request
 import xml.etree.ElementTree as ET
 from typing import Any, Dict, Optional, Tuple
 
-from acceptance.remote.commands import Failed, read
+from acceptance.remote.commands import Failed, pacemaker_environment
 
 TIMEOUT_S = 5
 _PAUSES_S = (0.5, 1, 2, 4)
 _METADATA_URL = "http://169.254.169.254"
-# Pacemaker passes the variables of these files to the agents.
-_ENVIRONMENT_FILES = ("/etc/default/pacemaker", "/etc/sysconfig/pacemaker")
 
 # The parameters of the resource that say how to reach AWS.
 _parameters: Dict[str, str] = {}
@@ -33,8 +31,7 @@ def configure(parameters: Dict[str, str]) -> None:
 
 
 def _setting(parameter: str, *variables: str) -> str:
-    files = "\n".join(map(read, _ENVIRONMENT_FILES))
-    environment = dict(re.findall(r"^(\w+)=[\"']?([^\"'\s]*)", files, re.MULTILINE), **os.environ)
+    environment = dict(pacemaker_environment(), **os.environ)
     values = [_parameters.get(parameter), *map(environment.get, variables)]
     return next(filter(None, values), "")
 

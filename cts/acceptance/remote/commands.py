@@ -2,19 +2,27 @@
 """Runs programs on a node."""
 
 import os
+import re
 import subprocess
-from typing import Tuple
+from typing import Dict, Optional, Tuple
 
 TIMEOUT_S = 300
 # ssh and sudo may leave out the directories of administrators' programs.
 _PATH = os.environ.get("PATH", "/usr/bin") + ":/usr/sbin:/sbin"
+
+_ENVIRONMENT_FILES = ("/etc/default/pacemaker", "/etc/sysconfig/pacemaker")
 
 
 class Failed(Exception):
     """A command or a call to AWS has failed. The message is for the operator."""
 
 
-def attempt(*argv: str, stdin: str = "", timeout_s: float = TIMEOUT_S) -> Tuple[int, str]:
+def attempt(
+    *argv: str,
+    stdin: str = "",
+    timeout_s: float = TIMEOUT_S,
+    environment: Optional[Dict[str, str]] = None,
+) -> Tuple[int, str]:
     """Return the exit code of a program, and its output with its error output."""
     try:
         done = subprocess.run(
@@ -22,7 +30,7 @@ def attempt(*argv: str, stdin: str = "", timeout_s: float = TIMEOUT_S) -> Tuple[
             input=stdin.encode(),
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,
-            env=dict(os.environ, PATH=_PATH, LC_ALL="C"),
+            env=dict(os.environ if environment is None else environment, PATH=_PATH, LC_ALL="C"),
             timeout=timeout_s,
             check=False,
         )
@@ -48,3 +56,9 @@ def read(path: str) -> str:
             return file.read().strip()
     except OSError:
         return ""
+
+
+def pacemaker_environment() -> Dict[str, str]:
+    """Return the variables that Pacemaker passes from its own settings to the agents."""
+    files = "\n".join(map(read, _ENVIRONMENT_FILES))
+    return dict(re.findall(r"^(\w+)=[\"']?([^\"'\s]*)", files, re.MULTILINE))

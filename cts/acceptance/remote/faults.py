@@ -10,7 +10,7 @@ import uuid
 from functools import partial
 from typing import Any, Dict, List
 
-from acceptance.remote import aws, node, recovery
+from acceptance.remote import aws, node, processes, recovery
 from acceptance.remote.commands import Failed, attempt, run
 
 TABLE = "ocf_aws_acceptance"
@@ -67,10 +67,13 @@ def expect_repair() -> None:
     recovery.later(_probe_if_unnoticed)
 
 
-def kill_listeners(port: int) -> None:
-    pids = {pid for one in node.listeners() if one["port"] == port for pid in one["processes"]}
-    if not pids or "1" in pids:
-        raise Failed(f"no process of a service listens on port {port}")
+def kill_listeners(port: int, resource: processes.Resource) -> None:
+    """Kill the processes of a resource that listen on a port."""
+    pids = {
+        one["pid"] for one in node.listeners([resource]) if one["port"] == port and one["owner"]
+    }
+    if not pids:
+        raise Failed(f"no process of {resource['id']} listens on port {port}")
     for pid in pids:
         with contextlib.suppress(ProcessLookupError):
             os.kill(int(pid), signal.SIGKILL)

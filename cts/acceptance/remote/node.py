@@ -7,10 +7,12 @@ import re
 import socket
 from typing import Any, Dict, List, Optional, Tuple
 
-from acceptance.remote import status
-from acceptance.remote.commands import attempt, read, run
+from acceptance.remote import processes, status
+from acceptance.remote.commands import Failed, attempt, pacemaker_environment, read, run
 
 _LOCAL = ("127.", "[::1]", "169.254.", "[fd00:ec2:", "[::ffff:127.")
+# cibsecret replaces a value in the CIB by this text, and keeps the value in a file.
+_SECRET, _SECRETS = "lrm://", "/var/lib/pacemaker/lrm/secrets"
 
 
 def crm_mon() -> Optional[str]:
@@ -29,18 +31,21 @@ def boot() -> str:
     return read("/proc/sys/kernel/random/boot_id") + " " + started
 
 
-def _corosync_keys(*options: str) -> Dict[str, str]:
-    return dict(
-        re.findall(r"^(\S+) \(\w+\) = (.*)$", run("corosync-cmapctl", *options), re.MULTILINE)
-    )
+def _corosync_keys() -> Dict[str, str]:
+    return dict(re.findall(r"^(\S+) \(\w+\) = (.*)$", run("corosync-cmapctl"), re.MULTILINE))
+
+
+def _pauses_s() -> Optional[List[float]]:
+    """Return the pauses that Corosync has recorded; None for Corosync 2, which has no statistics."""
+    code, output = attempt("corosync-cmapctl", "-m", "stats")
+    delays = re.findall(r"^stats\.schedmiss\.\d+\.delay \(\w+\) = (.*)$", output, re.MULTILINE)
+    return [float(delay) / 1000 for delay in delays] if code == 0 and "stats." in output else None
 
 
 def facts() -> Dict[str, Any]:
     """Return the name, versions, Corosync's times in seconds, and the watchdog of this node."""
     name = run("crm_node", "--name").strip()
     keys = _corosync_keys()
-    statistics = _corosync_keys("-m", "stats")
-    pauses = [key for key in statistics if re.match(r"stats\.schedmiss\.\d+\.delay$", key)]
     system = re.search(r'^PRETTY_NAME="?([^"\n]*)', read("/etc/os-release"), re.MULTILINE)
     root = os.environ.get("OCF_ROOT", "/usr/lib/ocf")
     _code, metadata = attempt(root + "/resource.d/aws/route-table-vip", "meta-data")
@@ -54,7 +59,7 @@ def facts() -> Dict[str, Any]:
         "agents": version.group(1) if version else "",
         "token_s": int(keys["runtime.config.totem.token"]) / 1000,
         "consensus_s": int(keys["runtime.config.totem.consensus"]) / 1000,
-        "pauses_s": [float(statistics[key]) / 1000 for key in pauses],
+        "pauses_s": _pauses_s(),
         "watchdogs": drivers or glob.glob("/dev/watchdog"),
         "has_softdog": attempt("modinfo", "softdog")[0] == 0,
         "has_nft": attempt("nft", "--version")[0] == 0,
@@ -81,15 +86,35 @@ def addresses() -> Dict[str, Tuple[str, str]]:
     return {address: (length, interface) for interface, address, length in found}
 
 
-def listeners() -> List[Dict[str, Any]]:
-    """Return each TCP socket that other machines can reach, with its processes by pid."""
+def listeners(resources: List[processes.Resource]) -> List[Dict[str, Any]]:
+    """Return each process with a TCP port that other machines can reach: its "port", "pid" and
+    "program", and its "owner" among these resources or None. The kernel has an empty pid.
+    """
     found = []
     for line in run("ss", "--listening", "--tcp", "--numeric", "--processes").splitlines()[1:]:
         address, _, port = line.split()[3].rpartition(":")
-        processes = {pid: name for name, pid in re.findall(r'\("([^"]*)",pid=(\d+)', line)}
-        if not address.startswith(_LOCAL):
-            found.append({"port": int(port), "processes": processes})
+        if address.startswith(_LOCAL):
+            continue
+        for program, pid in re.findall(r'\("([^"]*)",pid=(\d+)', line) or [("", "")]:
+            owner = processes.owner(pid, resources) if pid else None
+            found.append({"port": int(port), "pid": pid, "program": program, "owner": owner})
     return found
+
+
+def identify(device: str, parameters: Dict[str, str], name: str, plug: str) -> Tuple[int, str]:
+    """Ask fence_ec2_instance which instance a device would stop for a node, as the fencer calls it."""
+    options = {
+        key: read(f"{_SECRETS}/{device}/{key}") if value == _SECRET else value
+        for key, value in parameters.items()
+        if not key.startswith("pcmk_") and key not in ("provides", "port")
+    }
+    options.update(nodename=name, plug=plug, action="identify")
+    lines = [f"{key}={value}" for key, value in options.items()]
+    # A second line in a value could name another action.
+    if any("\n" in line for line in lines):
+        raise Failed(f"a parameter of {device} has more than one line")
+    environment = dict(pacemaker_environment(), HOME=os.path.expanduser("~root"))
+    return attempt("fence_ec2_instance", stdin="\n".join(lines) + "\n", environment=environment)
 
 
 def validate(resource: str) -> Tuple[int, str]:

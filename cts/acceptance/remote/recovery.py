@@ -105,7 +105,10 @@ def _clean_up(seen: Status) -> None:
     here = _plan["node"]
     failures = [failure for failure in seen.failures if failure.node == here]
     if _plan["rejoin"] and any(failure.action == "start" for failure in failures):
-        run("sh", "-c", _plan["rejoin"], timeout_s=timeout_s())
+        # The command may contain a password, and its output may repeat it.
+        code, _output = attempt("sh", "-c", _plan["rejoin"], timeout_s=timeout_s())
+        if code != 0:
+            raise Failed(f"--rejoin has ended with {code}; run it on {here} to see why")
     # A degraded monitor is no failure, and its line disappears with its cause.
     if not all(failure.degraded for failure in failures):
         run("crm_resource", "--cleanup", "--node", here)

@@ -9,6 +9,8 @@ from typing import Dict, List, NamedTuple, Optional, Set
 COMMAND = ("crm_mon", "--output-as=xml", "--inactive", "--include=all", "--fence-history=3")
 _DEGRADED = ("190", "191")
 _BANNED = -1000000
+# Pacemaker 2.0, and builds that are compatible with it as on SLES 15, print the old names.
+_ROLES = {"Master": "Promoted", "Slave": "Unpromoted"}
 
 
 class Instance(NamedTuple):
@@ -73,7 +75,7 @@ class Status:
         self.instances = [
             Instance(
                 _resource_id(element.attrib["id"]),
-                element.attrib["role"],
+                _ROLES.get(element.attrib["role"], element.attrib["role"]),
                 node,
                 not _is(element, "failed") and element.get("pending", "Monitoring") == "Monitoring",
             )

@@ -4,6 +4,7 @@
 import os
 import random
 import signal
+import subprocess
 import time
 
 import pytest
@@ -12,6 +13,7 @@ from harness.clusters import on_standby, started_on
 from harness.lab_names import lab_name
 from harness.manual import commands
 from harness.workstation import PROGRAM, connected, wait_restored
+from lab.handle import SERVICE
 from lab.state import until
 
 DISRUPT = ("--disrupt", "--yes", "--timeout=180")
@@ -74,11 +76,69 @@ def test_the_service_moves_and_returns_after_a_confirmation(workstation):
     run.type("yes")
     assert run.finish() == 0
     assert run.played() == ["web: Planned move", "web: Planned move to the first node"]
+    assert "incomplete (" in run.report()
+    assert "Cases that were not selected: move-back, kill, " in run.report()
     assert started_on(workstation.lab, web_group.ADDRESS) == first
+
+
+@pytest.mark.parametrize("port", [8080, 8081], ids=["answered", "unanswered"])
+def test_commands_of_the_operator_are_in_no_output(workstation, port):
+    run = workstation.start(f"--request=PASSWORD=hunter2 curl -sf http://10.1.0.10:{port}/")
+    assert run.finish() == (0 if port == 8080 else 1)
+    reports = [file.read_text() for file in workstation.directory.glob("acceptance-*")]
+    assert len(reports) == 2
+    assert "hunter2" not in "".join([run.output, *reports])
+
+
+@pytest.mark.long
+class TestProgramsOfNoResource:
+    @pytest.fixture
+    def stranger(self, workstation):
+        """A program on port 7000 of the active node. Returns a function that says if it runs."""
+        lab = workstation.lab
+        node = started_on(lab, web_group.ADDRESS)
+        start = f"setsid python3 {SERVICE} 7000 </dev/null >/dev/null 2>&1 & echo $!"
+        pid = lab.exec(node, "sh", "-c", start).stdout.strip()
+
+        def listens():
+            return ":7000 " in lab.exec(node, "ss", "-ltn").stdout
+
+        until(listens, 60, "the program to listen")
+        yield listens
+        lab.exec(node, "sh", "-c", f"kill {pid}", check=False)
+
+    def test_is_neither_asked_nor_killed(self, workstation, stranger):
+        run = workstation.start(*DISRUPT, "--case=kill")
+        assert run.finish() == 0
+        assert run.played() == ["web: Service killed (python3, TCP 8080)"]
+        assert "10.1.0.10:8080 (http)" in run.report()
+        assert stranger()
+
+    def test_is_not_killed_although_its_port_is_named(self, workstation, stranger):
+        run = workstation.start(*DISRUPT, "--case=kill", "--port=7000")
+        assert run.finish() == 1
+        assert "no single program is known to belong to the service" in run.report()
+        assert stranger()
 
 
 @pytest.mark.long
 class TestRefusals:
+    def test_with_a_map_that_names_another_instance(self, workstation):
+        lab = workstation.lab
+        other = lab.topology.member("client-c").instance
+        before = lab.exec("n1", "cibadmin", "--query", "--scope", "resources").stdout
+        change = ["--set-parameter=pcmk_host_map", f"--parameter-value=n2:{other}"]
+        lab.exec("n1", "crm_resource", "--resource=fence-n2", *change)
+        lab.exec("n1", "crm_resource", "--wait")
+        try:
+            run = workstation.start(*DISRUPT, "--case=power-off")
+            assert run.finish() == 1
+        finally:
+            lab.exec("n1", "cibadmin", "--replace", "--scope", "resources", "--xml-text", before)
+            lab.exec("n1", "crm_resource", "--wait")
+        assert f"fence-n2: the device takes {other} for n2" in run.report()
+        assert run.verdicts() == {}
+
     def test_without_a_confirmation(self, workstation):
         workstation.lab.clear_requests()
         run = workstation.start("--disrupt")
@@ -167,6 +227,19 @@ class TestInterruptions:
         run.process.send_signal(signal.SIGINT)
         assert run.finish() == 130
         assert run.verdicts() == {"web: Planned move": "skipped"}
+
+    @pytest.mark.parametrize("machines", [["client"], ["client", "n1", "n2"]], ids="+".join)
+    def test_case_is_played_again_when_a_tunnel_ends(self, workstation, machines):
+        run = workstation.start(*DISRUPT, "--case=metadata")
+        run.read_until("without a disturbance")
+        for name in machines:
+            ssh = ["pgrep", "--parent", str(run.process.pid), "--full", f" -- {name} "]
+            os.kill(
+                int(subprocess.run(ssh, capture_output=True, check=True).stdout), signal.SIGTERM
+            )
+        assert run.finish() == 0
+        assert run.played() == ["web: Metadata service unreachable"]
+        assert f"played again: the connection to {', '.join(machines)} has ended" in run.report()
 
     def test_connection_that_falls_silent(self, workstation):
         lab = workstation.lab

@@ -119,17 +119,26 @@ def test_fencing_that_fails(workstation, lab):
     assert "unclean" in failure(workstation, "power-off", plant)
 
 
-@pytest.mark.parametrize("case", ["isolate", "split"])
-def test_fencing_that_does_not_fence(workstation, lab, case):
+def failure_with_pretended_fencing(workstation, lab, case):
     def plant():
         for node in lab.topology.nodes:
             lab.exec(node, "sh", "-ec", PRETENDING_AGENT)
 
     try:
-        report = failure(workstation, case, plant)
+        return failure(workstation, case, plant)
     finally:
         for node in lab.topology.nodes:
             lab.exec(node, "umount", "--lazy", AGENT, check=False)
+
+
+def test_fencing_that_does_not_reach_a_stopped_instance(workstation, lab):
+    report = failure_with_pretended_fencing(workstation, lab, "power-off")
+    assert "in vain for fencing to start i-" in report
+
+
+@pytest.mark.parametrize("case", ["isolate", "split"])
+def test_fencing_that_does_not_fence(workstation, lab, case):
+    report = failure_with_pretended_fencing(workstation, lab, case)
     assert "ran the service at the same time" in report or "but was not reset" in report
     assert "no further case is played" in report
 

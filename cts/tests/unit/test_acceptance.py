@@ -12,13 +12,13 @@ import xml.etree.ElementTree as ET
 from types import SimpleNamespace
 
 import pytest
-from acceptance import cli, report
+from acceptance import cli, fencing, report
 from acceptance.cases import NAMES
 from acceptance.configuration import Configuration, seconds
 from acceptance.connection import Machine, Unreachable
 from acceptance.japanese import JAPANESE
 from acceptance.observer import Answer, Record, View
-from acceptance.remote import aws, commands, server, status
+from acceptance.remote import aws, client, commands, node, processes, recovery, server, status
 from acceptance.results import Outage, Result, Run, Verdict
 from acceptance.services import Service
 from acceptance.trial import failover_limit_s, split
@@ -124,6 +124,12 @@ def test_call_after_the_end_of_a_connection_connects_again(machine):
     assert machine.call(server.clock) > 0
 
 
+def test_reading_call_survives_the_end_of_its_connection(machine, tmp_path):
+    once = f"mkdir {tmp_path}/ended && kill -KILL $PPID; true"
+    assert machine.call(client.ask, {"command": once}) == [True, ""]
+    assert machine.connections == 2
+
+
 def test_error_of_ssh_is_shown():
     refusing = Machine("n1", ["sh", "-c", "echo Permission denied >&2; exit 255"], as_root=False)
     with pytest.raises(Unreachable, match="ssh to n1 has ended: Permission denied"):
@@ -173,6 +179,48 @@ def test_resources_of_ready_configurations():
     assert [name for name, one in found.items() if one.is_cloned] == ["volume", "db"]
 
 
+def test_resource_from_a_template():
+    (found,) = Configuration("""
+        <configuration><resources>
+          <template id="t" class="ocf" provider="aws" type="route-table-vip">
+            <instance_attributes id="t-a">
+              <nvpair id="t-ip" name="ip" value="10.1.0.1"/>
+              <nvpair id="t-drift" name="on_drift" value="repair"/>
+              <nvpair id="t-region" name="region" value="eu-west-1"/>
+            </instance_attributes>
+            <operations><op id="t-m" name="monitor" interval="10s" timeout="30s"/></operations>
+          </template>
+          <primitive id="vip" template="t">
+            <instance_attributes id="a">
+              <nvpair id="ip" name="ip" value="10.1.0.2"/><nvpair id-ref="t-region"/>
+            </instance_attributes>
+          </primitive>
+        </resources></configuration>""").resources
+    assert (found.id, found.agent, found.is_ours) == ("vip", "route-table-vip", True)
+    assert found.values == {"ip": ["10.1.0.2"], "on_drift": ["repair"], "region": ["eu-west-1"]}
+    assert found.notices_within_s == 40
+
+
+@pytest.mark.parametrize(
+    ("name", "address", "companions"),
+    [
+        ("postgresql", "vip", {"vip", "db"}),
+        ("drbd-postgresql", "vip", {"vip", "postgres", "filesystem", "drbd"}),
+        ("sap-ascs-ers", "ers-vip", {"ers-vip", "ers-sapstartsrv", "ers-instance"}),
+    ],
+)
+def test_resources_that_run_with_an_address(name, address, companions):
+    found = configuration(name)
+    (resource,) = (one for one in found.resources if one.id == address)
+    assert {one.id for one in found.companions(resource)} == companions
+
+
+def test_roles_with_their_old_names():
+    resources = "".join(f'<resource id="db" role="{role}"/>' for role in ("Master", "Slave"))
+    seen = status.Status(f"<pacemaker-result><resources>{resources}</resources></pacemaker-result>")
+    assert [one.role for one in seen.instances] == ["Promoted", "Unpromoted"]
+
+
 @pytest.fixture
 def simulated(tmp_path):
     """Returns what crm_mon says of the configuration fence-aws after some events."""
@@ -210,13 +258,123 @@ def test_status_with_a_lost_node(simulated):
 @pytest.mark.parametrize(("code", "degraded"), [(7, False), (190, True)])
 def test_status_with_a_failed_monitor(simulated, code, degraded):
     healthy = simulated("--run")
-    (node,) = (name for name in healthy.nodes if healthy.runs("vip", name))
-    seen = simulated(f"--op-inject=vip_monitor_10000@{node}={code}", "--run")
+    (active,) = (name for name in healthy.nodes if healthy.runs("vip", name))
+    seen = simulated(f"--op-inject=vip_monitor_10000@{active}={code}", "--run")
     assert [(one.resource, one.node, one.degraded) for one in seen.failures] == [
-        ("vip", node, degraded)
+        ("vip", active, degraded)
     ]
-    assert seen.runs("vip", node) == degraded
+    assert seen.runs("vip", active) == degraded
     assert seen.problems() != []
+
+
+# --- on a node -----------------------------------------------------------------------------------
+
+
+def install(directory, monkeypatch, **scripts):
+    """Put shell scripts before the programs that the test runs on a node."""
+    for name, script in scripts.items():
+        program = directory / name.replace("corosync_", "corosync-")
+        program.write_text(f"#!/bin/sh\n{script}\n")
+        program.chmod(0o755)
+    monkeypatch.setattr(commands, "_PATH", f"{directory}:{os.environ['PATH']}")
+
+
+def test_facts_with_corosync_2(tmp_path, monkeypatch):
+    keys = "printf 'runtime.config.totem.%s (u32) = %s\\n' token 5000 consensus 6000"
+    cmapctl = f"[ $# = 0 ] || {{ echo \"invalid option -- 'm'\" >&2; exit 1; }}; {keys}"
+    install(tmp_path, monkeypatch, corosync_cmapctl=cmapctl, crm_node="echo n1")
+    facts = node.facts()
+    assert (facts["token_s"], facts["pauses_s"]) == (5, None)
+
+
+def test_command_of_rejoin_is_in_no_message(monkeypatch):
+    plan = {"node": "n1", "rejoin": "PASSWORD=hunter2; echo $PASSWORD; exit 3", "timeout_s": 30}
+    monkeypatch.setattr(recovery, "_plan", plan)
+    seen = SimpleNamespace(failures=[status.Failure("db", "start", "n1", "", False)])
+    with pytest.raises(
+        commands.Failed, match=r"^--rejoin has ended with 3; run it on n1 to see why$"
+    ):
+        recovery._clean_up(seen)
+
+
+@pytest.mark.parametrize(
+    ("agent", "parameters", "environment", "owner"),
+    [
+        ("mine", {}, {"OCF_RESOURCE_INSTANCE": "db:0"}, "db"),
+        ("mine", {}, {"OCF_RESOURCE_INSTANCE": "db2"}, None),
+        ("mine", {}, {}, None),
+        ("anything", {"pidfile": "{}/postmaster.pid"}, {}, "db"),
+        ("anything", {"pidfile": "{}/missing"}, {}, None),
+        ("pgsql", {"pgdata": "{}"}, {}, "db"),
+        ("nginx", {"configfile": "{}/nginx.conf"}, {}, "db"),
+        ("Filesystem", {"directory": "{}"}, {}, None),
+        ("SAPInstance", {"InstanceName": "HA1_ERS10_ers"}, {}, "db"),
+        ("SAPInstance", {"InstanceName": "HA1_ASCS00_ascs"}, {}, None),
+    ],
+)
+def test_owner_of_a_process_and_its_child(agent, parameters, environment, owner, tmp_path):
+    argv = ["sh", "-c", "exec 3<&0; env -i cat <&3 & echo $!; wait", "pf=/profile/HA1_ERS10_ers"]
+    parameters = {name: value.format(tmp_path) for name, value in parameters.items()}
+    resource = {"id": "db", "standard": "ocf", "agent": agent, "parameters": parameters}
+    pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE}
+    with subprocess.Popen(argv, env=environment, cwd=tmp_path, text=True, **pipes) as parent:
+        child = parent.stdout.readline().strip()
+        (tmp_path / "postmaster.pid").write_text(f"{parent.pid}\n{tmp_path}\n")
+        (tmp_path / "nginx.conf").write_text(f"pid {tmp_path}/postmaster.pid;\n")
+        assert [processes.owner(pid, [resource]) for pid in (str(parent.pid), child)] == [owner] * 2
+
+
+# --- which instance is a node --------------------------------------------------------------------
+
+# It knows the nodes whose names are in its parameter "knows".
+FENCE_AGENT = """
+eval "$(sed 's/^/o_/')"
+[ "$o_action" = identify ] && [ -z "$o_pcmk_host_map" ] || exit 2
+case $o_knows in
+old) echo 'fence_ec2_instance: action="identify": unrecognized action; allowed is on' >&2; exit 1 ;;
+wrongly) echo i-f running ;;
+*$o_nodename*) echo "i-${o_nodename#n} running" ;;
+*) echo "no instance has the address of $o_plug" >&2; exit 1 ;;
+esac
+"""
+EC2, MAP = "fence_ec2_instance", "pcmk_host_map"
+
+
+@pytest.mark.parametrize(
+    ("devices", "verdict", "note"),
+    [
+        ([(EC2, {"knows": "n1n2"})], Verdict.PASSED, ""),
+        ([(EC2, {"knows": "n1n2", MAP: "n1:i-1;n2:i-2", "action": "off"})], Verdict.PASSED, ""),
+        ([(EC2, {"knows": "n1"}), (EC2, {"knows": "n2"})], Verdict.PASSED, ""),
+        ([(EC2, {"knows": "n1"})], Verdict.FAILED, "d0: n1: no instance has the address of n2"),
+        ([(EC2, {"knows": "n1n2"}), (EC2, {MAP: "n2:i-2"})], Verdict.FAILED, "address of i-2"),
+        ([(EC2, {"knows": "n1n2"}), (EC2, {"knows": "wrongly"})], Verdict.FAILED, "i-f for n1"),
+        ([(EC2, {"knows": "n1n2", MAP: "n1:i-1;n2:i-f"})], Verdict.FAILED, "takes i-f for n2"),
+        ([(EC2, {"knows": "n1n2", "port": "i-1"})], Verdict.FAILED, "takes i-1 for n2"),
+        ([(EC2, {"knows": "n1", MAP: "n1:i-1"})], Verdict.SKIPPED, "that fences n2"),
+        ([(EC2, {"knows": "old"})], Verdict.SKIPPED, "not checked: the fence agent on n1 is too"),
+        ([("fence_aws", {MAP: "n1=i-1 n2:i-2"})], Verdict.PASSED, ""),
+        ([("fence_aws", {MAP: "n1:i-2;n2:i-1"})], Verdict.FAILED, "takes i-2 for n1"),
+        ([("fence_aws", {})], Verdict.SKIPPED, "not checked: pcmk_host_map names no instance"),
+    ],
+)
+def test_instances_of_fence_devices(devices, verdict, note, tmp_path, monkeypatch):
+    install(tmp_path, monkeypatch, fence_ec2_instance=FENCE_AGENT)
+    root = ET.fromstring("<configuration><resources/></configuration>")
+    for number, (agent, parameters) in enumerate(devices):
+        device = ET.SubElement(root[0], "primitive", id=f"d{number}", type=agent)
+        pairs = ET.SubElement(device, "instance_attributes")
+        for name, value in parameters.items():
+            ET.SubElement(pairs, "nvpair", name=name, value=value)
+    here = SimpleNamespace(call=lambda function, *arguments, timeout_s: function(*arguments))
+    cluster = SimpleNamespace(
+        ec2_devices=Configuration(ET.tostring(root, "unicode")).resources,
+        nodes={n: SimpleNamespace(name=f"n{n}", instance=f"i-{n}", machine=here) for n in (1, 2)},
+        first=status.Status("<pacemaker-result/>"),
+    )
+    result = fencing.check(cluster)
+    assert result.verdict == verdict
+    assert note in "\n".join(result.notes)
 
 
 # --- verdicts ------------------------------------------------------------------------------------
@@ -275,12 +433,12 @@ def test_limit_is_that_of_the_manual(token_ms, by_ec2, nodes):
     """The manual rounds each term up to whole seconds."""
     values = WatchdogFencing(nodes, token_ms, by_ec2).values
     token_s = token_ms / 1000 + 0.65 * (len(nodes) - 2)
-    node = SimpleNamespace(facts={"token_s": token_s, "consensus_s": 1.2 * token_s})
+    member = SimpleNamespace(facts={"token_s": token_s, "consensus_s": 1.2 * token_s})
     properties = {"have-watchdog": "true"}
     properties["stonith-watchdog-timeout"] = str(values["stonith_watchdog_timeout"])
     device = SimpleNamespace(parameter={"next_level_after": str(values["next_level_after"])}.get)
     cluster = SimpleNamespace(
-        nodes=dict.fromkeys(nodes, node),
+        nodes=dict.fromkeys(nodes, member),
         configuration=SimpleNamespace(property=properties.get),
         ec2_devices=[device] * by_ec2,
     )
@@ -296,6 +454,29 @@ def test_worst_verdict_counts():
     run.cases += [Result("b", "", verdict=one) for one in (Verdict.FAILED, Verdict.WARNING)]
     assert run.verdict == Verdict.FAILED
     assert Run("", aborted="interrupted").verdict == Verdict.FAILED
+
+
+@pytest.mark.parametrize(
+    ("cases", "left_out", "conclusion"),
+    [
+        ([Verdict.PASSED], [], "passed"),
+        ([], [], "incomplete (passed as far as tested)"),
+        ([Verdict.PASSED], ["split"], "incomplete (passed as far as tested)"),
+        ([Verdict.WARNING, Verdict.SKIPPED], [], "incomplete (warning as far as tested)"),
+        ([Verdict.FAILED], ["split"], "FAILED"),
+    ],
+)
+def test_conclusion_claims_no_more_than_was_tested(cases, left_out, conclusion):
+    run = Run("", cases=[Result("a", "", verdict=one) for one in cases], left_out=left_out)
+    assert report.text(run).splitlines()[1].endswith(f": {conclusion}")
+    assert f">{conclusion}</span> 2" in report.page(run)
+
+
+def test_skipped_part_hides_no_failure():
+    result = Result("a", "")
+    result.fail("wrong")
+    result.skip("not checked")
+    assert result.verdict == Verdict.FAILED
 
 
 def test_page_needs_no_other_file_and_escapes_what_the_cluster_says():
