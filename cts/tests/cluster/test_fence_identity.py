@@ -33,7 +33,7 @@ def cluster(agents: Path, *device: str, **options) -> Iterator[Lab]:
             for name in lab.topology.nodes:
                 lab.exec("n1", "pcs", "stonith", "delete", f"fence-{name}")
         lab.exec("n1", "pcs", "resource", "create", "service", "ocf:pacemaker:Dummy", "--disabled")
-        lab.exec("n1", "pcs", "constraint", "location", "service", "prefers", "n2=50")
+        lab.exec("n1", "pcs", "constraint", "location", "service", "prefers", "n2=500")
         lab.exec("n1", "pcs", "resource", "enable", "service", "--wait")
         yield lab
 
