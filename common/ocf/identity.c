@@ -2,9 +2,6 @@
 /* Decide which instance is a node. identity.h has the rule; node_search.c collects the facts. */
 #include "ocf/identity.h"
 
-#define EACH_INSTANCE(i, f)                                                                        \
-    for (const struct identity_instance *i = (f)->instances; i < (f)->instances + (f)->n; i++)
-
 static bool
 is_same_vpc(const char *a, const char *b)
 {
@@ -61,7 +58,7 @@ read_names(const struct identity_facts *f)
 {
     struct names ret = {.is_map_unlisted = f->has_map};
 
-    EACH_INSTANCE (i, f) {
+    for (const struct identity_instance *i = f->instances; i < f->instances + f->n; i++) {
         ret.recorded = i->is_recorded ? i : ret.recorded;
         ret.terminated = i->is_named && !is_living(i) ? i : ret.terminated;
         ret.is_map_unlisted = ret.is_map_unlisted && !i->is_named;
@@ -81,7 +78,7 @@ holder_counts(const struct identity_facts *f, const struct identity_instance *ho
     if (is_in_own_vpc(f, holder)) {
         return true;
     }
-    EACH_INSTANCE (i, f) {
+    for (const struct identity_instance *i = f->instances; i < f->instances + f->n; i++) {
         if (is_holder(i) && is_in_own_vpc(f, i)) {
             return false;
         }
@@ -116,7 +113,7 @@ find_holders(const struct identity_facts *f)
     bool is_recorded_best = recorded != NULL && is_holder(recorded) && holder_counts(f, recorded);
     struct holders ret = {0};
 
-    EACH_INSTANCE (i, f) {
+    for (const struct identity_instance *i = f->instances; i < f->instances + f->n; i++) {
         if (!is_holder(i) || !holder_counts(f, i)) {
             continue;
         }
@@ -179,7 +176,7 @@ may_have_holder(const struct identity_facts *f)
     if (f->n_addresses == 0 || f->own_network == IDENTITY_NETWORK_OVERLAY) {
         return false;
     }
-    EACH_INSTANCE (i, f) {
+    for (const struct identity_instance *i = f->instances; i < f->instances + f->n; i++) {
         has_other = has_other || is_holder(i);
     }
     return f->search != IDENTITY_SEARCH_DONE || (has_other && !f->is_address_recorded);
@@ -216,7 +213,7 @@ decide_without_holder(const struct identity_facts *f)
     const struct identity_instance *found = NULL;
     size_t n_living = 0;
 
-    EACH_INSTANCE (i, f) {
+    for (const struct identity_instance *i = f->instances; i < f->instances + f->n; i++) {
         if ((i->is_recorded || i->is_named) && !is_copy(f)) {
             refusal.verdict = IDENTITY_DISPUTED;
         }
