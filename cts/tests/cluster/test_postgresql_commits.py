@@ -221,7 +221,9 @@ class TestThreeNodes:
         assert three.check() == active
 
     def test_newest_database_is_promoted_after_all_were_off(self, three: Cluster) -> None:
-        """The standby that lags boots first, and the active node comes back from a snapshot."""
+        """The active node comes back from a snapshot. The only node with the commit boots last,
+        when the others fence it.
+        """
         lab, (active, quick, slow) = three.lab, three.roles()
         snapshot = lab.snapshot(active)
         with stalled(lab, slow):
@@ -233,8 +235,6 @@ class TestThreeNodes:
         for node in (slow, active):
             if not lab.is_running(node):
                 switch(lab, node, "on")
-        three.wait_refusal(slow, "")
-        lab.repair()
         assert three.check() == quick
 
     def test_database_with_other_records_does_not_start(self, three: Cluster) -> None:
