@@ -131,14 +131,21 @@ def install_scripts(
     for name, value in settings.items():
         (index,) = (index for index, line in enumerate(lines) if line.startswith(f"{name}="))
         lines[index] = f"{name}={shlex.quote(value)}"
-    write = f'umask 077; printf "%s\\n" "$1" >{SCRIPT}.new; chmod 700 {SCRIPT}.new; mv {SCRIPT}.new {SCRIPT}'
-    lab.exec(node, "sh", "-ec", write, "sh", "\n".join(lines))
-    lab.exec(node, "install", "-D", "-m", "644", str(files / "postgresql-rejoin.conf"), _DROP_IN)
+    _write(lab, node, SCRIPT, "700", "\n".join(lines) + "\n")
+    _write(lab, node, _DROP_IN, "644", (files / "postgresql-rejoin.conf").read_text())
 
 
 def install(lab: Lab, node: str, target: str, mode: str = "755", files: Path = SCENARIOS) -> None:
     """Copy the script with the name of the target to a node."""
-    lab.exec(node, "install", "-m", mode, str(files / Path(target).name), target)
+    _write(lab, node, target, mode, (files / Path(target).name).read_text())
+
+
+def _write(lab: Lab, node: str, target: str, mode: str, text: str) -> None:
+    """Install a text as a file. The nodes do not see the host's temporary files."""
+    command = (
+        'printf %s "$1" >/run/new-file; install -D -m "$2" /run/new-file "$3"; rm /run/new-file'
+    )
+    lab.exec(node, "sh", "-ec", command, "sh", text, mode, target)
 
 
 def mount_own_ocf_functions(lab: Lab, node: str) -> None:
