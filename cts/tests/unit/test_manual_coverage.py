@@ -26,7 +26,7 @@ NOT_READ = {
     ("docs/regions.md", "When a region is lost"): "test_two_regions.py runs it with --force",
     ("docs/testing.md", "The lab"): "every test starts a lab",
     ("docs/testing.md", "Faults, crashes and chaos"): "takes hours; make check-long has samples",
-    ("docs/testing.md", "Stories"): "takes hours; make check-long has samples",
+    ("docs/testing.md", "Stories"): "takes an hour; make check-long has a sample",
 }
 # These pages have tests of their own, which run other files or whole pages.
 OTHER_PAGES = {
