@@ -6,6 +6,7 @@ from functools import partial
 
 import pytest
 from harness import web_group
+from harness.audit import ONE_OWNER
 from harness.clusters import started_on
 from harness.ec2 import Ec2
 from harness.lab_names import lab_name
@@ -136,6 +137,7 @@ def test_fencing_that_does_not_reach_a_stopped_instance(workstation, lab):
     assert "in vain for fencing to start i-" in report
 
 
+@pytest.mark.breaks(ONE_OWNER)
 @pytest.mark.parametrize("case", ["isolate", "split"])
 def test_fencing_that_does_not_fence(workstation, lab, case):
     report = failure_with_pretended_fencing(workstation, lab, case)
