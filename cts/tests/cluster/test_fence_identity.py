@@ -6,7 +6,6 @@ The audit after each test checks that no other instance was stopped or started.
 
 from collections.abc import Iterator
 from contextlib import contextmanager
-from functools import partial
 from pathlib import Path
 
 import pytest
@@ -84,7 +83,9 @@ def replace_n2(lab: Lab, predecessor: str = "terminated") -> None:
 def test_instance_that_got_the_address_of_a_terminated_node_is_left_alone(agents: Path) -> None:
     with cluster(agents) as lab:
         wait_for_record(lab, "n2")
-        (identify, _for_a_copy) = commands("docs/agents/fence_ec2_instance.md", "Which instance is a node")
+        (identify, _for_a_copy) = commands(
+            "docs/agents/fence_ec2_instance.md", "Which instance is a node"
+        )
         assert lab.exec("n1", "sh", "-ec", identify).stdout == f"{instance(lab, 'n2')} running\n"
         address = lab.topology.member("n2").enis[0].ip
         lab.terminate("n2")
@@ -152,6 +153,10 @@ def test_two_nodes_do_not_stop_each_other_when_errors_of_ec2_end(agents: Path) -
         stops = [r for r in lab.requests() if r["action"] == "StopInstances"]
         return {r["node"] for r in stops if r["status"] == status}
 
+    def has_ended() -> bool:
+        is_started = any(action == "StartInstances" for action, _id in power_requests(lab))
+        return is_started or len(callers(200)) > 1
+
     with cluster(agents) as lab:
         for _round in range(3):
             lab.control.settings(skip_os_shutdown=False, os_shutdown=False, stopping_s=4)
@@ -160,9 +165,7 @@ def test_two_nodes_do_not_stop_each_other_when_errors_of_ec2_end(agents: Path) -
             lab.cut("n1", "n2")
             until(lambda: callers(503) == {"n1", "n2"}, SETTLE_S, "both nodes to try")
             lab.clear_faults()
-            winner = until(partial(callers, 200), SETTLE_S, "a stop")
-            loser = ({"n1", "n2"} - winner or {"n1"}).pop()
-            until(lambda n=loser: not lab.is_running(n), SETTLE_S, "a node to lose its power")
+            until(has_ended, SETTLE_S, "a node to be started again")
             assert len(callers(200)) == 1
             lab.repair()
             until(lambda: lab.online() == {"n1", "n2"}, SETTLE_S, "both nodes")
