@@ -6,6 +6,7 @@ The audit after each test checks that no other instance was stopped or started.
 
 from collections.abc import Iterator
 from contextlib import contextmanager
+from itertools import groupby
 from pathlib import Path
 
 import pytest
@@ -173,8 +174,8 @@ def test_two_nodes_do_not_stop_each_other_when_errors_of_ec2_end(agents: Path) -
 
 
 @pytest.mark.long
-def test_healthy_node_is_fenced_with_no_more_requests_than_by_0_2_0(agents: Path) -> None:
-    """The instance stops at once, so the number of reads does not depend on the time."""
+def test_healthy_node_is_fenced_with_the_requests_of_0_2_0(agents: Path) -> None:
+    """The reads during the stop count as one, because their number depends on its duration."""
 
     def requests_of(program: Path) -> list[str]:
         until(lambda: lab.instance_state("n2") == "running", SETTLE_S, "n2 to run")
@@ -182,7 +183,9 @@ def test_healthy_node_is_fenced_with_no_more_requests_than_by_0_2_0(agents: Path
         options = f"action=reboot\nnodename=n2\nplug={n2.instance}\nregion={n2.region}\n"
         script = 'printf %s "$2" | "$1"'
         lab.exec("n1", "sh", "-c", script, "sh", str(program), options)
-        return [r["action"] for r in lab.requests() if r["service"] == "ec2"]
+        actions = [r["action"] for r in lab.requests() if r["service"] == "ec2"]
+        stop = actions.index("StopInstances")
+        return actions[:stop] + [action for action, _same in groupby(actions[stop:])]
 
     with logged_lab(
         LAB_NAME,
@@ -197,5 +200,4 @@ def test_healthy_node_is_fenced_with_no_more_requests_than_by_0_2_0(agents: Path
         lab.control.settings(stopping_without_os_s=0, pending_s=0)
         before = requests_of(release.build(release.THIRD) / "build" / "fence" / AGENT)
         now = requests_of(Path("/usr/sbin") / AGENT)
-        print(f"0.2.0: {before}; now: {now}")
-        assert len(now) <= len(before)
+        assert now == before
