@@ -288,7 +288,7 @@ http_dead_address_costs_a_second(void **state)
          .connects = {1, 3}},
         {.name = "no good one", .lives = {HANGS, REFUSES}, .attempt_ms = 300, .connects = {2}},
         {.name = "only one, dead", .lives = {DEAD}, .attempt_ms = 300, .connects = {4}},
-        {.name = "all dead", .lives = {DEAD, DEAD}, .attempt_ms = 300, .connects = {4, 4}},
+        {.name = "all dead", .lives = {DEAD, DEAD}, .attempt_ms = 900, .connects = {4, 4}},
     };
 
     (void)state;

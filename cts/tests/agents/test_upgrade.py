@@ -168,8 +168,9 @@ def test_listener_of_the_release_is_found_even_without_its_files(
     assert runner.processes(ACTIVE) == [listener]
     stopped = runner(ACTIVE, "stop", wrapper=wrapper)
     assert (stopped.code, runner.processes(ACTIVE)) == (OK, [])
-    # Only the file of its socket lets the agent drain the listener.
-    assert stopped.stderr.startswith("WARNING: not drained") == (removed == "*")
+    # Before 0.2.0 the socket was a file, without which the agent cannot drain the listener.
+    has_lost_socket = removed == "*" and commit != release.THIRD
+    assert stopped.stderr.startswith("WARNING: not drained") == has_lost_socket
 
 
 @contextlib.contextmanager

@@ -24,6 +24,8 @@ LAB = {
 @pytest.fixture(scope="module")
 def daemon(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Aws]:
     with aws_daemon.running(tmp_path_factory.mktemp("aws"), LAB) as aws:
+        # These tests start instances more often than EC2's quota allows.
+        aws.control.settings(quotas=False)
         yield aws
 
 
