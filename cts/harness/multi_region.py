@@ -29,6 +29,7 @@ NOT_CONFIGURED = {
     "dc-version",
     # written by the fence device
     "ec2-instance",
+    "ec2-vpc",
     "fencing-problem",
     "have-watchdog",
     "last-lrm-refresh",

@@ -157,6 +157,7 @@ def test_faults_on_the_path(lab: Lab) -> None:
     assert changes == [("stop", "disabled")]
     actions = {request["action"] for request in lab.requests() if request["service"] != "imds"}
     assert actions <= {"DescribeInstances", "StopInstances"}  # the monitors of the fence devices
+    lab.exec("n2", "ip", "address", "delete", "10.1.0.17/32", "dev", "lo")
 
 
 def test_clone_that_stops_or_restarts_during_a_fault(lab: Lab) -> None:
