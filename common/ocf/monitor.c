@@ -9,6 +9,7 @@
 
 #include <crm/common/results.h>
 #include <stdio.h>
+#include <sys/param.h>
 
 /*
  * Name of an entry in the node's state directory. Never rename it, because running resources keep
@@ -17,8 +18,12 @@
 #define UNKNOWN_KEY "unknown-since"
 #define SHOWN_KEY   "unknown-shown"
 
-/* A monitor that waited for AWS has only its safety margin left, which is at least 500 ms. */
 #define SHOW_MS 300
+/*
+ * A monitor that has waited for AWS is at its deadline. It may use this share of its time beyond
+ * that, which leaves four fifths of its safety margin.
+ */
+#define GRACE_DIVISOR 100
 
 /* --- AWS does not answer ---------------------------------------------------------------------- */
 
@@ -46,8 +51,9 @@ is_unknown_too_long(const struct ocf_ctx *ctx)
  * answers again, so location rules use the attribute to keep a failing service on this node.
  */
 static void
-show_unknown(const struct ocf_ctx *ctx, bool is_unknown)
+show_unknown(const struct ocf_ctx *ctx, bool is_unknown, uint64_t grace_ms)
 {
+    uint64_t limit_ms = MIN(SHOW_MS, deadline_left_ms(ctx->deadline) + grace_ms);
     OCF_FREE char *key = ocf_key(ctx, SHOWN_KEY);
     char name[NODE_ATTRIBUTE_MAX];
     struct err e = {0};
@@ -60,7 +66,7 @@ show_unknown(const struct ocf_ctx *ctx, bool is_unknown)
     }
     (void)snprintf(name, sizeof(name), "unknown-%s", ctx->instance);
     if (node_attribute_write(name, is_unknown ? "1" : NULL, false,
-                             deadline_in(&clock_system, NULL, SHOW_MS, -1), &e) < 0) {
+                             deadline_in(&clock_system, NULL, limit_ms, -1), &e) < 0) {
         log_debug("%s; the next monitor tries again", e.text);
     } else if (is_unknown) {
         (void)!state_touch(&ctx->cache, key, NULL);
@@ -73,7 +79,7 @@ void
 ocf_forget_unknown(const struct ocf_ctx *ctx)
 {
     if (ctx->operation != OCF_OP_PROBE) {
-        show_unknown(ctx, false);
+        show_unknown(ctx, false, 0);
     }
     if (ctx->aws_params->unknown_limit_ms > 0) {
         ocf_entry_drop(ctx, UNKNOWN_KEY);
@@ -221,6 +227,7 @@ report_state(const struct ocf_ctx *ctx, struct ocf_probe *p)
 int
 ocf_monitor(struct ocf_ctx *ctx)
 {
+    uint64_t grace_ms = deadline_left_ms(ctx->deadline) / GRACE_DIVISOR;
     bool may_write = ocf_is_active_monitor(ctx);
     struct ocf_probe p;
 
@@ -244,7 +251,7 @@ ocf_monitor(struct ocf_ctx *ctx)
     ctx->monitored = p.state;
     if (p.state == OCF_UNKNOWN) {
         if (may_write && p.why.code != -ERR_CANCELLED) {
-            show_unknown(ctx, true);
+            show_unknown(ctx, true, grace_ms);
         }
         return report_unknown(ctx, &p);
     }
