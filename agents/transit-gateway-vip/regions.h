@@ -36,8 +36,9 @@ struct takeover {
     bool has_undecided_routes[REGIONS_MAX];
     struct failed_write *failed; /* writes that failed in the last plan_write() */
     size_t n_failed;
-    bool has_written; /* AWS accepted at least one write in the last plan_write() */
-    bool all_written; /* takeover_acquire() has written the routes of all regions */
+    bool has_written;  /* AWS accepted at least one write in the last plan_write() */
+    bool all_written;  /* takeover_acquire() has written the routes of all regions */
+    bool owes_rewrite; /* a rewrite has ended before it reached the other regions */
 };
 
 /*!

@@ -156,6 +156,7 @@ takeover_acquire(struct ocf_ctx *ctx, bool rewrite, struct err *e)
     if (is_repair && prepare_repair(ctx, t, e) < 0) {
         return OCF_ACQUIRE_FAILED;
     }
+    t->owes_rewrite = t->owes_rewrite || rewrite;
     result = route_disable_source_dest_check(ctx, &t->routes, t->nic.eni_id, rewrite, e);
     if (result > OCF_ACQUIRE_ACCEPTED) {
         return result;
@@ -172,7 +173,12 @@ takeover_acquire(struct ocf_ctx *ctx, bool rewrite, struct err *e)
         extend_plan(ctx, t);
     }
     own_only = is_repair && !regions_have_all_answered(t);
-    result = write_routes(ctx, own_only, rewrite, e);
+    /* An earlier call has already rewritten this node's region. */
+    for (struct link *l = ctx->links.items; l < ctx->links.items + ctx->links.n; l++) {
+        l->manual |= t->owes_rewrite && !rewrite && !l->deferrable && l->fit == LINK_RIGHT;
+    }
+    result = write_routes(ctx, own_only, t->owes_rewrite, e);
+    t->owes_rewrite = false;
     if (result > OCF_ACQUIRE_ACCEPTED) {
         return result;
     }
