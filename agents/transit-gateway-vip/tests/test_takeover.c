@@ -953,7 +953,7 @@ takeover_monitor_keeps_deferred_writes_of_an_unreachable_region(void **state)
         assert_int_equal(monitor(&a), OCF_DEGRADED);
         assert_begins(a.e.text, OSAKA ": ");
         assert_deferred(&a, deferred[i]);
-        assert_in_range(deadline_left_ms(a.ctx.deadline), 19000, 25000);
+        assert_uint_in_range(deadline_left_ms(a.ctx.deadline), 19000, 25000);
     }
 }
 
