@@ -57,11 +57,11 @@ class Cluster:
 
     def check(self) -> str:
         """Wait for an active database, and check its rows. Returns its node."""
-        active = until(self._active, 2 * SETTLE_S, "a database to be promoted", 1)
+        active = until(self.promoted, 2 * SETTLE_S, "a database to be promoted", 1)
         assert int(sql(self.lab, active, "SELECT count(*) FROM written")) == self._rows
         return active
 
-    def _active(self) -> str | None:
+    def promoted(self) -> str | None:
         try:
             return active_node(self.lab)
         except LabError:  # no node runs its cluster yet
@@ -254,15 +254,23 @@ class TestThreeNodes:
 
     def test_database_that_keeps_crashing_moves(self, three: Cluster) -> None:
         lab, (active, *others) = three.lab, three.roles()
-        three.commit(active)
+        streaming = "SELECT count(*) FROM pg_stat_replication WHERE state = 'streaming'"
+
+        def serves() -> bool:
+            try:
+                return int(sql(lab, active, streaming)) == len(others)
+            except LabError:  # the database is not back yet
+                return False
 
         def has_moved() -> bool:
-            now = active_node(lab)
-            if now == active and lab.is_running(active):
-                lab.exec(active, "sh", "-ec", CRASH, check=False)
+            now = three.promoted()
+            if now == active and serves():
+                three.commit(active)
+                lab.exec(active, "sh", "-ec", CRASH)
+                until(lambda: not serves(), SETTLE_S, "the database to crash")
             return now in others
 
-        until(has_moved, SETTLE_S, "another database to be promoted", 2)
+        until(has_moved, 2 * SETTLE_S, "another database to be promoted", 2)
         three.check()
 
     def test_commits_that_the_operator_gives_up_are_not_rewound(self, three: Cluster) -> None:
