@@ -226,11 +226,13 @@ E
     chmod 600 "$own"/*
 }
 
-# Starts the database with options of pg_ctl, and shows the reason of a failure.
+# Starts the database with options of postgres, and shows the reason of a failure. The logging collector
+# would write that reason to another file.
 start_database() {
     log=$own/start.log
     as_postgres truncate --size=0 "$log"
-    as_postgres "$programs/pg_ctl" -D "$data" -l "$log" -w -t "$recovery_s" "$@" start >/dev/null ||
+    as_postgres "$programs/pg_ctl" -D "$data" -l "$log" -w -t "$recovery_s" \
+        -o "-c logging_collector=off $1" start >/dev/null ||
         fail "The database does not start: $(cat "$log")"
 }
 
@@ -276,7 +278,7 @@ local  all          all                      peer
 host   replication  replicator  $network  scram-sha-256
 host   all          all         $network  scram-sha-256
 E
-    start_database
+    start_database ''
     # There is no standby yet that could confirm a commit. The functions are for pg_rewind.
     as_postgres "$programs/psql" -X -h /tmp -q -v ON_ERROR_STOP=1 <<E
 \\set password '$(printf %s "$password" | sed "s/['\\\\]/&&/g")'
@@ -438,7 +440,7 @@ offline="-c primary_conninfo="
 recover() {
     case $(control_state) in "shut down"*) return ;; esac
     as_postgres touch "$data/standby.signal"
-    start_database -o "-c listen_addresses= -c logging_collector=off $1"
+    start_database "-c listen_addresses= $1"
     as_postgres "$programs/pg_ctl" -D "$data" -w -t "$recovery_s" stop >/dev/null
 }
 
