@@ -17,10 +17,11 @@ enum fence_exit {
 
 /* The instance to fence. */
 struct fence_target {
-    struct cluster_node node;      /* the name is "" if only an instance was named */
-    char id[AWS_ID_MAX];           /* "" until the id is known */
-    bool is_found;                 /* fence_find_target() has succeeded */
-    bool hibernates;               /* a start would resume the processes of the node */
+    struct cluster_node node; /* the name is "" if only an instance was named */
+    char id[AWS_ID_MAX];      /* "" until the id is known */
+    bool is_found;            /* fence_find_target() has succeeded */
+    bool is_holder;           /* the instance was chosen because it has an address of the node */
+    bool hibernates;          /* a start would resume the processes of the node */
     enum ec2_instance_state state; /* set by the last successful fence_read_state() */
     char label[CLUSTER_NODE_NAME_MAX + AWS_ID_MAX]; /* for messages: "i-..." or "n1 (i-...)" */
 };
@@ -143,7 +144,12 @@ int fence_find_target(struct fence *f, struct err *e) OCF_MUST_CHECK;
  */
 int fence_check_own(struct fence *f, struct err *e) OCF_MUST_CHECK;
 
-/*! \brief Read f->target.state, after finding the instance if its id is not known yet. */
+/*!
+ * \brief Read f->target.state, after finding the instance if its id is not known yet
+ *
+ * If the instance was chosen for an address that it no longer has, the function clears f->target.id
+ * and fails with a temporary error.
+ */
 int fence_read_state(struct fence *f, struct err *e) OCF_MUST_CHECK;
 
 /* --- turns.c -------------------------------------------------------------------------------- */

@@ -262,6 +262,10 @@ fence_stop_and_wait(struct fence *f, struct err *e)
         if (rc > 0) {
             return 0;
         }
+        /* Earlier answers were about an instance that is not the node. */
+        if (s.accepted && f->target.id[0] == '\0') {
+            s = (struct stop){.skip_os_shutdown = f->options->skip_os_shutdown};
+        }
         /* Give up on a permanent error, unless the instance is already stopping anyway. */
         if (fence_is_final(e->code) && (rc < 0 || !is_off_or_going_off(f))) {
             return e->code;

@@ -82,6 +82,7 @@ take_instance(struct fence *f, const struct node_search *s, const struct node_qu
     bool is_new = strcmp(t->id, id) != 0;
 
     (void)snprintf(t->id, sizeof(t->id), "%s", id);
+    t->is_holder = q->instance == q->holder;
     take_state(t, q->instance);
     if (strcmp(q->mapped, id) != 0) {
         (void)snprintf(t->label, sizeof(t->label), "%.200s (%s)", t->node.name, id);
@@ -154,6 +155,25 @@ fence_find_target(struct fence *f, struct err *e)
     return rc;
 }
 
+/*
+ * The read that led to the instance may have been out of date, and the node may have a new instance
+ * by now. An instance that is being terminated has no addresses at all.
+ */
+static int
+check_address(struct fence *f, const struct ec2_listed_instance *i, struct err *e)
+{
+    struct fence_target *t = &f->target;
+
+    if (!t->is_holder || i->n_addresses == 0 ||
+        cluster_node_address_among(&t->node, i->addresses, i->n_addresses).family != 0) {
+        return 0;
+    }
+    *t = (struct fence_target){.node = t->node};
+    (void)snprintf(t->label, sizeof(t->label), "%s", t->node.name);
+    f->may_stop = false;
+    return err_set(e, ERR_SERVICE, "%s no longer has the address of %s", i->id, t->node.name);
+}
+
 int
 fence_read_state(struct fence *f, struct err *e)
 {
@@ -177,6 +197,7 @@ fence_read_state(struct fence *f, struct err *e)
         return aws_invalid_reply(e, ERR_MALFORMED, "DescribeInstances: the answer is not about %s",
                                  t->id);
     }
+    TRY(check_address(f, &list.items[0], e));
     take_state(t, &list.items[0]);
     return 0;
 }
