@@ -28,6 +28,7 @@
  *   known-routes AGENT RESOURCE    see vip/known_routes.h
  *   parameters AGENT RESOURCE      see OCF_PARAMS_KEY in ocf/actions.h
  *   unknown-since AGENT RESOURCE   monotonic time in ms of the first failure to reach AWS
+ *   unknown-shown AGENT RESOURCE   empty: the node attribute unknown-RESOURCE is set
  *   said AGENT RESOURCE            see ocf/output.c
  *   pending AGENT RESOURCE         see deferred.h of transit-gateway-vip
  *   tgw-regions AGENT RESOURCE     see region_cache.h of transit-gateway-vip
