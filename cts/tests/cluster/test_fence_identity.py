@@ -108,6 +108,9 @@ def test_instance_that_got_the_address_of_a_terminated_node_is_left_alone(agents
 def test_replaced_node_is_fenced_although_the_map_is_old(agents: Path, scenario: str) -> None:
     with cluster(agents, scenario=scenario, nodes=2) as lab:
         wait_for_record(lab, "n2")
+        # A node that runs a fence device records itself.
+        for name in lab.topology.nodes:
+            lab.exec("n1", "pcs", "constraint", "location", f"fence-{name}", "avoids", "n2")
         replace_n2(lab)
         wait_for_record(lab, "n2")
         assert_hanging_node_is_fenced(lab)
