@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import contextlib
 import copy
+import functools
 import io
 import logging
 import threading
@@ -18,6 +19,7 @@ import botocore.session
 from botocore.awsrequest import AWSResponse
 from botocore.config import Config
 from moto.backends import get_backend
+from moto.core import responses, utils
 from moto.moto_server.werkzeug_app import create_backend_app
 from werkzeug.test import run_wsgi_app
 
@@ -73,6 +75,8 @@ class Cloud:
         elbv2.install(self)
         self.ledger = route53.Ledger()
         route53.install(self.ledger)
+        # moto lists the hundreds of methods of a service for each request. None is added from here on.
+        vars(responses)["method_names_from_class"] = functools.cache(utils.method_names_from_class)
         self.lock = threading.RLock()
         self.regions: list[str] = []
         self.accounts = Accounts(ACCOUNT)

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import enum
 import fnmatch
+import functools
 import json
 import re
 from dataclasses import dataclass
@@ -56,6 +57,7 @@ def _strings(value: Any, where: str) -> list[str]:
     return items
 
 
+@functools.lru_cache(maxsize=4096)
 def _like(pattern: str, text: str, *, fold: bool = False) -> bool:
     """Match IAM's wildcards: * and ?; brackets are ordinary characters."""
     if fold:
