@@ -3,7 +3,7 @@
 
 The cluster must fence the lost node and no other, must not report that while the node runs, and
 must start the node again. It may ask for the operator instead only if it cannot know the node's
-instance, or if that hibernates.
+instance.
 """
 
 import contextlib
@@ -72,7 +72,7 @@ class Accidents:
         """An instance hibernates. It would resume with its resources, so the operator replaces it."""
         self._lab.control.make_instance(node, "hibernation")
         began = time.monotonic()
-        with self._fencing(errors, node, may_ask=True, comes_back=False):
+        with self._fencing(errors, node, comes_back=False):
             self._lab.hibernate(node)
         if audit.switched(self._lab, "StartInstances", began):
             raise Violation(f"fencing: {node} hibernated, and was started with its processes")

@@ -30,6 +30,13 @@ METADATA = {
     "e503": ("HTTP status 503",),
     "e403": ("is disabled", "enable it in the metadata options"),
 }
+HANGING_TOOLS = """
+mkdir -p /srv/hanging
+for tool in attrd_updater cibadmin crm_attribute; do
+    printf '#!/bin/sh\\nexec sleep 600\\n' >/srv/hanging/$tool
+    chmod 755 /srv/hanging/$tool
+done
+"""
 
 
 @pytest.fixture(scope="module")
@@ -76,6 +83,14 @@ def test_state_directory_that_cannot_be_written(runner: Runner) -> None:
     with runner.state_read_only("n1"):
         assert runner.monitor("n1").code == healthy(runner)
         assert runner.stop("n1").code == OK
+
+
+def test_stop_is_in_time_while_the_tools_of_pacemaker_hang(runner: Runner) -> None:
+    """Pacemaker fences a node whose stop times out."""
+    assert runner.start("n1").code == OK
+    runner.lab.exec("n1", "sh", "-ec", HANGING_TOOLS)
+    path = {"PATH": "/srv/hanging:/usr/sbin:/usr/bin"}
+    assert runner.stop("n1", timeout_ms=4000, environment=path).code == OK
 
 
 @pytest.mark.parametrize("kind", METADATA)
