@@ -558,7 +558,10 @@ def test_drain_by_http(web: Runner, machines: Lab) -> None:
 def test_drain_is_limited_by_the_stop_timeout(here: Runner) -> None:
     stopped = here.stop("n1", drain="1h", timeout_ms=5000)
     assert stopped.code == OK
-    assert "WARNING: drain: shortened to 1s of 3600s; increase the stop timeout" in stopped.stderr
+    # Both figures are what is left at that moment.
+    assert re.search(
+        r"WARNING: drain: shortened to [01]s of 3\d{3}s; increase the stop timeout", stopped.stderr
+    )
     assert here.processes("n1") == []
 
 
