@@ -558,10 +558,9 @@ def test_drain_by_http(web: Runner, machines: Lab) -> None:
 def test_drain_is_limited_by_the_stop_timeout(here: Runner) -> None:
     stopped = here.stop("n1", drain="1h", timeout_ms=5000)
     assert stopped.code == OK
-    # Both figures are what is left at that moment.
-    assert re.search(
-        r"WARNING: drain: shortened to [01]s of 3\d{3}s; increase the stop timeout", stopped.stderr
-    )
+    # The agent subtracts the time that the listener has already drained, and rounds down.
+    warning = r"WARNING: drain: shortened to 1s of (3599|3600)s; increase the stop timeout"
+    assert re.search(warning, stopped.stderr)
     assert here.processes("n1") == []
 
 
