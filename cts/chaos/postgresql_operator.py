@@ -21,6 +21,7 @@ from chaos.postgresql_cluster import address, answer, is_idle, view
 RECOVERY_S = 300
 # How long an idle cluster may leave something undone before the operator acts.
 _PATIENCE_S = 20
+_ADVICE_TO_COPY = f"{SCRIPT} standby"
 _STREAMING = "SELECT application_name FROM pg_stat_replication WHERE state = 'streaming'"
 
 
@@ -116,9 +117,11 @@ class Operator:
     def _start_cluster(self, node: str, active: str | None) -> None:
         try:
             self._note(f"operator: start the cluster on {node}")
-            self._lab.start_cluster(node)
+            # The repair may wait for a promotion first.
+            self._lab.exec(node, "systemctl", "start", "pacemaker", timeout_s=RECOVERY_S)
         except LabError as error:
-            if active is None or not self._lab.is_running(node):
+            # A copy would hide a start that fails for no good reason.
+            if active is None or _ADVICE_TO_COPY not in str(error):
                 raise
             self._note(f"operator: {error}")
             self._act(f"copy the database to {node}")

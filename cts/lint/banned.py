@@ -1,8 +1,9 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Finds calls that the house style bans, and file descriptors that child processes would
-inherit.
+"""Finds calls that the house style bans, file descriptors that child processes would inherit, and
+shell functions whose result depends on the shell.
 """
 
+import re
 from collections.abc import Iterator
 from pathlib import PurePosixPath
 
@@ -27,6 +28,9 @@ BANNED = {
 PARSERS = ("strtol", "strtoul", "strtoll", "strtoull", "strtoimax", "strtoumax", "strtod")
 PARSERS_FILE = "parse.c"
 OPENERS = ("open", "openat", "socket", "signalfd", "eventfd", "timerfd_create", "inotify_init1")
+# It passes on the status of the previous command. Dash and Bash differ on which one that is.
+BARE_RETURN = re.compile(r"(^|[;&|{)])\s*return\s*($|;)")
+SHIPPED_SCRIPT = re.compile(r"xml/scenarios/.*\.sh")
 
 
 def _problem(call: Call, file_name: str) -> str | None:
@@ -43,10 +47,14 @@ def _problem(call: Call, file_name: str) -> str | None:
 
 
 def check(files: dict[str, str]) -> Iterator[Finding]:
-    """Yield every banned call in C source."""
+    """Yield every banned call in C source and in the scripts of the ready configurations."""
     for name, text in files.items():
         if is_c(name):
             for call in calls(code_of(text), [*BANNED, *PARSERS, *OPENERS, "exit"]):
                 problem = _problem(call, PurePosixPath(name).name)
                 if problem is not None:
                     yield Finding(name, call.line, f"{call.name}(): {problem}")
+        elif SHIPPED_SCRIPT.fullmatch(name):
+            for number, line in enumerate(text.splitlines(), 1):
+                if BARE_RETURN.search(line):
+                    yield Finding(name, number, "return: add the status")

@@ -148,7 +148,7 @@ own_name() {
     for node in $nodes; do
         if is_own "${node#*=}"; then
             echo "${node%%=*}"
-            return
+            return 0
         fi
     done
     fail "nodes=\"$nodes\" has no address of this node"
@@ -323,7 +323,7 @@ wal_end() {
             sed -n 's/^WAL statistics between .* and \(.*\):$/\1/p')
         if [ -n "$lsn" ]; then
             position "0x$timeline" "$lsn"
-            return
+            return 0
         fi
     done
     fail "$programs/pg_waldump finds no record in $data/pg_wal"
@@ -438,7 +438,7 @@ offline="-c primary_conninfo="
 # Leaves a database that has crashed as one that was shut down. As a standby it writes no record, which
 # could differ from the one that another node has at that position. The argument has further options.
 recover() {
-    case $(control_state) in "shut down"*) return ;; esac
+    case $(control_state) in "shut down"*) return 0 ;; esac
     as_postgres touch "$data/standby.signal"
     start_database "-c listen_addresses= $1"
     as_postgres "$programs/pg_ctl" -D "$data" -w -t "$recovery_s" stop >/dev/null
@@ -457,7 +457,7 @@ rewind() {
     ask_primary checkpoint
     # A failure of the trial leaves the data usable.
     output=$(as_postgres "$programs/pg_rewind" -D "$data" --source-server="$(primary)" --dry-run 2>&1) ||
-        fail "$output"
+        fail "$output" "If this persists, save $data, empty it, and run: $0 standby ADDRESS-OF-THE-ACTIVE-NODE"
     create_durably "$rewinding"
     as_postgres "$programs/pg_rewind" -D "$data" --source-server="$(primary)"
     remove_durably "$rewinding"
@@ -487,7 +487,7 @@ follow_primary() {
     shared=$(shared_end "${end%-*}")
     if reaches "$shared" "$end"; then
         echo "the active database has all records of this one"
-        return
+        return 0
     fi
     if [ -z "$shared" ] || has_acknowledged_after "$shared"; then
         [ "$agent" != pgsql ] || create_durably "$lock"
@@ -543,7 +543,7 @@ rejoin() {
     [ "$agent" != pgsqlms ] || install_guard
     if is_running; then
         echo "the database is running: it stays as it is"
-        return
+        return 0
     fi
     # PostgreSQL would not start if any process of its user had the id in one of these files.
     for file in "$data/postmaster.pid" /tmp/.s.PGSQL.5432.lock; do
@@ -551,7 +551,7 @@ rejoin() {
     done
     if [ "$agent" = pgsqlms ]; then
         rejoin_pgsqlms
-        return
+        return 0
     fi
     # The cluster must start here in any case, because the other node may be waiting for this one. Within
     # a condition the shell would ignore errors, so the repair is a process of its own.

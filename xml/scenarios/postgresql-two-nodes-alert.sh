@@ -29,7 +29,7 @@ value() {
 # Sets an attribute of a node, or removes it if the value is empty.
 set_attribute() {
     if [ "$(value "$1" "$2")" = "$3" ]; then
-        return
+        return 0
     elif [ -n "$3" ]; then
         attrd_updater --node "$2" --name "$1" --update "$3"
     else
@@ -70,7 +70,7 @@ compare() {
                 set_attribute "$attribute" "$node" ''
             done
         done
-        return
+        return 0
     fi
     other=$(values db-position | awk -v node="$self" '$1 != node { print $1 }')
     theirs=$(value db-position "$other")

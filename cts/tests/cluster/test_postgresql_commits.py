@@ -237,6 +237,20 @@ class TestThreeNodes:
                 switch(lab, node, "on")
         assert three.check() == quick
 
+    def test_cluster_starts_with_databases_that_were_shut_down(self, three: Cluster) -> None:
+        """First on one node, as for patching, and then on all."""
+        lab, (active, patched, third) = three.lab, three.roles()
+        lab.stop_cluster(patched)
+        three.commit(active)
+        lab.start_cluster(patched)
+        assert three.roles()[0] == active
+        for node in (patched, third, active):
+            lab.stop_cluster(node)
+        for node in (patched, third, active):
+            lab.start_cluster(node)
+        three.roles()
+        three.check()
+
     def test_database_with_other_records_does_not_start(self, three: Cluster) -> None:
         """It would acknowledge the commits of the new timeline without having them."""
         lab, (active, *others) = three.lab, three.roles()

@@ -131,6 +131,12 @@ def test_banned_good_code_passes(name: str, code: str) -> None:
     assert messages(banned.check, name, code) == []
 
 
+def test_banned_return_without_status_is_found() -> None:
+    script = "    return\nf || return 1\ncase $(f) in a) return ;; esac\n# They return\n"
+    found = messages(banned.check, "xml/scenarios/x.sh", script)
+    assert found == ["1: return: add the status", "3: return: add the status"]
+
+
 @pytest.mark.parametrize(
     ("code", "secret"),
     [
