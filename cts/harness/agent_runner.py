@@ -13,7 +13,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from lab import netns, node
+from lab import netns, node, priority
 from lab.aws.request_log import rounds
 from lab.handle import Lab
 from lab.process import PROC, Process, in_namespace
@@ -184,13 +184,16 @@ class Running:
         self._lab, self._where, self._mark = lab, where, mark
         self._program, self._action = program, action
         self._began = time.monotonic()
-        self._process = subprocess.Popen(
-            node.command(lab.files, where, argv),
-            stdin=subprocess.DEVNULL,
-            stdout=subprocess.PIPE,
-            stderr=subprocess.PIPE,
-            text=True,
-        )
+        # Linux may share the processors among sessions first, and only then by niceness.
+        with priority.niceness(priority.URGENT):
+            self._process = subprocess.Popen(
+                node.command(lab.files, where, argv),
+                stdin=subprocess.DEVNULL,
+                stdout=subprocess.PIPE,
+                stderr=subprocess.PIPE,
+                text=True,
+                start_new_session=True,
+            )
 
     def _processes(self) -> list[Process]:
         return processes_with(self._lab, self._where, self._mark)

@@ -175,7 +175,7 @@ def _ask(
 def _start(state_dir: Path, lab: dict[str, Any]) -> Aws:
     (state_dir / "lab.json").write_text(json.dumps(lab))
     log = (state_dir / "daemon.log").open("wb")
-    command = [sys.executable, "-m", "lab.aws.daemon", str(state_dir), "--listen", "127.0.0.1"]
+    command = [sys.executable, "-m", "lab.aws", str(state_dir), "--listen", "127.0.0.1"]
     command += ["--port-https", "0", "--port-http", "0"]
     for node in ("n1", "n2"):
         command += ["--imds", f"{node}=127.0.0.1:0"]

@@ -48,7 +48,8 @@ def build(commit: str = FIRST) -> Path:
         fcntl.flock(lock, fcntl.LOCK_EX)
         if not done.exists():
             _extract(commit, tree)
-            make(tree, f"-j{os.cpu_count()}", "all")
+            # The optimiser would take most of the time.
+            make(tree, f"-j{os.cpu_count()}", "CFLAGS=-O0", "all")
             done.touch()
     return tree
 

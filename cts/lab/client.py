@@ -17,6 +17,7 @@ its TTL.
 
 import argparse
 import asyncio
+import importlib
 import json
 import re
 import sys
@@ -25,7 +26,6 @@ import urllib.parse
 from dataclasses import dataclass
 from pathlib import Path
 
-import psycopg
 from dnslib import QTYPE, RCODE, DNSError, DNSRecord
 
 INTERVAL_S = 0.05
@@ -153,6 +153,8 @@ class Names:
 
 async def _ask_database(host: str, port: int) -> str:
     """Return the name of a database. Raises OSError when it does not answer the query."""
+    import psycopg
+
     try:
         connection = await psycopg.AsyncConnection.connect(
             host=host, port=port, user="postgres", dbname="postgres"
@@ -245,6 +247,9 @@ def main() -> None:
         "--resolve", choices=("A", "AAAA"), help="query DNS, and cache the answer for its TTL"
     )
     arguments = parser.parse_args()
+    if arguments.url.scheme == "postgresql":
+        # The import is slow: other clients do without it, and it must not delay the first request.
+        importlib.import_module("psycopg")
     names = Names(arguments.resolve, _name_server()) if arguments.resolve else None
     asyncio.run(_ask_for_ever(arguments.url, arguments.interval, arguments.timeout, names))
 

@@ -122,9 +122,7 @@ def _build(state: State, document: dict[str, Any], progress: Callable[[str], Non
 
 
 def _start_daemon(state: State) -> None:
-    argv = netns.inside(
-        state.netns("aws"), [sys.executable, "-m", "lab.aws.daemon", str(state.dir)]
-    )
+    argv = netns.inside(state.netns("aws"), [sys.executable, "-m", "lab.aws", str(state.dir)])
     with open(state.daemon_log, "ab") as log:
         daemon = subprocess.Popen(
             argv,

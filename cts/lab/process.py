@@ -109,12 +109,12 @@ class Process:
 def in_namespace(kind: str, inodes: set[int]) -> list[Process]:
     """Return all processes whose namespace of a kind ("net", "pid") is one of these."""
     found = []
-    for entry in PROC.iterdir():
-        if not entry.name.isdigit():
-            continue
+    # This runs after each action of a test. pathlib and stat() would take five times as long.
+    links = {f"{kind}:[{inode}]" for inode in inodes}
+    for pid in filter(str.isdigit, os.listdir(PROC)):
         try:
-            if (entry / "ns" / kind).stat().st_ino in inodes:
-                process = Process.of(int(entry.name))
+            if os.readlink(f"/proc/{pid}/ns/{kind}") in links:
+                process = Process.of(int(pid))
                 if process.alive:
                     found.append(process)
         except (FileNotFoundError, ProcessLookupError, PermissionError):

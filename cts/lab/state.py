@@ -16,6 +16,7 @@ from typing import Any, TypeVar
 ROOT = Path("/run/aws-lab")
 REPOSITORY = Path(__file__).resolve().parents[2]
 DEFAULT_NAME = "lab"
+LONG_PAUSE_S = 1.0
 # Dashes are not allowed: they separate the parts of a namespace's name.
 NAME_PATTERN = re.compile(r"[a-z][a-z0-9_]{0,31}")
 
@@ -43,17 +44,22 @@ def until(
     """Evaluate `condition` until it is true and return its value.
 
     The pauses are longer if the condition takes long, such as a command on a node: otherwise waiting
-    would keep a processor busy. Raises LabError with `what` after timeout_s seconds.
+    would keep a processor busy. They grow during a long wait for such a condition. Raises LabError
+    with `what` after timeout_s seconds.
     """
-    deadline = time.monotonic() + timeout_s
+    first = time.monotonic()
+    deadline = first + timeout_s
     while True:
         began = time.monotonic()
         value = condition()
         if value:
             return value
-        if time.monotonic() >= deadline:
+        now = time.monotonic()
+        if now >= deadline:
             raise LabError(f"gave up after {timeout_s:g} s waiting for {what}")
-        time.sleep(max(interval_s, 3 * (time.monotonic() - began)))
+        took = now - began
+        grown = min(20 * took, (now - first) / 5, LONG_PAUSE_S)
+        time.sleep(max(interval_s, 3 * took, grown))
 
 
 def clean_up_on_sigterm() -> None:

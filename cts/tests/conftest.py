@@ -4,9 +4,10 @@
 import contextlib
 import fcntl
 import functools
+import gc
 import os
 import shutil
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Generator, Iterator
 from pathlib import Path
 
 import pytest
@@ -14,6 +15,7 @@ from harness.agent_runner import BUILD
 from harness.clusters import logged_lab
 from harness.lab_names import lab_name, remove_left
 from harness.resource_usage import with_resource_usage
+from lab.aws import economy
 from lab.handle import Lab
 
 # Each pytest process has its own lab.
@@ -32,6 +34,20 @@ def pytest_sessionstart(session: pytest.Session) -> None:
         remove_left()
     # Every run holds the lock, so that a later one detects all active runs.
     fcntl.flock(held, fcntl.LOCK_SH)
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_collection() -> Generator[None, object, object]:
+    """Each process imports all tests, and with them moto. Their objects stay until the end, so the
+    garbage collector need not search them.
+    """
+    economy.share_models()
+    gc.disable()
+    try:
+        return (yield)
+    finally:
+        gc.freeze()
+        gc.enable()
 
 
 @pytest.fixture(scope="session")

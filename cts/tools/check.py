@@ -95,7 +95,9 @@ def run_pytest(
     split = ["-n", str(AT_ONCE), "--dist", "loadfile", "--no-loadscope-reorder"]
     command = [sys.executable, "-m", "pytest", f"--junit-xml={report}", "-m", mark, *split]
     command += [*tests, *arguments]
-    done = subprocess.run(command, check=False)
+    # Without cached bytecode, each process would compile all tests and rewrite their assertions.
+    environment = dict(os.environ, PYTHONDONTWRITEBYTECODE="")
+    done = subprocess.run(command, env=environment, check=False)
     if not report.exists():
         return Count(failed=1)
     found = ElementTree.fromstring(report.read_bytes())

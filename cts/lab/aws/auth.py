@@ -9,6 +9,7 @@ header.
 from __future__ import annotations
 
 import calendar
+import functools
 import hashlib
 import hmac
 import re
@@ -374,6 +375,11 @@ def _resources(
     return ["*"]
 
 
+@functools.lru_cache(maxsize=256)
+def _statements(text: str) -> tuple[policy.Statement, ...]:
+    return tuple(policy.load(text))
+
+
 class Authorizer:
     """The lab's IAM: the policies of moto's roles and users."""
 
@@ -402,7 +408,7 @@ class Authorizer:
                     *(managed.document for managed in item.managed_policies.values()),
                 )
             ]
-        return [statement for text in texts for statement in policy.load(text)]
+        return [statement for text in texts for statement in _statements(text)]
 
     def authorize(
         self,

@@ -5,7 +5,6 @@ from __future__ import annotations
 
 import contextlib
 import copy
-import functools
 import io
 import logging
 import threading
@@ -15,17 +14,16 @@ from collections.abc import Callable, Iterator
 from typing import Any
 from urllib.parse import unquote, urlsplit
 
-import botocore.session
 from botocore.awsrequest import AWSResponse
 from botocore.config import Config
 from moto.backends import get_backend
-from moto.core import responses, utils
 from moto.moto_server.werkzeug_app import create_backend_app
 from werkzeug.test import run_wsgi_app
 
 from lab.aws import (
     addresses,
     ec2_corrections,
+    economy,
     elbv2,
     instance_filters,
     route53,
@@ -75,8 +73,7 @@ class Cloud:
         elbv2.install(self)
         self.ledger = route53.Ledger()
         route53.install(self.ledger)
-        # moto lists the hundreds of methods of a service for each request. None is added from here on.
-        vars(responses)["method_names_from_class"] = functools.cache(utils.method_names_from_class)
+        economy.cache_lookups()
         self.lock = threading.RLock()
         self.regions: list[str] = []
         self.accounts = Accounts(ACCOUNT)
@@ -89,7 +86,6 @@ class Cloud:
         self._versions: deque[tuple[float, dict[str, Any]]] = deque(maxlen=_MAX_VERSIONS)
         self._listeners: list[Listener] = []
         self._last: dict[str, Any] = {}
-        self._session = botocore.session.Session()
 
     # Calls.
 
@@ -138,7 +134,7 @@ class Cloud:
         key = (service, region)
         with self.lock:
             if key not in self._clients:
-                client = self._session.create_client(
+                client = economy.session().create_client(
                     SERVICES.get(service, service),
                     region,
                     aws_access_key_id="lab",

@@ -1,20 +1,12 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""The daemon that simulates AWS for one lab: python -m lab.aws.daemon STATE_DIR.
-
-It reads STATE_DIR/lab.json, creates everything in it in moto, and writes STATE_DIR/topology.json.
-Until SIGTERM it serves the AWS endpoints, the instance metadata of each node, and the control API
-on STATE_DIR/control.sock. With --listen it runs alone, without namespaces, packets and machines;
-instances then start and stop immediately.
-"""
+"""The services of the daemon that simulates AWS; lab.aws.__main__ starts it."""
 
 from __future__ import annotations
 
-import argparse
 import json
 import logging
 import math
 import os
-import signal
 import socket
 import ssl
 import subprocess
@@ -25,8 +17,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
-from botocore.exceptions import BotoCoreError, ClientError
-
+from lab import priority
 from lab.aws import instances, pages, pki
 from lab.aws.auth import Authorizer, CredentialStore
 from lab.aws.changes import differences
@@ -49,22 +40,6 @@ from lab.aws.turnover import Turnover
 log = logging.getLogger(__name__)
 
 
-def _forbid_outgoing(event: str, args: tuple[Any, ...]) -> None:
-    """Audit hook: this process may connect to unix sockets only."""
-    if event == "socket.connect" and args[0].family in (socket.AF_INET, socket.AF_INET6):
-        raise PermissionError(f"the lab's AWS does not connect to {args[1]}")
-
-
-def _forget_environment() -> None:
-    """Hide the caller's own AWS settings from botocore and moto."""
-    for name in list(os.environ):
-        if name.startswith(("AWS_", "MOTO_")):
-            del os.environ[name]
-    os.environ["AWS_CONFIG_FILE"] = os.environ["AWS_SHARED_CREDENTIALS_FILE"] = os.devnull
-    # The default images are thousands for each region, and the lab's machines use none of them.
-    os.environ["MOTO_EC2_LOAD_DEFAULT_AMIS"] = "false"
-
-
 def _write_json(path: Path, document: Any) -> None:
     """Write a file atomically."""
     temporary = path.with_suffix(".new")
@@ -79,6 +54,7 @@ class Daemon:
         self.state_dir = state_dir
         self.issuer = Issuer()
         self._standalone = standalone
+        self._niceness = priority.current()
         self._stop = threading.Event()
         self._servers: list[Server] = []
         self._events = (state_dir / "events.jsonl").open("a", buffering=1)
@@ -178,7 +154,9 @@ class Daemon:
         """Switch a machine on or off; see lab.power.switch()."""
         command = [sys.executable, "-m", "lab.cli", "--lab", self.topology["name"]]
         instance = self.machines[node]["instance"]
-        done = subprocess.run([*command, "_power", how, node, instance], check=False)
+        # A machine that boots must not inherit the priority of the servers.
+        with priority.niceness(self._niceness):
+            done = subprocess.run([*command, "_power", how, node, instance], check=False)
         return done.returncode == 0
 
     def runs(self, node: str) -> bool:
@@ -252,8 +230,9 @@ class Daemon:
         for item in imds:
             node, address, port = _parse_imds(item, list(self.imds))
             self.imds[node].open(Where([address], port))
-        for server in self._servers:
-            server.start()
+        with priority.niceness(priority.URGENT):
+            for server in self._servers:
+                server.start()
         if self._standalone:
             https, plain = (server.socket.getsockname()[1] for server in self._servers[:2])
             self.topology["standalone"] = {
@@ -324,54 +303,3 @@ def _parse_imds(text: str, nodes: list[str]) -> tuple[str, str, int]:
         known = ", ".join(nodes)
         raise LabError(f"--imds: {text!r} is invalid; allowed: NODE=ADDR:PORT ({known})")
     return node, address.strip("[]"), int(port)
-
-
-def _arguments() -> argparse.Namespace:
-    parser = argparse.ArgumentParser(
-        prog="python -m lab.aws.daemon", description="Serve AWS for one lab."
-    )
-    parser.add_argument("state_dir", type=Path, help="directory with lab.json")
-    parser.add_argument(
-        "--listen",
-        metavar="ADDR",
-        help="run on this address without namespaces and machines",
-    )
-    parser.add_argument("--port-https", type=int, default=443, metavar="N", help="0 picks one")
-    parser.add_argument("--port-http", type=int, default=80, metavar="N", help="0 picks one")
-    parser.add_argument(
-        "--imds",
-        action="append",
-        default=[],
-        metavar="NODE=ADDR:PORT",
-        help="serve a node's instance metadata here (port 0 picks one); may be repeated",
-    )
-    parser.add_argument("--verbose", action="store_true", help="log every connection")
-    return parser.parse_args()
-
-
-def main() -> int:
-    """Run the daemon."""
-    options = _arguments()
-    level = logging.DEBUG if options.verbose else logging.INFO
-    logging.basicConfig(
-        format="%(asctime)s %(levelname)s %(name)s: %(message)s", level=logging.INFO
-    )
-    logging.getLogger("lab").setLevel(level)
-    _forget_environment()
-    sys.addaudithook(_forbid_outgoing)
-    try:
-        daemon = Daemon(options.state_dir, standalone=options.listen is not None)
-        for number in (signal.SIGTERM, signal.SIGINT):
-            signal.signal(number, lambda *_: daemon.stop())
-        daemon.start(
-            options.listen or "0.0.0.0", options.port_https, options.port_http, options.imds
-        )
-    except (OSError, ValueError, ClientError, BotoCoreError) as error:
-        log.error("cannot serve %s: %s: %s", options.state_dir, type(error).__name__, error)
-        return 1
-    daemon.run()
-    return 0
-
-
-if __name__ == "__main__":
-    sys.exit(main())

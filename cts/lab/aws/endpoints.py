@@ -8,9 +8,10 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field
 from urllib.parse import urlsplit
 
-import botocore.session
 from botocore.endpoint_provider import EndpointProvider
 from botocore.exceptions import EndpointProviderError
+
+from lab.aws import economy
 
 # Signing name -> name of the service in botocore and moto.
 SERVICES = {
@@ -53,7 +54,7 @@ def resolve(regions: list[str], api_net: str, more: Iterable[Endpoint] = ()) -> 
     Global services have one endpoint for each partition, in the region of their signatures. `more`
     are endpoints of other services, which get an address too.
     """
-    loader = botocore.session.Session().get_component("data_loader")
+    loader = economy.session().get_component("data_loader")
     partitions = loader.load_data("partitions")
     found: dict[tuple[str, str], Endpoint] = {}
     for service, model in SERVICES.items():

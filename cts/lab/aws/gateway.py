@@ -17,7 +17,6 @@ from functools import partial
 from typing import Any
 from urllib.parse import parse_qsl, urlencode
 
-import botocore.session
 from botocore.model import OperationNotFoundError, ServiceModel
 from moto.core.exceptions import ServiceException
 from moto.core.request import Request as MotoRequest
@@ -28,6 +27,7 @@ from werkzeug.test import EnvironBuilder
 from lab.aws import (
     auth,
     ec2_corrections,
+    economy,
     elbv2,
     errors,
     fault_responses,
@@ -105,7 +105,7 @@ class Gateway:
         self._zones_lock = threading.Lock()
         self._models: dict[str, ServiceModel] = {}
         self._models_lock = threading.Lock()
-        self._loader = botocore.session.Session().get_component("data_loader")
+        self._loader = economy.session().get_component("data_loader")
 
     def endpoint(self, name: str | None) -> Endpoint | None:
         """Return the endpoint of a host name."""

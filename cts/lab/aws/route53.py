@@ -17,13 +17,12 @@ from dataclasses import dataclass
 from datetime import UTC, datetime
 from typing import Any
 
-import botocore.session
 from botocore.model import ServiceModel
 from moto.core.responses import ActionResult
 from moto.route53.models import FakeZone, RecordSet, Route53Backend
 from moto.route53.responses import Route53
 
-from lab.aws import records
+from lab.aws import economy, records
 from lab.aws.errors import AwsError
 from lab.aws.records import BatchError, Key, RecordSets
 
@@ -388,7 +387,7 @@ _ORIGINAL_CREATE = Route53Backend.create_hosted_zone
 
 def install(ledger: Ledger) -> None:
     """Correct moto's Route 53 in this process; its changes are added to `ledger`."""
-    document = botocore.session.Session().get_component("data_loader")
+    document = economy.session().get_component("data_loader")
     model = ServiceModel(document.load_service_model("route53", "service-2"), "route53")
     answers = _Answers(ledger, model)
 

@@ -1346,7 +1346,7 @@ def python(*arguments: str) -> subprocess.CompletedProcess[str]:
 def test_daemon_cannot_connect_to_other_hosts() -> None:
     code = """
 import socket, sys
-from lab.aws.daemon import _forbid_outgoing
+from lab.aws.__main__ import _forbid_outgoing
 sys.addaudithook(_forbid_outgoing)
 socket.create_connection(("127.0.0.1", 9), timeout=1)
 """
@@ -1362,7 +1362,7 @@ socket.create_connection(("127.0.0.1", 9), timeout=1)
 )
 def test_bad_lab_is_refused(tmp_path: Path, kind: str, machine: dict[str, Any], text: str) -> None:
     (tmp_path / "lab.json").write_text(json.dumps(LAB | {kind: LAB[kind] | {"x": machine}}))
-    done = python("-m", "lab.aws.daemon", str(tmp_path), "--listen", "127.0.0.1")
+    done = python("-m", "lab.aws", str(tmp_path), "--listen", "127.0.0.1")
     assert done.returncode == 1
     assert text in done.stderr
     assert "Traceback" not in done.stderr

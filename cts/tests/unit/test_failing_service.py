@@ -1,9 +1,13 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Where Pacemaker's scheduler puts a service of a ready configuration that keeps failing."""
 
+import copy
+import functools
 import os
+import shutil
 import subprocess
 import xml.etree.ElementTree as ET
+from collections.abc import Callable
 from pathlib import Path
 
 import pytest
@@ -71,9 +75,24 @@ class Simulation:
         return [self.run(failure) for _ in range(times)]
 
 
+@pytest.fixture(scope="module")
+def started(tmp_path_factory: pytest.TempPathFactory) -> Callable[[Path, str], Simulation]:
+    """Returns the cluster of a configuration and a service, which is started only once."""
+
+    @functools.cache
+    def start(configuration: Path, service: str) -> Simulation:
+        return Simulation(configuration, service, tmp_path_factory.mktemp("started") / "cib.xml")
+
+    return start
+
+
 @pytest.fixture(params=SERVICES)
-def cluster(request: pytest.FixtureRequest, tmp_path: Path) -> Simulation:
-    return Simulation(*request.param, tmp_path / "cib.xml")
+def cluster(
+    request: pytest.FixtureRequest, started: Callable[[Path, str], Simulation], tmp_path: Path
+) -> Simulation:
+    own = copy.copy(started(*request.param))
+    own.file = Path(shutil.copy(own.file, tmp_path))
+    return own
 
 
 def test_third_failure_moves_the_service(cluster: Simulation) -> None:

@@ -2,20 +2,25 @@
 """The parameter sheets, and the comments of the ready configurations."""
 
 import re
+from pathlib import Path
 from xml.etree import ElementTree
 
 import pytest
 from tools import parameter_sheets as sheets
 
-OUTPUTS = sheets.outputs()
 JAPANESE = re.compile("[ぁ-んァ-ン]")
 
 
-def test_sheets_and_comments_are_current():
+@pytest.fixture(scope="module")
+def outputs() -> dict[Path, str]:
+    return sheets.outputs()
+
+
+def test_sheets_and_comments_are_current(outputs):
     """After a change in xml/scenarios, run `python -m tools.parameter_sheets`."""
-    assert [str(path) for path, text in OUTPUTS.items() if path.read_text() != text] == []
+    assert [str(path) for path, text in outputs.items() if path.read_text() != text] == []
     found = {path for place in sheets.PLACES.values() for path in place.glob("sheets/*")}
-    assert found - OUTPUTS.keys() == set()
+    assert found - outputs.keys() == set()
 
 
 @pytest.mark.parametrize("name", sheets.names())
@@ -56,10 +61,10 @@ def test_files_have_comments_in_japanese():
         assert JAPANESE.search(path.read_text()) or "docs/ja/sheets/" in path.read_text(), path
 
 
-def test_links_lead_to_files():
+def test_links_lead_to_files(outputs):
     links = [
         path.parent / target
-        for path, text in OUTPUTS.items()
+        for path, text in outputs.items()
         for target in re.findall(r"\]\(([^)#]+)", text)
     ]
     assert links != []

@@ -255,7 +255,11 @@ def set_policies(cloud: Cloud, region: str, role: str, documents: dict[str, Any]
     for document in documents.values():
         policy.load(document)
     iam = cloud.client("iam", region)
+    texts = {name: json.dumps(document) for name, document in documents.items()}
+    # Most tests begin by restoring the default, which the role usually has.
+    if cloud.backend("iam", region).get_role(role).policies == texts:
+        return
     for name in iam.list_role_policies(RoleName=role)["PolicyNames"]:
         iam.delete_role_policy(RoleName=role, PolicyName=name)
-    for name, document in documents.items():
-        iam.put_role_policy(RoleName=role, PolicyName=name, PolicyDocument=json.dumps(document))
+    for name, text in texts.items():
+        iam.put_role_policy(RoleName=role, PolicyName=name, PolicyDocument=text)
