@@ -310,6 +310,17 @@ def node_directory(lab: Lab, name: str, directory: str) -> Path:
     return lab.files.node(name) / directory
 
 
+def _lines_of(lab: Lab, name: str) -> list[str]:
+    """Return the lines of a node's Pacemaker log, even those that a power loss has removed."""
+    own = node_directory(lab, name, "log") / "pacemaker" / "pacemaker.log"
+    rescued, present = (
+        log.read_text(errors="replace").splitlines() if log.exists() else []
+        for log in (lab.files.rescued_log(name), own)
+    )
+    known = set(rescued)
+    return rescued + [line for line in present if line not in known]
+
+
 def _log(lab: Lab, relevant: re.Pattern[str] = _TOLD) -> Iterator[tuple[float, str, str]]:
     """Return (time, node, text) of the relevant lines in all nodes' Pacemaker logs, in order of
     time. Lines of one node with the same time keep their order.
@@ -318,8 +329,7 @@ def _log(lab: Lab, relevant: re.Pattern[str] = _TOLD) -> Iterator[tuple[float, s
     to_monotonic = time.monotonic() - now
     lines = []
     for name in lab.topology.nodes:
-        log = node_directory(lab, name, "log") / "pacemaker" / "pacemaker.log"
-        for line in log.read_text(errors="replace").splitlines() if log.exists() else ():
+        for line in _lines_of(lab, name):
             found = _LOG_LINE.match(line) if relevant.search(line) else None
             if found:
                 stamp, node, text = found.groups()

@@ -23,8 +23,26 @@ def off(state: State, topology: Topology, name: str) -> None:
     volume.power_off(state, name)
     first = node.running(state, name)
     if first:
+        if volume.ROOT in volume.kinds_of(state, name):
+            _rescue_log(state, name, first)
         first.kill()
     _end_hibernation(state, topology, name)
+
+
+def _rescue_log(state: State, name: str, first: Process) -> None:
+    """Keep the part of Pacemaker's log that is only in memory, because the history needs it. A sync
+    would save other files too. The volume is off already, so a read cannot hang.
+    """
+    log = process.PROC / str(first.pid) / "root/var/log/pacemaker/pacemaker.log"
+    try:
+        lines = log.read_bytes().splitlines(keepends=True)
+    except OSError as error:  # there is no log before the first start
+        state.event("log-not-rescued", node=name, error=str(error))
+        return
+    with state.rescued_log(name).open("a+b") as rescued:
+        rescued.seek(0)
+        known = set(rescued)
+        rescued.writelines(line for line in lines if line not in known)
 
 
 def on(state: State, topology: Topology, name: str) -> None:

@@ -146,6 +146,10 @@ class State:
         """The directory of one node or client."""
         return self.dir / "nodes" / node
 
+    def rescued_log(self, node: str) -> Path:
+        """The lines that Pacemaker had logged on a node's root volume when its power was cut."""
+        return self.dir / f"pacemaker-{node}.log"
+
     def hibernated(self, node: str) -> Path:
         """This file exists while a node is hibernated."""
         return self.node(node) / "hibernated"

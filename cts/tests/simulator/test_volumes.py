@@ -11,7 +11,7 @@ import pytest
 from harness.lab_cli import aws_lab, traces
 from harness.lab_names import lab_name
 from harness.volumes import contents, device, lose_power, needs_volumes
-from lab import power, volume
+from lab import history, power, volume
 from lab.handle import Lab
 from lab.state import LabError, until
 from lab.watchdog_fencing import NODE_SCRIPT
@@ -91,6 +91,22 @@ def test_power_loss_loses_what_was_not_synced(lab: Lab, place: str) -> None:
     lose_power(lab, "n1")
     files = (f"{place}/synced", f"{place}/cached")
     assert lab.exec("n1", "cat", *files, check=False).stdout == "kept\n"
+
+
+def test_history_keeps_what_a_power_loss_removes_from_the_log(lab: Lab) -> None:
+    """Without the stop or the demotion, the audit would find two owners."""
+    log = "/var/log/pacemaker/pacemaker.log"
+    head = (
+        "Dec 27 05:42:12.733 n1 pacemaker-controld  [31] (log_executor_event) \tnotice: Result of"
+    )
+    for action in ("start", "stop"):
+        line = f"{head} {action} operation for db on n1: ok"
+        lab.exec("n1", "sh", "-ec", f'echo "$0" >>{log}', line)
+        if action == "start":
+            lab.exec("n1", "sync", "--file-system", log)
+        lose_power(lab, "n1")
+    assert "stop" not in lab.exec("n1", "cat", log).stdout
+    assert [operation.action for operation in history.operations(lab)] == ["start", "stop"]
 
 
 def test_power_loss_ends_a_hang(lab: Lab) -> None:

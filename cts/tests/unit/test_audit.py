@@ -37,6 +37,7 @@ class Recorded:
         self.addresses: dict[str, set[str]] = {node: set() for node in NODES}
         self.topology = SimpleNamespace(nodes=NODES, clusters={"one": NODES})
         self.files = SimpleNamespace(
+            rescued_log=lambda name: directory / f"pacemaker-{name}.log",
             node=lambda name: directory / name,
             volume=lambda name, kind: directory / name / kind,
             events=lambda: self._events,
