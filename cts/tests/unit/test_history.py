@@ -33,6 +33,7 @@ def recorded(directory: Path, log: list[tuple[float, str, str]], events: list[di
     files = SimpleNamespace(
         node=lambda name: directory / name,
         volume=lambda name, kind: directory / name / kind,
+        rescued_log=lambda name: directory / f"pacemaker-{name}.log",
         events=lambda: events,
     )
     return SimpleNamespace(topology=SimpleNamespace(nodes=dict.fromkeys(NODES)), files=files)
