@@ -32,6 +32,7 @@
 #   make demo        a VIP failing over on a real cluster in the lab (root)
 #   make demo-postgresql   a replicated database whose active node dies while a client writes (root)
 #   make bench-postgresql  the same RUNS times (10) for each fault, on three nodes, two, and DRBD (root)
+#   make expected    rewrite the expected outputs of ocf-aws, and the pages of findings
 #   make lint        style, types of Python, banned calls, layers, static analysis
 #   make install     DESTDIR, PREFIX and OCF_ROOT are honoured
 #   make deb, make rpm   packages, in build/packages; make dsc, make srpm: source packages
@@ -53,8 +54,9 @@ MANDIR   ?= $(DATADIR)/man
 DOCDIR   ?= $(DATADIR)/doc
 DESTDIR  ?=
 
-# A folder each: resource agents, and fence agents, whose names begin with fence_.
-ALL_AGENTS   := $(notdir $(patsubst %/,%,$(wildcard agents/*/)))
+# A folder each: the operator's command, resource agents, and fence agents, whose names begin with fence_.
+COMMAND      := ocf-aws
+ALL_AGENTS   := $(filter-out $(COMMAND),$(notdir $(patsubst %/,%,$(wildcard agents/*/))))
 FENCE_AGENTS := $(filter fence_%,$(ALL_AGENTS))
 AGENTS       := $(filter-out fence_%,$(ALL_AGENTS))
 
@@ -92,10 +94,10 @@ ALL_CFLAGS   = -std=gnu11 $(CFLAGS) $(WARNINGS) $(WERROR) $(HARDEN) $(SANITIZER)
 # glibc before 2.34 has the thread functions in a separate library.
 ALL_LDFLAGS  = -pie -pthread -Wl,-z,relro,-z,now -Wl,--as-needed $(LDFLAGS)
 
-SOURCES  := $(wildcard common/base/*.c common/aws/*.c common/ocf/*.c common/vip/*.c agents/*/*.c)
+SOURCES  := $(filter-out common/tests/%,$(wildcard common/*/*.c agents/*/*.c))
 LIB      := $(B)/libocf-aws.a
-LIB_OBJ  := $(patsubst %.c,$(B)/obj/%.o,$(filter common/%,$(SOURCES))) $(B)/version.o
-PROGRAMS := $(AGENTS:%=$(B)/agents/%) $(FENCE_AGENTS:%=$(B)/fence/%)
+LIB_OBJ  := $(patsubst %.c,$(B)/obj/%.o,$(filter common/%,$(SOURCES))) $(B)/version.o $(B)/catalogue.o
+PROGRAMS := $(AGENTS:%=$(B)/agents/%) $(FENCE_AGENTS:%=$(B)/fence/%) $(B)/bin/$(COMMAND)
 
 # Tests lie in tests/ beside what they test. Programs are test_*, tool_* and fuzz_*; what else is
 # there belongs to all programs of the folder, and what is in common/tests to those of all folders.
@@ -146,6 +148,18 @@ $(B)/version.c: always
 	    'const char version_product[] = "ocf-aws/$(FULL_VERSION)";' >$@
 
 $(B)/version.o: $(B)/version.c common/base/version.h $(B)/pkg-config
+	$(QUIET) CC $<
+	$(CC) $(ALL_CPPFLAGS) $(ALL_CFLAGS) -c -o $@ $<
+
+# The catalogue of findings, as one string.
+CATALOGUE := $(sort $(wildcard common/check/catalogue/*.xml))
+
+$(B)/catalogue.c: $(CATALOGUE) common/check/catalogue/.
+	@mkdir -p $(@D)
+	{ echo 'const char catalogue_xml[] = "<catalogue>"'; \
+	  sed 's/^ *//; s/[\\"]/\\&/g; s/.*/"&"/' $(CATALOGUE); echo '"</catalogue>";'; } >$@
+
+$(B)/catalogue.o: $(B)/catalogue.c $(B)/pkg-config
 	$(QUIET) CC $<
 	$(CC) $(ALL_CPPFLAGS) $(ALL_CFLAGS) -c -o $@ $<
 
@@ -254,17 +268,23 @@ AGENT_DIR := $(DESTDIR)$(OCF_ROOT)/resource.d/aws
 FENCE_DIR := $(DESTDIR)$(SBINDIR)
 EXAMPLES  := $(wildcard xml/*/*)
 ACCEPTANCE := ocf-aws-acceptance
+COMPLETION := $(DESTDIR)$(DATADIR)/bash-completion/completions/$(COMMAND)
 DOCS      := README.md README.ja.md COPYING cts/README.md cts/lab/README.md $(wildcard docs/*.md docs/*/*.md docs/*/*/*.md docs/images/* docs/ja/images/*)
 
-# Replace each agent by a rename: a monitor may run it at any moment. A symbolic link lets the pages
+# Replace each program by a rename: a monitor may run it at any moment. A symbolic link lets the pages
 # refer to the files of xml/.
 install: all man
 	install -d $(AGENT_DIR) $(FENCE_DIR) $(DESTDIR)$(MANDIR)/man7 $(DESTDIR)$(MANDIR)/ja/man7 \
-	    $(DESTDIR)$(MANDIR)/man8 $(DESTDIR)$(MANDIR)/ja/man8
+	    $(DESTDIR)$(MANDIR)/man8 $(DESTDIR)$(MANDIR)/ja/man8 $(DESTDIR)$(BINDIR)
 	for a in $(AGENTS); do install -m 755 $(B)/agents/$$a $(AGENT_DIR)/.$$a.new && \
 	    mv -f $(AGENT_DIR)/.$$a.new $(AGENT_DIR)/$$a || exit; done
 	for a in $(FENCE_AGENTS); do install -m 755 $(B)/fence/$$a $(FENCE_DIR)/.$$a.new && \
 	    mv -f $(FENCE_DIR)/.$$a.new $(FENCE_DIR)/$$a || exit; done
+	install -m 755 $(B)/bin/$(COMMAND) $(DESTDIR)$(BINDIR)/.$(COMMAND).new
+	mv -f $(DESTDIR)$(BINDIR)/.$(COMMAND).new $(DESTDIR)$(BINDIR)/$(COMMAND)
+	install -D -m 644 agents/$(COMMAND)/$(COMMAND).1 $(DESTDIR)$(MANDIR)/man1/$(COMMAND).1
+	install -D -m 644 agents/$(COMMAND)/$(COMMAND).ja.1 $(DESTDIR)$(MANDIR)/ja/man1/$(COMMAND).1
+	install -D -m 644 agents/$(COMMAND)/$(COMMAND).bash $(COMPLETION)
 	install -m 644 $(filter $(B)/man/ocf_%,$(MANS)) $(DESTDIR)$(MANDIR)/man7
 	install -m 644 $(filter $(B)/man/ja/ocf_%,$(MANS)) $(DESTDIR)$(MANDIR)/ja/man7
 	install -m 644 $(filter $(B)/man/fence_%,$(MANS)) $(DESTDIR)$(MANDIR)/man8
@@ -277,7 +297,6 @@ install: all man
 	    install -D -m 644 $$f $(DESTDIR)$(DATADIR)/ocf-aws/$${f#cts/} || exit; done
 	install -m 755 cts/$(ACCEPTANCE) $(DESTDIR)$(DATADIR)/ocf-aws
 	install -D -m 644 -t $(DESTDIR)$(MANDIR)/man1 cts/acceptance/$(ACCEPTANCE).1
-	install -d $(DESTDIR)$(BINDIR)
 	ln -sfr $(DESTDIR)$(DATADIR)/ocf-aws/$(ACCEPTANCE) $(DESTDIR)$(BINDIR)
 	for f in $(DOCS); do install -D -m 644 $$f $(DESTDIR)$(DOCDIR)/ocf-aws/$$f || exit; done
 	ln -sfnr $(DESTDIR)$(DATADIR)/ocf-aws $(DESTDIR)$(DOCDIR)/ocf-aws/xml
@@ -288,6 +307,8 @@ uninstall:
 	    $(FENCE_AGENTS:%=$(DESTDIR)$(MANDIR)/ja/man8/%.8) \
 	    $(AGENTS:%=$(DESTDIR)$(MANDIR)/man7/ocf_aws_%.7) \
 	    $(AGENTS:%=$(DESTDIR)$(MANDIR)/ja/man7/ocf_aws_%.7)
+	rm -f $(DESTDIR)$(BINDIR)/$(COMMAND) $(COMPLETION) $(DESTDIR)$(MANDIR)/man1/$(COMMAND).1 \
+	    $(DESTDIR)$(MANDIR)/ja/man1/$(COMMAND).1
 	rm -f $(DESTDIR)$(BINDIR)/$(ACCEPTANCE) $(DESTDIR)$(MANDIR)/man1/$(ACCEPTANCE).1
 	rm -rf $(DESTDIR)$(DATADIR)/ocf-aws $(DESTDIR)$(DOCDIR)/ocf-aws
 	-rmdir $(AGENT_DIR)
@@ -384,6 +405,12 @@ check-long: deps
 	$(SUBMAKE) tests all
 	$(MAKE) --no-print-directory fuzz-build
 	$(CHECK) --mark "long and not manual" $(PYTEST)
+
+.PHONY: expected
+expected: deps
+	$(SUBMAKE) all
+	$(PYTHON_RUN) -m tools.findings_page
+	REWRITE_EXPECTED=1 OCF_AWS_BUILD=$(abspath $(B)) $(PYTHON_RUN) -m pytest -q cts/tests/unit/test_status_output.py
 
 check-manual: deps
 	$(SUBMAKE) all

@@ -41,7 +41,8 @@ Requires:       libcurl%{?_isa} >= %{curl_version}
 When a service moves to another node of a Pacemaker cluster, these resource
 agents redirect its clients there with a VPC route, an Elastic IP, a secondary
 private address, a Route 53 record or a Network Load Balancer. The fence agent
-stops lost EC2 instances. All are native programs and need no AWS CLI.
+stops lost EC2 instances, and a command shows whether a failover would work.
+All are native programs and need no AWS CLI.
 
 %prep
 %autosetup
@@ -64,14 +65,20 @@ stops lost EC2 instances. All are native programs and need no AWS CLI.
 %doc %{_docdir}/%{name}
 %dir %{_prefix}/lib/ocf/resource.d/aws
 %{_prefix}/lib/ocf/resource.d/aws/*
+%{_bindir}/ocf-aws
 %{_bindir}/ocf-aws-acceptance
 %{_sbindir}/fence_ec2_instance
+%{_mandir}/man1/ocf-aws.1*
 %{_mandir}/man1/ocf-aws-acceptance.1*
 %{_mandir}/man7/ocf_aws_*.7*
 %{_mandir}/man8/fence_ec2_instance.8*
+%lang(ja) %{_mandir}/ja/man1/ocf-aws.1*
 %lang(ja) %{_mandir}/ja/man7/ocf_aws_*.7*
 %lang(ja) %{_mandir}/ja/man8/fence_ec2_instance.8*
 %{_datadir}/%{name}
+%dir %{_datadir}/bash-completion
+%dir %{_datadir}/bash-completion/completions
+%{_datadir}/bash-completion/completions/ocf-aws
 
 %changelog
 * Sat Dec 26 2026 ocf-aws maintainers - 0.3.0-1

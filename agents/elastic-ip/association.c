@@ -2,6 +2,8 @@
 /* Read and change which network interface the Elastic IP is associated with. */
 #include "association.h"
 
+#include "vip/not_checked.h"
+
 #include <stdio.h>
 
 #define DISPLACED_MS 1000 /* how long association_find_displaced() waits for IMDS */
@@ -15,26 +17,27 @@
 static void
 fill_private_ip(struct ocf_ctx *ctx, struct elastic_ip *p)
 {
-    struct err ignored = {0};
+    struct err e = {0};
 
-    if (p->private_ip.family == 0) {
-        (void)!instance_primary_ip(&ctx->client.instance, &p->nic, ctx->deadline, &p->private_ip,
-                                   &ignored);
+    if (p->private_ip.family == 0 &&
+        instance_primary_ip(&ctx->client.instance, &p->nic, ctx->deadline, &p->private_ip, &e) <
+            0 &&
+        ctx->operation == OCF_OP_VALIDATE) {
+        not_checked(ctx, "private address of the association", &e);
     }
 }
 
 /* Return 1 if IMDS shows `public_ip` as associated with private_ip, 0 if not, or an error. */
 static int
-is_associated(struct ocf_ctx *ctx, const struct addr *public_ip, struct deadline d)
+is_associated(struct ocf_ctx *ctx, const struct addr *public_ip, struct deadline d, struct err *e)
 {
     const struct elastic_ip *p = ctx->params;
     char leaf[ADDR_TEXT_MAX + 32];
     const char *const leaves[] = {leaf};
     struct addr_list found = {.n = 0};
-    struct err ignored = {0};
 
     (void)snprintf(leaf, sizeof(leaf), "ipv4-associations/%s", ADDR_TEXT(public_ip));
-    TRY(instance_nic_addresses(&ctx->client.instance, &p->nic, leaves, 1, d, &found, &ignored));
+    TRY(instance_nic_addresses(&ctx->client.instance, &p->nic, leaves, 1, d, &found, e));
     return p->private_ip.family == 0 ? found.n > 0 : addr_list_has(&found, &p->private_ip);
 }
 
@@ -56,7 +59,7 @@ shown_by_imds(struct ocf_ctx *ctx)
     }
     TRY(ocf_nic(ctx, p->interface, &p->nic, &ignored));
     fill_private_ip(ctx, p);
-    return is_associated(ctx, &public_ip, ctx->deadline);
+    return is_associated(ctx, &public_ip, ctx->deadline, &ignored);
 }
 
 bool
@@ -66,19 +69,23 @@ association_find_displaced(struct ocf_ctx *ctx, struct addr *ret)
     const struct elastic_ip *p = ctx->params;
     struct deadline d = deadline_cap(ctx->deadline, DISPLACED_MS);
     struct addr_list all = {.n = 0};
-    struct err ignored = {0};
+    struct err e = {0};
+    int rc = 0;
 
-    if (p->private_ip.family == 0 || strcmp(p->now.eni_id, p->nic.eni_id) == 0 ||
-        instance_nic_addresses(&ctx->client.instance, &p->nic, leaves, 1, d, &all, &ignored) < 0) {
+    if (p->private_ip.family == 0 || strcmp(p->now.eni_id, p->nic.eni_id) == 0) {
         return false;
     }
-    for (size_t i = 0; i < all.n; i++) {
-        if (is_associated(ctx, &all.items[i], d) == 1) {
+    rc = instance_nic_addresses(&ctx->client.instance, &p->nic, leaves, 1, d, &all, &e);
+    for (size_t i = 0; rc == 0 && i < all.n; i++) {
+        rc = is_associated(ctx, &all.items[i], d, &e);
+        if (rc == 1) {
             *ret = all.items[i];
-            return true;
         }
     }
-    return false;
+    if (rc < 0) {
+        not_checked(ctx, "public address that a start would replace", &e);
+    }
+    return rc == 1;
 }
 
 /* --- the link -------------------------------------------------------------------------------- */
@@ -207,7 +214,9 @@ call(struct ocf_ctx *ctx, const struct link *l, enum link_change change, bool dr
     ec2_ask_dry_run(ret, dry_run);
 }
 
-/* If the ENI lacks the address in private_ip, AWS's message names both, and needs the whole line.
+/*
+ * The other values of AssociateAddress come from AWS, so an invalid one is private_ip. AWS's
+ * message names the address and the ENI, and needs the whole line.
  */
 static void
 settle(struct ocf_ctx *ctx, const struct link *l, enum link_change change, struct aws_call *c)
@@ -217,7 +226,7 @@ settle(struct ocf_ctx *ctx, const struct link *l, enum link_change change, struc
 
     (void)l;
     if (change == LINK_TAKE && strcmp(c->error.aws_code, "InvalidParameterValue") == 0 &&
-        p->private_ip.family != 0 && strstr(message, ADDR_TEXT(&p->private_ip)) != NULL) {
+        p->private_ip.family != 0) {
         memmove(c->error.text, message, strlen(message) + 1);
         (void)err_advise(&c->error, "check private_ip");
     }

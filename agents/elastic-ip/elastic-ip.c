@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* Moves a public address by associating an Elastic IP with the active node. */
 #include "association.h"
+#include "check/check.h"
 #include "ocf/active_marker.h"
 #include "vip/replies.h"
 
@@ -113,14 +114,14 @@ preflight(struct ocf_ctx *ctx)
         ocf_finding_of(ctx, "ec2:DescribeAddresses", &e);
         return;
     }
-    ocf_finding(ctx, 0, "ec2:DescribeAddresses: %s is associated with %s", p->now.allocation_id,
-                p->now.eni_id[0] == '\0' ? "no interface" : p->now.eni_id);
+    ocf_passed(ctx, "ec2:DescribeAddresses: %s is associated with %s", p->now.allocation_id,
+               p->now.eni_id[0] == '\0' ? "no interface" : p->now.eni_id);
     /* A start skips this check, because the IMDS requests would slow the start down. */
     if (association_find_displaced(ctx, &displaced)) {
-        ocf_finding(ctx, 0,
-                    "a start replaces %s, the public address of %s on this node, by %s; to keep "
-                    "both, set private_ip to a secondary address of the interface",
-                    ADDR_TEXT(&displaced), ADDR_TEXT(&p->private_ip), ADDR_TEXT(&p->now.public_ip));
+        ocf_passed(ctx,
+                   "a start replaces %s, the public address of %s on this node, by %s; to keep "
+                   "both, set private_ip to a secondary address of the interface",
+                   ADDR_TEXT(&displaced), ADDR_TEXT(&p->private_ip), ADDR_TEXT(&p->now.public_ip));
     }
     sources = sources_of(p);
     replies_preflight(ctx, &sources, &p->nic);
@@ -154,7 +155,8 @@ main(int argc, char **argv)
         .release_local = release_local,
         .release_remote = release_remote,
         .check_traffic = check_traffic,
-        .preflight = preflight};
+        .preflight = preflight,
+        .check_cluster = check_all};
 
     return ocf_main(&agent, argc, argv);
 }

@@ -27,7 +27,7 @@ report_failure(const struct fence *f, const struct err *e)
 
     (void)snprintf(prefix, sizeof(prefix), "%s%s%s failed", f->options->action_name,
                    plug[0] == '\0' ? "" : " of ", plug);
-    result_line(prefix, e, text, sizeof(text));
+    message_line(prefix, e, text, sizeof(text));
     fence_print(f, LOG_ERR, "%s", text);
 }
 
@@ -44,7 +44,7 @@ prepare_next_attempt(struct fence *f, const struct err *e)
     (void)snprintf(denial, sizeof(denial), "IAM denies %s", e->action);
     operator_ask_to_confirm(f,
                             is_denied               ? denial
-                            : e->code == -ERR_PARAM ? RESULT_TEXT(e)
+                            : e->code == -ERR_PARAM ? MESSAGE(e)
                                                     : e->text,
                             0);
     while (left_ms >= PAUSE_MS && deadline_sleep(f->deadline, PAUSE_MS) == 0 &&

@@ -4,8 +4,9 @@
 
 #include "aws/ec2_instances.h"
 #include "base/log.h"
-#include "ocf/cib.h"
-#include "ocf/node_search.h"
+#include "base/message.h"
+#include "cluster/cib.h"
+#include "cluster/node_search.h"
 #include "options.h"
 
 /* Source: ClusterLabs fence-agents, FenceAgentAPI.md, "Agent Operations and Return Values". */
@@ -45,8 +46,10 @@ struct turns {
 /* The state of one run of the fence agent, used by all actions. */
 struct fence {
     const struct fence_options *options;
-    struct ocf_ctx ctx;         /* credentials, caches and AWS sessions */
-    struct deadline deadline;   /* limits the whole action; ctx.deadline limits one request */
+    struct cache cache;
+    struct aws_client client;
+    struct deadline deadline;   /* limits the whole action */
+    struct deadline request;    /* limits one request; see fence_limit_request() */
     struct cluster_nodes nodes; /* empty if there is no cluster */
     /* The remaining members are set by fence_run(). */
     struct fence_target target;
@@ -249,6 +252,8 @@ bool fence_is_final(int code);
 
 /*! \brief Print a text to stderr, unless the option `quiet` is set, and log it. */
 void fence_print(const struct fence *f, int priority, const char *format, ...) OCF_PRINTF(3, 4);
+
+/* --- waiting.c ------------------------------------------------------------------------------ */
 
 /*!
  * \brief Print why the action is still waiting. A new problem is printed at once, and is then

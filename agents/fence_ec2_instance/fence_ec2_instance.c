@@ -61,7 +61,6 @@ wait_in_background(struct fence *f, int cancel_fd)
         return;
     }
     if (setsid() >= 0 && daemon(1, 0) == 0) {
-        f->ctx.client = (struct ocf_client){0};
         f->deadline = deadline_in(&clock_system, NULL, UNLIMITED_MS, cancel_fd);
         late_stop_wait(f);
     }
@@ -71,18 +70,15 @@ wait_in_background(struct fence *f, int cancel_fd)
 static int
 run_action(const struct fence_options *o, int cancel_fd)
 {
-    /* Never change the agent's name, because the keys of state files contain it. */
-    static const struct ocf_agent agent = {.metadata = {.name = FENCE_NAME}};
     uint64_t delay_ms = o->stops ? o->delay_ms : 0;
     uint64_t wait_ms = o->has_timeout ? o->power_timeout_ms : UNLIMITED_MS;
-    struct fence f = {.options = o,
-                      .ctx = {.agent = &agent, .aws_params = &o->aws, .instance = FENCE_NAME}};
+    struct fence f = {.options = o, .client = {.options = &o->aws.client, .cache = &f.cache}};
     struct err e = {0};
     int code = FENCE_EXIT_FAILED;
 
     f.deadline =
         deadline_in(&clock_system, NULL, o->waits ? delay_ms + wait_ms : READ_MS, cancel_fd);
-    f.ctx.deadline = f.deadline;
+    f.request = f.deadline;
     if (deadline_sleep(f.deadline, delay_ms) < 0) {
         return FENCE_EXIT_FAILED;
     }
@@ -96,13 +92,13 @@ run_action(const struct fence_options *o, int cancel_fd)
         cluster_nodes_done(&f.nodes);
         return FENCE_EXIT_FAILED;
     }
-    cache_open(&f.ctx.cache, getenv("HA_RSCTMP"));
+    cache_open(&f.cache, getenv("HA_RSCTMP"));
     code = fence_run(&f);
-    ocf_client_done(&f.ctx.client);
+    aws_client_done(&f.client);
     if (f.late_stop.instance[0] != '\0') {
         wait_in_background(&f, cancel_fd);
     }
-    cache_close(&f.ctx.cache);
+    cache_close(&f.cache);
     cluster_nodes_done(&f.nodes);
     return code;
 }
@@ -151,11 +147,5 @@ main(int argc, char **argv)
         (void)prctl(PR_SET_PDEATHSIG, SIGTERM);
     }
     cancel_fd = process_open_signals();
-    /* Pass the access keys from the options to the AWS client through the environment. */
-    if (o.access_key != NULL) {
-        (void)setenv("AWS_ACCESS_KEY_ID", o.access_key, 1);
-        (void)setenv("AWS_SECRET_ACCESS_KEY", o.secret_key, 1);
-        (void)unsetenv("AWS_SESSION_TOKEN");
-    }
     return run_action(&o, cancel_fd);
 }

@@ -15,14 +15,14 @@
  * The background process also starts an instance that was stopped in time, if EC2 refuses the start
  * only for the moment.
  */
+#include "cluster/fence_devices.h"
 #include "fence.h"
 
 #include "base/parse.h"
-#include "ocf/cib.h"
+#include "cluster/cib.h"
 
 #include <stdio.h>
 
-#define PREFIX  FENCE_NAME "."
 #define POLL_MS 2000
 
 /*
@@ -80,7 +80,8 @@ create_ban(const struct fence *f, const struct cib *c, const char *id, const cha
 static const struct xml_node **
 select_bans(const struct cib *c)
 {
-    return xml_select_all(c->root, "constraints/rsc_location[starts-with(@id, '" PREFIX "')]");
+    return xml_select_all(c->root,
+                          "constraints/rsc_location[starts-with(@id, '" FENCE_BAN_PREFIX "')]");
 }
 
 /* Delete the constraints of earlier stops of the node, because the latest action decides. */
@@ -101,7 +102,7 @@ static bool
 parse_ban(const struct xml_node *ban, struct late_stop *ret)
 {
     OCF_FREE char *copy = must_have(strdup(cib_attribute(ban, "id")));
-    char *rest = copy + strlen(PREFIX);
+    char *rest = copy + strlen(FENCE_BAN_PREFIX);
     const char *action = strsep(&rest, ".");
     const char *instance = strsep(&rest, ".");
 
@@ -228,7 +229,7 @@ late_stop_begin(struct fence *f)
     if (!fence_is_for_cluster(f)) {
         return;
     }
-    (void)snprintf(s->ban, sizeof(s->ban), PREFIX "%s.%s.%llu",
+    (void)snprintf(s->ban, sizeof(s->ban), FENCE_BAN_PREFIX "%s.%s.%llu",
                    fence_action_names[f->options->action], s->instance,
                    (unsigned long long)s->requested_s);
     /* A write that times out while Corosync forms a new membership still takes effect later. */

@@ -6,8 +6,9 @@
  */
 #include "fence.h"
 
-#include "ocf/fence_devices.h"
-#include "ocf/node_record.h"
+#include "check/fencing_trial.h"
+#include "cluster/fence_devices.h"
+#include "cluster/node_record.h"
 
 /* Asking for an instance that does not exist still proves that IAM allows DescribeInstances. */
 #define NO_INSTANCE "i-00000000"
@@ -123,7 +124,7 @@ fence_monitor(struct fence *f, struct err *e)
         log_info("fencing is not tried: %s", no_cib.text);
     } else {
         late_stop_check_all(f, &c);
-        fencing_trial(&f->ctx, &c, false);
+        fencing_trial_if_due(&f->client, &c, f->deadline);
     }
     return FENCE_EXIT_OK;
 }

@@ -3,6 +3,7 @@
  * Fence a node: stop its instance, and wait until EC2 reports it as stopped or terminated. Only
  * then do `off` and `reboot` succeed.
  */
+#include "aws/ec2.h"
 #include "fence.h"
 
 #include <stdio.h>

@@ -11,8 +11,8 @@
  */
 #include "fence.h"
 
-#include "ocf/cib.h"
-#include "ocf/node_attribute.h"
+#include "cluster/cib.h"
+#include "cluster/node_attribute.h"
 
 #include <stdio.h>
 #include <sys/param.h>
@@ -52,6 +52,35 @@ name_of(const char *prefix, const char *node)
     return ret;
 }
 
+/* The key of an entry in the state directory. It must stay the same across upgrades. */
+#define KEY(what) key_of((what), (char[KEY_MAX]){""})
+#define KEY_MAX   (NODE_ATTRIBUTE_MAX + 2 * sizeof(" " FENCE_NAME))
+
+static const char *
+key_of(const char *what, char ret[KEY_MAX])
+{
+    (void)snprintf(ret, KEY_MAX, "%s " FENCE_NAME " " FENCE_NAME, what);
+    return ret;
+}
+
+static void
+note_time(const struct fence *f, const char *what)
+{
+    cache_put_time(&f->cache, KEY(what), deadline_now_ms(f->deadline));
+}
+
+static bool
+time_since(const struct fence *f, const char *what, uint64_t *ret_ms)
+{
+    return cache_get_age(&f->cache, KEY(what), deadline_now_ms(f->deadline), ret_ms);
+}
+
+static void
+forget_time(const struct fence *f, const char *what)
+{
+    cache_drop(&f->cache, KEY(what));
+}
+
 /* --- a confirmation by hand ------------------------------------------------------------------ */
 
 void
@@ -60,8 +89,8 @@ operator_begin_attempt(struct fence *f)
     const struct name first = name_of(FIRST, f->target.node.name);
 
     if (fence_is_for_cluster(f) &&
-        (!ocf_time_since(&f->ctx, first.text, &f->earlier_ms) || f->earlier_ms > ATTEMPTS_MS)) {
-        ocf_time_note(&f->ctx, first.text);
+        (!time_since(f, first.text, &f->earlier_ms) || f->earlier_ms > ATTEMPTS_MS)) {
+        note_time(f, first.text);
         f->earlier_ms = 0;
     }
 }
@@ -81,7 +110,7 @@ operator_ask_to_confirm(struct fence *f, const char *problem, uint64_t patience_
         (void)snprintf(value, sizeof(value),
                        "if %s is certainly down: pcs stonith confirm %s (%.440s)", node, node,
                        problem);
-        ocf_time_note(&f->ctx, request.text);
+        note_time(f, request.text);
         node_attribute_try(request.text, value, fence_cluster_deadline(f));
     }
 }
@@ -95,10 +124,10 @@ operator_end_attempts(struct fence *f)
     if (!fence_is_for_cluster(f)) {
         return;
     }
-    ocf_entry_drop(&f->ctx, name_of(FIRST, f->target.node.name).text);
-    if (ocf_time_since(&f->ctx, request.text, &ago_ms)) {
+    forget_time(f, name_of(FIRST, f->target.node.name).text);
+    if (time_since(f, request.text, &ago_ms)) {
         node_attribute_try(request.text, NULL, fence_cluster_deadline(f));
-        ocf_entry_drop(&f->ctx, request.text);
+        forget_time(f, request.text);
     }
 }
 

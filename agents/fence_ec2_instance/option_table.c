@@ -74,7 +74,7 @@ static const struct fence_option rows[] = {
                .longdesc = {"Secret access key for access_key.",
                             "access_key のシークレットアクセスキー。"}},
      .letter = 's'},
-    {.param = {AT("role_arn", aws.role_arn), .type = PARAM_ROLES,
+    {.param = {AT("role_arn", aws.client.role_arn), .type = PARAM_ROLES,
                .longdesc = {"ARN of an IAM role to assume, if another account owns the instance. "
                             "Requests about the node's own instance still use the credentials of "
                             "the node.",

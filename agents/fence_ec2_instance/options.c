@@ -179,6 +179,9 @@ check_plug(struct fence_options *o, struct err *e)
                        "plug is not set, but required: name of a cluster node, or id of its EC2 "
                        "instance, i-...");
     }
+    if (o->plug != NULL && resource_id_is(resource_id_of(o->plug), "i")) {
+        o->plug = resource_id_of(o->plug);
+    }
     if (o->plug != NULL && strspn(o->plug, allowed) != strlen(o->plug)) {
         return err_set(e, ERR_PARAM,
                        "plug=\"%.60s\": allowed is the name of one cluster node, or one instance "
@@ -217,7 +220,8 @@ check(struct fence_options *o, struct err *e)
     if ((o->access_key == NULL) != (o->secret_key == NULL)) {
         return err_set(e, ERR_PARAM, "access_key and secret_key: set both or none");
     }
-    if (o->access_key != NULL && (o->aws.profile != NULL || o->aws.credentials_file != NULL)) {
+    if (o->access_key != NULL &&
+        (o->aws.client.profile != NULL || o->aws.client.credentials_file != NULL)) {
         return err_set(e, ERR_PARAM,
                        "access_key and profile or credentials_file: set only one of them");
     }
@@ -234,7 +238,9 @@ check(struct fence_options *o, struct err *e)
                        "filter=\"%.60s\": allowed is NAME=VALUE, like vpc-id=vpc-0123456789abcdef0",
                        o->filter);
     }
-    o->aws.region = o->skip_race_check ? o->region : NULL;
+    o->aws.client.access_key = o->access_key;
+    o->aws.client.secret_key = o->secret_key;
+    o->aws.client.region = o->skip_race_check ? o->region : NULL;
     return 0;
 }
 

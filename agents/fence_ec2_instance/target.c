@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Find the instance to fence, by the rule of ocf/identity.h, and read its state. An instance id
+ * Find the instance to fence, by the rule of cluster/identity.h, and read its state. An instance id
  * that does not stand for a node of the cluster, such as one that a person gives, is taken as it
  * is.
  */
@@ -19,14 +19,16 @@ static int
 identify_own(struct fence *f, struct err *e)
 {
     (void)fence_limit_request(f);
-    return f->own.session != NULL ? 0 : own_instance_identify(&f->ctx, &f->nodes, &f->own, e);
+    return f->own.session != NULL
+               ? 0
+               : own_instance_identify(&f->client, &f->nodes, f->request, &f->own, e);
 }
 
 int
 fence_prepare_search(struct fence *f, struct err *e)
 {
     if (f->options->skip_race_check) {
-        own_instance_guess(&f->ctx, &f->nodes, &f->own);
+        own_instance_guess(&f->client, &f->nodes, f->request, &f->own);
         return 0;
     }
     return identify_own(f, e) < 0 ? err_prefix(e, NO_OWN_STATE) : 0;
@@ -108,7 +110,7 @@ search_target(struct fence *f, struct err *ret_own_error, struct err *e)
     OCF_NODE_SEARCH struct node_search s = {.session = f->session,
                                             .tag = o->tag,
                                             .own = &f->own,
-                                            .page_ms = f->ctx.aws_params->api_timeout_ms};
+                                            .page_ms = f->options->aws.client.api_timeout_ms};
     int rc = 0;
 
     node_query_init(&q, &f->target.node, o->plug_id);

@@ -13,7 +13,7 @@
  */
 #include "fence.h"
 
-#include "ocf/fence_devices.h"
+#include "cluster/fence_devices.h"
 
 #define TURN_S 3
 #define GAP_S  5 /* the time that a stop has to take effect; the manual's fencing delay */

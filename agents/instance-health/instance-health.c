@@ -4,16 +4,17 @@
  *
  *   events.c             Has AWS announced that it will stop the instance?
  *   evacuation.c         If so, would the services still run if they left this node?
- *   standby_readiness.c  Could this node take over the AWS resources of the cluster?
+ *   reporting.c          Could this node take over the AWS resources of the cluster?
  *   reach.c              Do the virtual IP addresses of the cluster answer this node?
  */
 #include "base/log.h"
+#include "check/check.h"
+#include "cluster/node_attribute.h"
 #include "evacuation.h"
 #include "events.h"
 #include "ocf/active_marker.h"
-#include "ocf/node_attribute.h"
 #include "reach.h"
-#include "standby_readiness.h"
+#include "reporting.h"
 
 /* The metadata service answers within milliseconds. Do not wait for the whole monitor timeout. */
 #define METADATA_MS 5000
@@ -140,7 +141,7 @@ announce(const struct ocf_ctx *ctx, const struct event *event)
         rc = can_leave(ctx, health, &e);
         if (rc == 0) {
             health = HEALTHY;
-            buf_addf(&text, "; %s", RESULT_TEXT(&e));
+            buf_addf(&text, "; %s", MESSAGE(&e));
         }
     }
     if (event->urgency == EVENT_DUE) { /* otherwise we could log the same event for days */
@@ -159,11 +160,13 @@ announce(const struct ocf_ctx *ctx, const struct event *event)
  * save time, a monitor skips the deletion unless announce() has set these attributes.
  */
 static void
-withdraw(const struct ocf_ctx *ctx)
+withdraw(const struct ocf_ctx *ctx, bool is_green)
 {
     uint64_t ago_ms = 0;
 
-    node_attribute_try(HEALTH_ATTRIBUTE, HEALTHY, ctx->deadline);
+    if (!is_green) {
+        node_attribute_try(HEALTH_ATTRIBUTE, HEALTHY, ctx->deadline);
+    }
     if (ctx->operation != OCF_OP_MONITOR || ocf_time_since(ctx, EVENT_KEY, &ago_ms)) {
         node_attribute_try(EVENT_ATTRIBUTE, NULL, ctx->deadline);
         node_attribute_try(ANNOUNCED_ATTRIBUTE, NULL, ctx->deadline);
@@ -200,7 +203,7 @@ reconsider(const struct ocf_ctx *ctx)
     node_attribute_try(HEALTH_ATTRIBUTE, HEALTHY, ctx->deadline);
     buf_addf(&text, "%s; %s",
              node_attribute_get(EVENT_ATTRIBUTE, ctx->deadline, event) ? event : "unknown",
-             RESULT_TEXT(&why));
+             MESSAGE(&why));
     node_attribute_try(EVENT_ATTRIBUTE, buf_str(&text), ctx->deadline);
 }
 
@@ -217,9 +220,10 @@ read_events(struct ocf_ctx *ctx, struct deadline d, struct event *ret, struct er
 /*
  * Read the announced events, and set the attributes of this node. If the metadata service fails to
  * answer some requests, the events are not known, unless another answer shows a due event.
+ * `is_green` says that the CIB is known to have that health.
  */
 static int
-update_health(struct ocf_ctx *ctx, struct err *e)
+update_health(struct ocf_ctx *ctx, bool is_green, struct err *e)
 {
     struct event event = {0};
     int rc = read_events(ctx, deadline_cap(ctx->deadline, METADATA_MS), &event, e);
@@ -229,7 +233,7 @@ update_health(struct ocf_ctx *ctx, struct err *e)
         return rc;
     }
     if (event.urgency == EVENT_NONE) {
-        withdraw(ctx);
+        withdraw(ctx, is_green);
     } else {
         announce(ctx, &event);
     }
@@ -240,23 +244,33 @@ static void
 probe(struct ocf_ctx *ctx, struct ocf_probe *ret)
 {
     const struct params *p = ctx->params;
+    bool is_deep = ctx->depth >= DEPTH_READY;
+    bool is_quiet = false;
+    struct err ignored = {0};
 
     ret->local = ret->state = active_marker_state(ctx, &ret->why);
     if (ret->state != OCF_ACTIVE || ctx->operation != OCF_OP_MONITOR) {
         return;
     }
-    if (update_health(ctx, &ret->why) < 0) {
+    is_quiet = !is_deep && reporting_is_quiet(ctx);
+    if (update_health(ctx, is_quiet, &ret->why) < 0) {
         ret->state = OCF_UNKNOWN;
     }
-    if (ctx->depth >= DEPTH_READY) {
-        if (!readiness_check(ctx, &ret->why)) {
+    if (is_deep) {
+        ctx->faults = NULL; /* the report has them, and is renewed sooner */
+        if (!reporting_renew(ctx, true, &ret->why)) {
             (void)err_prefix(&ret->why, "not ready to take over");
             ret->state = OCF_DEGRADED;
         }
-    } else if (p->check_reach) {
+        return;
+    }
+    if (p->check_reach) {
         reach_check(ctx);
     } else {
         reach_forget(ctx);
+    }
+    if (!is_quiet) {
+        (void)reporting_renew(ctx, false, &ignored);
     }
 }
 
@@ -267,8 +281,8 @@ acquire(struct ocf_ctx *ctx, bool rewrite, struct err *e)
     int rc = active_marker_set(ctx, e);
 
     (void)rewrite;
-    if (rc == 0 && update_health(ctx, &ignored) < 0) {
-        log_warning("start: announced events are unknown: %s", RESULT_TEXT(&ignored));
+    if (rc == 0 && update_health(ctx, false, &ignored) < 0) {
+        log_warning("start: announced events are unknown: %s", MESSAGE(&ignored));
     }
     return ocf_write_result(rc);
 }
@@ -284,7 +298,7 @@ release_local(struct ocf_ctx *ctx, struct err *e)
     (void)e;
     active_marker_remove(ctx);
     node_attribute_try(EVENT_ATTRIBUTE, NULL, ctx->deadline);
-    readiness_forget(ctx);
+    reporting_withdraw(ctx);
     reach_forget(ctx);
     return 0;
 }
@@ -298,7 +312,7 @@ preflight(struct ocf_ctx *ctx)
     (void)read_events(ctx, ctx->deadline, &event, &e);
     ocf_finding_of(ctx, "announced events", &e);
     if (event.urgency != EVENT_NONE) {
-        ocf_finding(ctx, 0, "AWS has announced: %s", event.text);
+        ocf_passed(ctx, "AWS has announced: %s", event.text);
     }
 }
 
@@ -338,7 +352,8 @@ main(int argc, char **argv)
         .probe = probe,
         .acquire = acquire,
         .release_local = release_local,
-        .preflight = preflight};
+        .preflight = preflight,
+        .check_cluster = check_all};
 
     return ocf_main(&agent, argc, argv);
 }

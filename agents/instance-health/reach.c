@@ -14,8 +14,8 @@
 #include "base/netif.h"
 #include "base/parse.h"
 #include "base/text.h"
-#include "ocf/cib.h"
-#include "ocf/node_attribute.h"
+#include "cluster/cib.h"
+#include "cluster/node_attribute.h"
 #include "reach_verdict.h"
 
 #include <stdio.h>
@@ -159,19 +159,13 @@ shown_value(const struct check *c, const char *node, const char *resource)
 static bool
 next_address(const char **list, struct addr *ret)
 {
-    static const char separators[] = " \t\n,";
+    for (;;) {
+        OCF_FREE char *word = param_next_item(list);
 
-    while (*(*list += strspn(*list, separators)) != '\0') {
-        int len = (int)strcspn(*list, separators);
-        char word[ADDR_TEXT_MAX];
-
-        (void)snprintf(word, sizeof(word), "%.*s", len, *list);
-        *list += len;
-        if (addr_parse(word, ret)) {
-            return true;
+        if (word == NULL || param_parse_address(text_trim(word), ret)) {
+            return word != NULL;
         }
     }
-    return false;
 }
 
 /*
@@ -284,7 +278,7 @@ make_value(const struct check *c, const char *resource, struct buf *ret)
     } else if (worst == REACH_VERDICT_1) {
         buf_adds(ret, "1");
     } else if (worst != REACH_VERDICT_NONE) {
-        buf_addf(ret, "%s: %s", worst == REACH_VERDICT_0 ? "0" : "unknown", RESULT_TEXT(&why));
+        buf_addf(ret, "%s: %s", worst == REACH_VERDICT_0 ? "0" : "unknown", MESSAGE(&why));
     }
 }
 
@@ -292,7 +286,7 @@ make_value(const struct check *c, const char *resource, struct buf *ret)
 static int
 update_attribute(const struct check *c, const char *resource, struct err *e)
 {
-    OCF_BUF struct buf value = BUF_INIT(2 * RESULT_TEXT_MAX);
+    OCF_BUF struct buf value = BUF_INIT(2 * MESSAGE_MAX);
     const char *shown = shown_value(c, c->node, resource);
     char name[NODE_ATTRIBUTE_MAX];
 

@@ -3,7 +3,7 @@
 #define OCF_AWS_REACH_VERDICT_H
 
 #include "base/ping.h"
-#include "ocf/cluster_nodes.h"
+#include "cluster/cluster_nodes.h"
 
 /* Decides what the pings of one virtual IP address mean. reach.c sends the pings. */
 

@@ -5,9 +5,10 @@
  */
 #include "base/log.h"
 #include "base/ping.h"
+#include "check/check.h"
+#include "cluster/node_attribute.h"
 #include "ipsec_daemon.h"
 #include "ocf/active_marker.h"
-#include "ocf/node_attribute.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -269,7 +270,7 @@ supervise(const struct ocf_ctx *ctx, uint64_t repair_time_ms, struct err *why)
         return OCF_UNKNOWN;
     }
     if (rc < 0) {
-        log_warning("%s; initiating the connection again", RESULT_TEXT(why));
+        log_warning("%s; initiating the connection again", MESSAGE(why));
         if (!ocf_time_since(ctx, DOWN_SINCE, &down_ms)) {
             ocf_time_note(ctx, DOWN_SINCE);
         }
@@ -317,7 +318,7 @@ acquire(struct ocf_ctx *ctx, bool rewrite, struct err *e)
     }
     *e = (struct err){0};
     if (supervise(ctx, 0, &why) != OCF_ACTIVE) {
-        log_warning("start: the tunnel is down: %s", RESULT_TEXT(&why));
+        log_warning("start: the tunnel is down: %s", MESSAGE(&why));
     }
     return OCF_ACQUIRE_ACCEPTED;
 }
@@ -369,7 +370,7 @@ check_large_packets(struct ocf_ctx *ctx)
                                (uint16_t)(size - ip_header - ICMP_HEADER), ctx->deadline, &e);
     }
     if (answers > 0 && size == sizes[0]) {
-        ocf_finding(ctx, 0, "%s answers a ping of %u bytes", ADDR_TEXT(&p->ping_target), size);
+        ocf_passed(ctx, "%s answers a ping of %u bytes", ADDR_TEXT(&p->ping_target), size);
         return;
     }
     if (answers >= 0) {
@@ -429,7 +430,8 @@ main(int argc, char **argv)
         .probe = probe,
         .acquire = acquire,
         .release_local = release_local,
-        .preflight = preflight};
+        .preflight = preflight,
+        .check_cluster = check_resource_alone};
 
     return ocf_main(&agent, argc, argv);
 }

@@ -253,7 +253,7 @@ health_port_preflight(struct ocf_ctx *ctx)
         if (tcp_port_listen(&port, &fd, &e) < 0) {
             ocf_finding_error(ctx, &e);
         } else {
-            ocf_finding(ctx, 0, "%s is free", TCP_PORT_TEXT(&port));
+            ocf_passed(ctx, "%s is free", TCP_PORT_TEXT(&port));
         }
     }
 }

@@ -6,6 +6,7 @@
  */
 #include "aws/elbv2.h"
 #include "base/log.h"
+#include "check/check.h"
 #include "health_port.h"
 #include "listener.h"
 
@@ -201,7 +202,8 @@ main(int argc, char **argv)
         .probe = probe,
         .acquire = acquire,
         .release_local = health_port_stop,
-        .preflight = preflight};
+        .preflight = preflight,
+        .check_cluster = check_all};
 
     /* A start executes this program again as the listener, see listener_spawn(). */
     return listener_is(argc, argv) ? listener_main(argv) : ocf_main(&agent, argc, argv);

@@ -3,7 +3,9 @@
  * Moves an IP address that lies outside the CIDR blocks of the VPC. The agent points the VPC's
  * routes for this address to the ENI of the active node.
  */
+#include "check/check.h"
 #include "route_tables.h"
+#include "vip/forwarding.h"
 
 static const struct param rows[] = {
     {.name = "ip",
@@ -103,15 +105,26 @@ release_local(struct ocf_ctx *ctx, struct err *e)
     return rc;
 }
 
+static struct forwarding_input
+gateway_of(const struct route_table_vip *p)
+{
+    return (struct forwarding_input){.sysctl_dir = FORWARDING_SYSCTL_DIR,
+                                     .interface = p->nic.link.name,
+                                     .networks = &p->cidr_routes,
+                                     .has_addresses = p->vip.addresses.n > 0};
+}
+
 static void
 check_traffic(struct ocf_ctx *ctx, struct ocf_probe *ret)
 {
     const struct route_table_vip *p = ctx->params;
+    const struct forwarding_input gateway = gateway_of(p);
 
     if (ctx->operation != OCF_OP_MONITOR) {
         route_tables_warn(ctx);
     }
     route_check_traffic(ctx, &p->routes, &p->vip.addresses, &p->nic, ret);
+    forwarding_check(ctx, &gateway, ret);
 }
 
 static void
@@ -120,23 +133,28 @@ preflight(struct ocf_ctx *ctx)
     const struct route_table_vip *p = ctx->params;
     struct err e = {0};
     int rc = link_read(ctx, &e);
+    const struct forwarding_input gateway = gateway_of(p);
 
     if (p->nic.eni_id[0] != '\0') {
         vip_preflight(ctx, &p->vip, &p->nic, VIP_OUTSIDE_VPC);
+        forwarding_preflight(ctx, &gateway);
     }
     ocf_finding_of(ctx, "ec2:DescribeRouteTables", &e);
     if (rc == 0) {
         route_tables_preflight(ctx);
+        route_tables_check_attachments(ctx);
         link_try(ctx, LINK_TAKE);
-        route_preflight_eni(ctx, &p->routes, p->nic.eni_id,
-                            vip_look(ctx, &p->vip, &e) == OCF_ACTIVE);
+        route_preflight_eni(ctx, &p->routes, p->nic.eni_id, vip_preflight_is_here(ctx, &p->vip));
     }
 }
 
 static void
 done(struct ocf_ctx *ctx)
 {
-    foreign_routes_done(&((struct route_table_vip *)ctx->params)->foreign);
+    struct route_table_vip *p = ctx->params;
+
+    foreign_routes_done(&p->foreign);
+    ec2_route_tables_done(&p->tables);
 }
 
 int
@@ -169,6 +187,7 @@ main(int argc, char **argv)
         .release_local = release_local,
         .check_traffic = check_traffic,
         .preflight = preflight,
+        .check_cluster = check_all,
         .done = done};
 
     return ocf_main(&agent, argc, argv);

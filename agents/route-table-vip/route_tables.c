@@ -5,6 +5,8 @@
  */
 #include "route_tables.h"
 
+#include "vip/attachment_subnets.h"
+
 /* Faults that only the operator can repair. Each link stores its fault in link.index. */
 enum fault { FAULT_NONE, FAULT_NO_ROUTE, FAULT_LOST_ROUTE, FAULT_NO_TABLE, FAULT_FOREIGN };
 
@@ -81,20 +83,22 @@ add_routes(struct ocf_ctx *ctx, const struct ec2_route_tables *all, const struct
  * answer with the routes that it has seen before.
  */
 static void
-add_lost_routes(struct ocf_ctx *ctx, const struct buf *found,
+add_lost_routes(struct ocf_ctx *ctx, const char *eni_id, const struct buf *found,
                 const struct param_addresses *destinations)
 {
     const struct known_routes_input input = {
         .found = found, .destinations = destinations->items, .n_destinations = destinations->n};
     OCF_BUF struct buf lost = KNOWN_ROUTES_EMPTY;
     struct known_route route;
-    const struct link l = {.fit = LINK_MISSING,
-                           .advice = ROUTE_CREATE_HERE,
-                           .manual = true,
-                           .index = FAULT_LOST_ROUTE};
 
     known_routes_update(ctx, &input, &lost);
     for (const char *rest = buf_str(&lost); known_routes_next(&rest, &route);) {
+        struct link l = route_link(route.table_id, &route.destination, eni_id);
+
+        l.fit = LINK_MISSING;
+        l.advice = ROUTE_CREATE_HERE;
+        l.manual = true;
+        l.index = FAULT_LOST_ROUTE;
         link_add(ctx, &l, "%s " KNOWN_ROUTES_WHAT " %s", route.table_id,
                  CIDR_TEXT(&route.destination));
     }
@@ -153,7 +157,14 @@ read_routes(struct ocf_ctx *ctx, struct err *e)
         add_routes(ctx, &tables, &destinations.items[i], &found);
     }
     if (p->route_tables.n == 0) {
-        add_lost_routes(ctx, &found, &destinations);
+        add_lost_routes(ctx, p->nic.eni_id, &found, &destinations);
+    } else if (ctx->operation == OCF_OP_START || ctx->operation == OCF_OP_RELOAD) {
+        known_routes_forget(ctx); /* the parameter says which tables need the routes */
+    }
+    if (ctx->operation == OCF_OP_VALIDATE) {
+        ec2_route_tables_done(&p->tables);
+        p->tables = tables;
+        tables = (struct ec2_route_tables){0};
     }
     return 0;
 }
@@ -221,14 +232,31 @@ route_tables_preflight(struct ocf_ctx *ctx)
             (void)report_only_foreign(l, &e);
             ocf_finding_error(ctx, &e);
         } else if (l->index == FAULT_LOST_ROUTE) {
-            ocf_finding(ctx, -ERR_CONFLICT, "%s: " KNOWN_ROUTES_REMEDY, l->text);
+            known_routes_report(ctx, l);
         } else {
             n[l->fit]++;
         }
     }
     route_tables_warn(ctx);
     if (e.code == 0) {
-        ocf_finding(ctx, 0, "routes: %zu here, %zu elsewhere, %zu to create", n[LINK_RIGHT],
-                    n[LINK_ELSEWHERE] + n[LINK_DRIFTED], n[LINK_MISSING]);
+        ocf_passed(ctx, "routes: %zu here, %zu elsewhere, %zu to create", n[LINK_RIGHT],
+                   n[LINK_ELSEWHERE] + n[LINK_DRIFTED], n[LINK_MISSING]);
+    }
+}
+
+void
+route_tables_check_attachments(struct ocf_ctx *ctx)
+{
+    const struct route_table_vip *p = ctx->params;
+    const struct attachment_subnets_input input = {.session = &ctx->client.session,
+                                                   .vpc_id = p->nic.vpc_id,
+                                                   .addresses = &p->vip.addresses,
+                                                   .tables = &p->tables};
+
+    for (size_t i = 0; i < p->tables.n; i++) {
+        if (p->tables.tables[i].uses_tgw) {
+            attachment_subnets_preflight(ctx, &input);
+            return;
+        }
     }
 }

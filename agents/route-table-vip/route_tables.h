@@ -17,6 +17,7 @@ struct route_table_vip {
     /* link_read() sets these members. They are not parameters. */
     struct instance_nic nic;
     struct foreign_routes foreign;
+    struct ec2_route_tables tables; /* only in validate-all */
 };
 
 /*
@@ -41,5 +42,9 @@ void route_tables_warn(const struct ocf_ctx *ctx);
 
 /*! \brief For preflight(): print where the routes lead, and which ones are missing. */
 void route_tables_preflight(struct ocf_ctx *ctx);
+
+/*! \brief For preflight(): check the way in from Transit Gateways, if a table has a route to one.
+ */
+void route_tables_check_attachments(struct ocf_ctx *ctx);
 
 #endif

@@ -138,8 +138,7 @@ preflight_read(struct ocf_ctx *ctx, struct err *e)
     }
     for (const struct addr_list *of = r->wanted; of < &r->wanted[FAMILIES]; of++) {
         if (of->n > 0) {
-            ocf_finding(ctx, 0, "value %s%s", ADDR_TEXT(&of->items[0]),
-                        of->n > 1 ? " and others" : "");
+            ocf_passed(ctx, "value %s%s", ADDR_TEXT(&of->items[0]), of->n > 1 ? " and others" : "");
         }
     }
     if (hosted_zone_find(ctx, true, e) < 0) {
@@ -147,8 +146,8 @@ preflight_read(struct ocf_ctx *ctx, struct err *e)
         return e->code;
     }
     for (size_t i = 0; i < r->n_zones; i++) {
-        ocf_finding(ctx, 0, "hosted zone %s%s", r->zones[i].id,
-                    r->zone != NULL ? ", the only one of this name and visibility" : "");
+        ocf_passed(ctx, "hosted zone %s%s", r->zones[i].id,
+                   r->zone != NULL ? ", the only one of this name and visibility" : "");
     }
     TRY(wanted_rc);
     if (link_read(ctx, e) == -ERR_NOT_FOUND) {
@@ -192,7 +191,7 @@ checks_preflight(struct ocf_ctx *ctx)
     for (size_t i = 0; i < ctx->links.n; i++) {
         const char *problem = ctx->links.items[i].text;
 
-        ocf_finding(ctx, 0, "%s", problem != NULL ? problem : "record points to this node");
+        ocf_passed(ctx, "%s", problem != NULL ? problem : "record points to this node");
     }
     preflight_zones(ctx);
     if (r->wait_insync) {

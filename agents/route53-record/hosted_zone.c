@@ -21,15 +21,16 @@ static const char *const words[] = {[true] = "private", [false] = "public"};
 static void
 make_key(const struct record *r, bool is_private, struct buf *ret)
 {
-    const char *const parts[] = {words[is_private], r->zone_name, r->aws.profile,
-                                 r->aws.credentials_file, r->aws.endpoint_url};
+    const char *const parts[] = {words[is_private], r->zone_name, r->aws.client.profile,
+                                 r->aws.client.credentials_file, r->aws.client.endpoint_url};
 
     buf_adds(ret, "route53-zone");
     for (size_t i = 0; i < ARRAY_LEN(parts); i++) {
         buf_addf(ret, "\n%s", parts[i] == NULL ? "" : parts[i]);
     }
-    for (size_t i = 0; i < r->aws.role_arn.n; i++) {
-        buf_addf(ret, "\n%s=%s", r->aws.role_arn.items[i].region, r->aws.role_arn.items[i].arn);
+    for (size_t i = 0; i < r->aws.client.role_arn.n; i++) {
+        buf_addf(ret, "\n%s=%s", r->aws.client.role_arn.items[i].region,
+                 r->aws.client.role_arn.items[i].arn);
     }
 }
 

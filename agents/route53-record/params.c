@@ -2,6 +2,8 @@
 /* Define the parameters of the agent, and check that they fit together. */
 #include "record.h"
 
+#include "base/text.h"
+
 #define TTL_MAX_MS (2147483647 * MS_PER_S)
 
 const struct param record_rows[] = {
@@ -18,7 +20,7 @@ const struct param record_rows[] = {
      .type = PARAM_STRING,
      .flags = PARAM_ASCII,
      .unique_group = "record",
-     .max = 64,
+     .max = 128,
      .offset = offsetof(struct record, hosted_zone_id),
      .shortdesc = {"Id of the hosted zone", "ホストゾーンの ID"},
      .longdesc = {"Id of the hosted zone that contains the record. Either this or zone is "
@@ -147,6 +149,26 @@ const struct param record_rows[] = {
     {0},
 };
 
+/* Get the id of a hosted zone from the id itself, or from "arn:aws:route53:::hostedzone/ID". */
+static bool
+parse_zone_id(const char *text, char ret[ROUTE53_ID_MAX])
+{
+    static const char before_id[] = ":route53:::hostedzone/";
+    const char *found = text_begins_with(text, "arn:") ? strstr(text, before_id) : NULL;
+
+    return route53_id(found == NULL ? text : found + strlen(before_id), ret);
+}
+
+/* Whether a text looks like the id or the ARN of a hosted zone, and not like a domain. */
+static bool
+looks_like_zone_id(const char *text)
+{
+    char id[ROUTE53_ID_MAX];
+
+    return parse_zone_id(text, id) && id[0] == 'Z' &&
+           id[strspn(id, "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789")] == '\0';
+}
+
 int
 record_parse_names(struct record *r, struct err *e)
 {
@@ -162,7 +184,7 @@ record_parse_names(struct record *r, struct err *e)
         return err_set(e, ERR_PARAM, "set hosted_zone_id or zone, %s",
                        r->zone == NULL ? "one of them is required" : "not both");
     }
-    if (r->hosted_zone_id != NULL && !route53_id(r->hosted_zone_id, r->zones[0].id)) {
+    if (r->hosted_zone_id != NULL && !parse_zone_id(r->hosted_zone_id, r->zones[0].id)) {
         return err_set(e, ERR_PARAM,
                        "hosted_zone_id=\"%.60s\": allowed is an id like Z0123456789ABCDEFGHIJ",
                        r->hosted_zone_id);
@@ -173,6 +195,11 @@ record_parse_names(struct record *r, struct err *e)
                        r->zone);
     }
     if (r->zone != NULL && !dns_name_is_within(r->host, r->zone_name)) {
+        if (looks_like_zone_id(r->zone)) {
+            (void)err_set(e, ERR_PARAM, "zone=\"%.60s\": allowed is a name like corp.example",
+                          r->zone);
+            return err_advise(e, "put an id in hosted_zone_id");
+        }
         return err_set(e, ERR_PARAM, "name=\"%.60s\": allowed is a name in zone=\"%.60s\"", r->name,
                        r->zone);
     }

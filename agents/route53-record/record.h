@@ -103,6 +103,8 @@ int hosted_zone_find(struct ocf_ctx *ctx, bool refresh, struct err *e) OCF_MUST_
  */
 extern const struct link_ops record_links;
 
+/* --- wanted.c --------------------------------------------------------------------------------- */
+
 /*!
  * \brief Find the addresses that the parameter `value` stands for, and store them in `wanted`
  *

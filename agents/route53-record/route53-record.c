@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* Points a host name to the active node by changing its A and AAAA records in Route 53. */
+#include "check/check.h"
 #include "ocf/active_marker.h"
 #include "record.h"
 
@@ -137,6 +138,7 @@ main(int argc, char **argv)
         .release_local = release_local,
         .release_remote = release_remote,
         .preflight = checks_preflight,
+        .check_cluster = check_all,
         .done = done};
 
     return ocf_main(&agent, argc, argv);

@@ -151,7 +151,7 @@ settle(struct ocf_ctx *ctx, const struct link *l, enum link_change change, struc
      * refuses to assign an IPv6 address that the interface already has.
      */
     if (!c->write || (ipv6 && l->fit == LINK_RIGHT &&
-                      link_ask_imds(ctx, ctx->aws_params->api_timeout_ms) == 1)) {
+                      link_ask_imds(ctx, ctx->aws_params->client.api_timeout_ms) == 1)) {
         c->error = (struct err){0};
         return;
     }

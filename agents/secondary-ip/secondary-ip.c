@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* Moves a secondary private IP address by assigning it to the ENI of the active node. */
 #include "assignment.h"
+#include "check/check.h"
 
 static const struct param rows[] = {
     {.name = "ip",
@@ -140,7 +141,8 @@ main(int argc, char **argv)
         .release_local = release_local,
         .release_remote = release_remote,
         .check_traffic = check_traffic,
-        .preflight = preflight};
+        .preflight = preflight,
+        .check_cluster = check_all};
 
     return ocf_main(&agent, argc, argv);
 }

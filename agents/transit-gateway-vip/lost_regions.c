@@ -39,7 +39,7 @@ summary_of(const struct err *failure)
     } else {
         (void)err_set(&e, ERR_NOT_FOUND, "%s", failure->text);
     }
-    (void)err_advise(&e, "%s", result_advice(failure));
+    (void)err_advise(&e, "%s", message_advice(failure));
     return e;
 }
 

@@ -434,17 +434,23 @@ report_deleted_routes(const struct planner *p)
 
     known_routes_update(p->ctx, &input, &lost);
     for (const char *rest = buf_str(&lost); known_routes_next(&rest, &route);) {
-        const struct link l = {.fit = LINK_MISSING,
-                               .advice = "create the route",
-                               .remedy = must_have(strdup(KNOWN_ROUTES_REMEDY)),
-                               .manual = true,
-                               .indirect = true,
-                               .region = p->t->regions[regions_find(p->t, route.region)].name,
-                               .index = ERR_CONFLICT};
+        struct link l = route_link(route.table_id, &route.destination, "");
 
+        l.fit = LINK_MISSING;
+        l.advice = "create the route";
+        l.manual = l.indirect = true;
+        l.region = p->t->regions[regions_find(p->t, route.region)].name;
+        l.index = ERR_CONFLICT;
+        l.remedy = must_have(strdup(KNOWN_ROUTES_REMEDY));
         link_add(p->ctx, &l, "%s " KNOWN_ROUTES_WHAT " %s", route.table_id,
                  CIDR_TEXT(&route.destination));
     }
+}
+
+bool
+plan_is_lost_route(const struct link *l)
+{
+    return l->index != 0 && l->container[0] != '\0'; /* other problems name no table */
 }
 
 /* --- the plan -------------------------------------------------------------------------------- */

@@ -85,4 +85,7 @@ enum ocf_acquired plan_write(struct ocf_ctx *ctx, struct takeover *t, bool rewri
 /*! \brief Convert the route \p l to a deferred write that records the route's current target. */
 struct deferred_item plan_deferred_item(const struct takeover *t, const struct link *l);
 
+/*! \brief Whether a link stands for a VPC route that somebody has deleted. */
+bool plan_is_lost_route(const struct link *l);
+
 #endif

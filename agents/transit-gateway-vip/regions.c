@@ -133,11 +133,11 @@ remember_regions(const struct ocf_ctx *ctx, struct takeover *t)
 static int
 prepare(struct ocf_ctx *ctx, const struct takeover *t, struct tgw_region *r)
 {
-    const char *tgw_role = param_role(&t->tgw_roles, r->name);
+    const char *tgw_role = aws_role_of(&t->tgw_roles, r->name);
     bool may_use_cache = (ctx->operation == OCF_OP_MONITOR || ctx->operation == OCF_OP_PROBE) &&
                          deferred_is_empty(&t->deferred) && !t->distrusts_cache;
 
-    r->timeout_ms = r == &t->regions[0] ? 0 : ctx->aws_params->api_timeout_ms;
+    r->timeout_ms = r == &t->regions[0] ? 0 : ctx->aws_params->client.api_timeout_ms;
     if (r->timeout_ms > 0 && deferred_has_region(&t->deferred, r->name)) {
         /* A region that is still lost must leave time for the writes to those that are back. */
         r->timeout_ms =
@@ -147,7 +147,8 @@ prepare(struct ocf_ctx *ctx, const struct takeover *t, struct tgw_region *r)
     TRY(ocf_aws_in(ctx, r->name, &r->session, &r->error));
     r->tgw_session = r->session;
     if (tgw_role != NULL) {
-        TRY(ocf_aws_as(ctx, r->name, tgw_role, &r->tgw_session, &r->error));
+        TRY(aws_client_session_as(&ctx->client, r->name, tgw_role, ctx->deadline, &r->tgw_session,
+                                  &r->error));
     }
     if (may_use_cache && r->inventory == TGW_INVENTORY_NONE) {
         region_cache_get(ctx, r);

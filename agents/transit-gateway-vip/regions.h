@@ -19,7 +19,7 @@ struct takeover {
     struct aws_params aws;
     struct vip_params vip;
     struct param_ids named_regions; /* if empty, all peered regions are used */
-    struct param_roles tgw_roles;   /* if empty, TGW calls use the usual credentials */
+    struct aws_roles tgw_roles;     /* if empty, TGW calls use the usual credentials */
     struct route_params routes;
 
     struct instance_nic nic;

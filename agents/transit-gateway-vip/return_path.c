@@ -8,6 +8,7 @@
 #include "base/array.h"
 #include "plan.h"
 #include "topology.h"
+#include "vip/attachment_subnets.h"
 
 #include <stdio.h>
 
@@ -66,7 +67,7 @@ find_clients(struct ocf_ctx *ctx, const struct takeover *t, const struct tgw_reg
     OCF_FREE char(*ids)[AWS_ID_MAX] = must_have(calloc(r->vpc_tables.n + 1, sizeof(*ids)));
     OCF_CLEANUP(ec2_route_tables_done) struct ec2_route_tables found = {0};
     struct ec2_table_query query = {.ids = ids, .local_only = true};
-    struct deadline d = deadline_cap(ctx->deadline, ctx->aws_params->api_timeout_ms);
+    struct deadline d = deadline_cap(ctx->deadline, ctx->aws_params->client.api_timeout_ms);
     struct err e = {0};
 
     for (size_t i = 0; i < r->vpc_tables.n; i++) {
@@ -149,8 +150,7 @@ cross_gateway(const struct reply *reply, const struct tgw_attachment *entry)
     } else if (out != NULL && resource_id_is(out->resource_id, "tgw")) {
         return topology_attachment(topology_gateway(&reply->paths, out->resource_id), out->tgw_id);
     } else if (out != NULL && strcmp(out->resource_id, reply->vpc_id) == 0) {
-        ocf_finding(reply->ctx, 0, "%s: replies reach %s", reply->t->regions[0].name,
-                    reply->client);
+        ocf_passed(reply->ctx, "%s: replies reach %s", reply->t->regions[0].name, reply->client);
     } else {
         report_table(reply, r, entry->tgw_id, entry->table_id, "a wrong route");
     }
@@ -172,9 +172,9 @@ follow_reply(const struct reply *reply, const struct ec2_route_table *own)
     }
     if (own->has_prefix_lists && !to_tgw) {
         /* Reading the networks of a prefix list would need another IAM permission. */
-        ocf_finding(reply->ctx, 0,
-                    "%s: %s has routes to prefix lists, so the check skips replies to %s", r->name,
-                    own->id, reply->client);
+        ocf_passed(reply->ctx,
+                   "%s: %s has routes to prefix lists, so the check skips replies to %s", r->name,
+                   own->id, reply->client);
         return;
     }
     if (!to_tgw || route->blackhole) {
@@ -189,28 +189,6 @@ follow_reply(const struct reply *reply, const struct ec2_route_table *own)
     }
 }
 
-/*
- * Read the route table of the node's subnet. A subnet that is not explicitly associated with a
- * route table uses the VPC's main route table.
- */
-static int
-read_own_table(struct ocf_ctx *ctx, const struct takeover *t, struct ec2_route_tables *ret,
-               struct err *e)
-{
-    struct ec2_table_query query = {
-        .vpc_id = t->nic.vpc_id, .subnet_id = t->nic.subnet_id, .every_route = true};
-
-    TRY(ec2_describe_route_tables(t->regions[0].session, &query, ret, ctx->deadline, e));
-    if (ret->n == 0) {
-        query.subnet_id = "";
-        TRY(ec2_describe_route_tables(t->regions[0].session, &query, ret, ctx->deadline, e));
-    }
-    if (ret->n == 0) {
-        return err_set(e, ERR_MALFORMED, "EC2 shows no route table for %s", t->nic.subnet_id);
-    }
-    return 0;
-}
-
 void
 return_path_check(struct ocf_ctx *ctx, const struct takeover *t)
 {
@@ -221,7 +199,8 @@ return_path_check(struct ocf_ctx *ctx, const struct takeover *t)
     for (size_t i = 0; t->regions[0].answered && i < t->n_regions; i++) {
         find_clients(ctx, t, &t->regions[i], &replies);
     }
-    if (replies.n > 0 && read_own_table(ctx, t, &own, &e) < 0) {
+    if (replies.n > 0 && subnet_read_table(t->regions[0].session, t->nic.vpc_id, t->nic.subnet_id,
+                                           &own, ctx->deadline, &e) < 0) {
         ocf_finding_of(ctx, t->regions[0].name, &e);
     }
     for (size_t i = 0; own.n > 0 && i < replies.n; i++) {

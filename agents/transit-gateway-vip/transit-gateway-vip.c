@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* Moves an IP address between regions by changing routes of VPCs and Transit Gateways. */
+#include "check/check.h"
 #include "lost_regions.h"
 #include "plan.h"
 #include "return_path.h"
 #include "takeover.h"
+#include "vip/attachment_subnets.h"
 
 #define FOREIGN_ADVICE "if its subnets must reach this resource, point it to a transit gateway"
 
@@ -116,8 +118,7 @@ report_plan(struct ocf_ctx *ctx, const struct takeover *t)
         const struct plan_count n = plan_count(ctx, r);
 
         if (r->answered) {
-            ocf_finding(ctx, 0, "%s: %zu correct routes, %zu to change", r->name, n.right,
-                        n.to_write);
+            ocf_passed(ctx, "%s: %zu correct routes, %zu to change", r->name, n.right, n.to_write);
         } else {
             ocf_finding_of(ctx, r->name, &r->error);
         }
@@ -125,7 +126,9 @@ report_plan(struct ocf_ctx *ctx, const struct takeover *t)
     for (size_t i = 0; i < ctx->links.n; i++) {
         struct err problem = plan_problem(&ctx->links.items[i]);
 
-        if (problem.code < 0) {
+        if (plan_is_lost_route(&ctx->links.items[i])) {
+            known_routes_report(ctx, &ctx->links.items[i]);
+        } else if (problem.code < 0) {
             (void)err_prefix(&problem, "%s", ctx->links.items[i].region);
             ocf_finding_error(ctx, &problem);
         }
@@ -141,6 +144,24 @@ check_traffic(struct ocf_ctx *ctx, struct ocf_probe *ret)
         foreign_routes_warn(ctx, &t->foreign, FOREIGN_ADVICE);
     }
     route_check_traffic(ctx, &t->routes, &t->vip.addresses, &t->nic, ret);
+}
+
+/* Clients come through a Transit Gateway if one of its tables has a route to an address. */
+static void
+check_attachments(const struct ocf_ctx *ctx, const struct takeover *t)
+{
+    const struct tgw_region *r = &t->regions[0];
+    struct attachment_subnets_input input = {.session = r->session,
+                                             .vpc_id = t->nic.vpc_id,
+                                             .addresses = &t->vip.addresses,
+                                             .tables = &r->vpc_tables};
+
+    for (size_t i = 0; i < r->tgw_tables.n; i++) {
+        input.has_clients = input.has_clients || r->tgw_tables.tables[i].n_routes > 0;
+    }
+    if (r->tgw_tables.n > 0) {
+        attachment_subnets_preflight(ctx, &input);
+    }
 }
 
 static void
@@ -163,8 +184,9 @@ preflight(struct ocf_ctx *ctx)
     report_plan(ctx, t);
     foreign_routes_warn(ctx, &t->foreign, FOREIGN_ADVICE);
     return_path_check(ctx, t);
+    check_attachments(ctx, t);
     link_try(ctx, LINK_TAKE);
-    route_preflight_eni(ctx, &t->routes, t->nic.eni_id, vip_look(ctx, &t->vip, &e) == OCF_ACTIVE);
+    route_preflight_eni(ctx, &t->routes, t->nic.eni_id, vip_preflight_is_here(ctx, &t->vip));
 }
 
 int
@@ -200,6 +222,7 @@ main(int argc, char **argv)
         .write_deferred = lost_regions_write_deferred,
         .check_traffic = check_traffic,
         .preflight = preflight,
+        .check_cluster = check_all,
         .done = takeover_done};
 
     return ocf_main(&agent, argc, argv);

@@ -14,6 +14,7 @@
 #include "aws/clock_skew.h"
 #include "aws/http_retry.h"
 #include "aws/recording.h"
+#include "aws/resource_id.h"
 #include "aws/route53_rate.h"
 #include "base/log.h"
 #include "base/version.h"
@@ -274,14 +275,35 @@ classify_refusal(struct http_job *job)
     }
 }
 
+/*
+ * Whether a call went to a host of AWS that cannot exist, because the region is misspelt or is an
+ * Availability Zone. Such a region is not refused earlier: it works with other endpoints, and with
+ * global services.
+ */
+static bool
+has_impossible_region(const struct aws_call *c, const char *url)
+{
+    const struct aws_session *s = c->session;
+    char label[ENDPOINT_REGION_MAX + 2];
+
+    (void)snprintf(label, sizeof(label), ".%s.", s->region);
+    return !region_name_is_valid(s->region) && strstr(url, label) != NULL &&
+           (configured_url(s, c->service) == NULL || strstr(url, ".amazonaws.") != NULL);
+}
+
 /* Classify the error of a call whose answer is missing or cannot be read. */
 static void
-classify_lost_answer(const struct aws_call *c, bool sent, struct err *e)
+classify_lost_answer(const struct aws_call *c, const char *url, bool sent, struct err *e)
 {
     enum err_class class = err_class(e->code);
 
     (void)err_add_detail(e, "%s", c->action);
-    if (e->code == -ERR_RESOLVE && c->session->endpoint_url != NULL) {
+    if ((e->code == -ERR_RESOLVE || e->code == -ERR_PROXY) && has_impossible_region(c, url)) {
+        (void)err_set(e, (enum err_code) - e->code,
+                      "region=\"%s\": allowed is a region like ap-northeast-1 (%s)",
+                      c->session->region, e->text);
+        (void)err_advise(e, "correct parameter region");
+    } else if (e->code == -ERR_RESOLVE && c->session->endpoint_url != NULL) {
         (void)err_advise(e, "check parameter endpoint_url");
     }
     if (c->write && sent && e->code != -ERR_CONNECT &&
@@ -330,7 +352,7 @@ classify(void *arg, struct http_job *job)
     if (e->code == 0 && answer->status != 200) {
         classify_refusal(job);
     } else if (e->code < 0 || read_answer(arg, c, &answer->body, e) < 0) {
-        classify_lost_answer(c, answer->sent, e);
+        classify_lost_answer(c, job->url, answer->sent, e);
     }
     if (e->code < 0) {
         (void)snprintf(e->request_id, sizeof(e->request_id), "%s", answer->request_id);

@@ -34,13 +34,36 @@ struct search {
     struct err *error;
 };
 
+/* Whether a key or the token is in quotes, which would be sent to AWS as a part of it. */
+static bool
+has_quotes(const char *key, const char *secret, const char *token)
+{
+    const char *const texts[] = {key, secret, token};
+
+    for (size_t i = 0; i < ARRAY_LEN(texts); i++) {
+        if (texts[i] != NULL && (texts[i][0] == '"' || texts[i][0] == '\'')) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static int
 from_environment(const struct search *s)
 {
-    const char *key = aws_getenv("AWS_ACCESS_KEY_ID");
-    const char *secret = aws_getenv("AWS_SECRET_ACCESS_KEY");
-    int rc = aws_credentials_set(s->found, key, secret, aws_getenv("AWS_SESSION_TOKEN"));
+    const struct credentials_options *o = &s->chain->options;
+    bool is_given = o->access_key != NULL;
+    const char *key = is_given ? o->access_key : aws_getenv("AWS_ACCESS_KEY_ID");
+    const char *secret = is_given ? o->secret_key : aws_getenv("AWS_SECRET_ACCESS_KEY");
+    const char *token = is_given ? NULL : aws_getenv("AWS_SESSION_TOKEN");
+    int rc = 0;
 
+    if (has_quotes(key, secret, token)) {
+        (void)err_set(s->error, ERR_NO_CREDENTIALS, "%s or one of its secrets is in quotes",
+                      is_given ? "access_key" : "AWS_ACCESS_KEY_ID");
+        return err_advise(s->error, "remove them");
+    }
+    rc = aws_credentials_set(s->found, key, secret, token);
     if (rc == 0) {
         (void)snprintf(s->found->source, sizeof(s->found->source), "the environment");
         return 0;
@@ -341,6 +364,7 @@ from_profile(const struct search *s, const struct profile_files *f, const char *
 {
     const char *key = profile_value(f, profile, "aws_access_key_id");
     const char *secret = profile_value(f, profile, "aws_secret_access_key");
+    const char *token = profile_value(f, profile, "aws_session_token");
     bool has_keys = key != NULL && secret != NULL;
 
     if (depth >= PROFILE_DEPTH) {
@@ -372,8 +396,12 @@ from_profile(const struct search *s, const struct profile_files *f, const char *
                        "role_arn",
                        profile);
     }
-    if (aws_credentials_set(s->found, key, secret, profile_value(f, profile, "aws_session_token")) <
-        0) {
+    if (has_quotes(key, secret, token)) {
+        (void)err_set(s->error, ERR_PROFILE, "profile \"%.60s\" has a key or token in quotes",
+                      profile);
+        return err_advise(s->error, "remove them");
+    }
+    if (aws_credentials_set(s->found, key, secret, token) < 0) {
         return err_set(s->error, ERR_PROFILE,
                        "profile \"%.60s\" has an invalid character in a key or token (only "
                        "printable ASCII without blanks is allowed)",
@@ -409,9 +437,17 @@ from_files(const struct search *s, const char *named)
 {
     const char *profile = named != NULL ? named : "default";
     OCF_CLEANUP(profile_files_done) struct profile_files f = {0};
+    unsigned line = 0;
     int rc = 0;
 
     TRY(profile_files_read(s->chain->options.credentials_file, &f, s->error));
+    line = has_credential_settings(&f, profile) ? 0 : profile_line_with_keys(&f, profile);
+    if (line > 0 && f.damage.code == 0) {
+        /* The user wants these keys. The instance role may have other permissions. */
+        (void)err_set(s->error, ERR_PROFILE, "profile \"%.60s\" has a misnamed key in line %u",
+                      profile, line);
+        return err_advise(s->error, "write aws_access_key_id=KEY, without export");
+    }
     if (f.damage.code == 0 && !has_credential_settings(&f, profile) &&
         (named == NULL || profile_exists(&f, profile))) {
         return SILENT_PROFILE;
@@ -461,8 +497,9 @@ providers_search(const struct credential_chain *c, struct deadline d, struct aws
      * If AWS_ACCESS_KEY_ID is set without AWS_SECRET_ACCESS_KEY, use the profile that AWS_PROFILE
      * names. If AWS_PROFILE is not set either, from_environment() reports the missing key.
      */
-    if (!has_parameter && aws_getenv("AWS_ACCESS_KEY_ID") != NULL &&
-        (aws_getenv("AWS_SECRET_ACCESS_KEY") != NULL || profile == NULL)) {
+    if (c->options.access_key != NULL ||
+        (!has_parameter && aws_getenv("AWS_ACCESS_KEY_ID") != NULL &&
+         (aws_getenv("AWS_SECRET_ACCESS_KEY") != NULL || profile == NULL))) {
         return from_environment(&s);
     }
     if (profile == NULL && web_role.role_arn != NULL && token_file != NULL) {

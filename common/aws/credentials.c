@@ -68,7 +68,8 @@ make_cache_key(const struct credential_chain *c, struct buf *ret)
                            c->options.role_arn,
                            c->options.external_id,
                            c->imds->base_url,
-                           getenv("AWS_ACCESS_KEY_ID"),
+                           c->options.access_key != NULL ? c->options.access_key
+                                                         : getenv("AWS_ACCESS_KEY_ID"),
                            getenv("AWS_ROLE_ARN"),
                            getenv("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI"),
                            getenv("AWS_CONTAINER_CREDENTIALS_FULL_URI"),

@@ -33,6 +33,8 @@
 struct credentials_options {
     const char *profile;
     const char *credentials_file;
+    const char *access_key; /* with secret_key; they replace the keys of step 2 */
+    const char *secret_key;
     const char *role_arn;
     const char *external_id;
 };

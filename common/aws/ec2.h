@@ -13,6 +13,12 @@
 
 extern const struct aws_service ec2_service;
 
+/*
+ * EC2 may return stale data for some seconds after a write. A read that is made OCF_READ_LAG_MS
+ * after a write is sure to show the write.
+ */
+#define OCF_READ_LAG_MS 20000
+
 /*! \brief Add a filter and its first value to a call. Filters are numbered from 1. */
 void ec2_add_filter(struct aws_call *c, unsigned number, const char *name, const char *value);
 

@@ -305,6 +305,18 @@ ec2_start_instance(struct aws_session *s, const char *id, enum ec2_instance_stat
     return change_state(s, &c, ret_before, d, e);
 }
 
+bool
+ec2_is_start_denied(struct aws_session *s, const char *id, struct deadline d)
+{
+    OCF_AWS_CALL struct aws_call c;
+    struct err e = {0};
+
+    aws_call_init(&c, &ec2_service, "StartInstances");
+    aws_call_param(&c, id, "InstanceId.1");
+    ec2_ask_dry_run(&c, true);
+    return aws_call_one(s, &c, d, &e) < 0 && err_class(e.code) == ERR_CLASS_DENIED;
+}
+
 /* EC2 cannot stop an instance-store-backed instance, or a Spot Instance that is part of a fleet. */
 static bool
 cannot_be_stopped(const struct xml_node *item)
@@ -317,7 +329,7 @@ cannot_be_stopped(const struct xml_node *item)
 }
 
 enum ec2_stop_verdict
-ec2_try_stop(struct aws_session *s, const char *id, struct deadline d)
+ec2_try_stop(struct aws_session *s, const char *id, struct deadline d, struct err *e)
 {
     enum { STOP, INSTANCE, PROTECTION, SPOT, N_CALLS };
     static const char *const actions[] = {"StopInstances", "DescribeInstances",
@@ -350,6 +362,7 @@ ec2_try_stop(struct aws_session *s, const char *id, struct deadline d)
                                           "reservationSet/item/instancesSet/item"))) {
         ret = EC2_STOP_UNSUPPORTED;
     } else if (c[STOP].error.code < 0) {
+        *e = c[STOP].error;
         ret = EC2_STOP_UNKNOWN;
     }
     for (int i = 0; i < N_CALLS; i++) {

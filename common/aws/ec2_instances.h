@@ -129,6 +129,9 @@ int ec2_stop_instance(struct aws_session *s, const char *id, bool skip_os_shutdo
 int ec2_start_instance(struct aws_session *s, const char *id, enum ec2_instance_state *ret_before,
                        struct deadline d, struct err *e) OCF_MUST_CHECK;
 
+/*! \brief Check with a dry run whether IAM denies StartInstances. No answer is no denial. */
+bool ec2_is_start_denied(struct aws_session *s, const char *id, struct deadline d);
+
 /* The result of ec2_try_stop(), which tests whether EC2 would stop an instance. */
 enum ec2_stop_verdict {
     EC2_STOP_POSSIBLE,
@@ -145,9 +148,12 @@ enum ec2_stop_verdict {
  * A dry run only checks the permission, so the function also looks for stop protection and Spot
  * requests. If IAM denies these two lookups, the result depends on the other checks alone.
  *
+ * \param[out] e  the error, if the result is EC2_STOP_UNKNOWN
+ *
  * Source: EC2 User Guide, "Enable stop protection for your EC2 instances" and "Manage your Spot
  * Instances".
  */
-enum ec2_stop_verdict ec2_try_stop(struct aws_session *s, const char *id, struct deadline d);
+enum ec2_stop_verdict ec2_try_stop(struct aws_session *s, const char *id, struct deadline d,
+                                   struct err *e);
 
 #endif

@@ -9,6 +9,7 @@
 #include "base/text.h"
 #include "base/xml.h"
 
+#include <ctype.h>
 #include <stdio.h>
 
 #define GROUP_MAX 16
@@ -164,6 +165,25 @@ aws_invalid_reply(struct err *e, enum err_code code, const char *format, ...)
     return err_advise(e, HTTP_ADVICE_WRONG_SERVER);
 }
 
+/*
+ * crm_mon puts an exit reason in single quotes, so use double quotes within the reason. Keep
+ * apostrophes, as in "can't" and "the users' keys".
+ */
+static void
+use_double_quotes(char *text)
+{
+    bool is_open = false;
+
+    for (char *p = strchr(text, '\''); p != NULL; p = strchr(p + 1, '\'')) {
+        bool follows_word = p > text && isalnum((unsigned char)p[-1]) != 0;
+
+        if (!follows_word || (is_open && isalpha((unsigned char)p[1]) == 0)) {
+            *p = '"';
+            is_open = !is_open;
+        }
+    }
+}
+
 int
 aws_classify(const char *action, long status, const struct buf *body, struct err *e)
 {
@@ -192,10 +212,7 @@ aws_classify(const char *action, long status, const struct buf *body, struct err
     if (empty_line != NULL) {
         *empty_line = '\0';
     }
-    /* crm_mon puts an exit reason in single quotes, so use double quotes within the reason. */
-    for (char *p = strchr(message, '\''); p != NULL; p = strchr(p, '\'')) {
-        *p = '"';
-    }
+    use_double_quotes(message);
     describe(action, code_of(status, aws_code, message), aws_code, message, e);
     memcpy(e->aws_code, aws_code, strlen(aws_code) + 1);
     if (e->code == -ERR_DENIED) {

@@ -9,6 +9,7 @@
 #include "base/text.h"
 
 #include <dirent.h>
+#include <errno.h>
 #include <netdb.h>
 #include <pthread.h>
 #include <stdio.h>
@@ -25,6 +26,7 @@
 #define FDS_PLENTY         1000 /* do not limit connections if RLIMIT_NOFILE is above this */
 #define RESOLVER_STACK     (512 * 1024) /* stack size of a resolver thread, in bytes */
 #define HEAD_MAX           65536        /* maximum number of bytes in all headers and trailers */
+#define CA_FILE_USUAL_MAX  4194304      /* the CA bundle of a system has about 200 KiB */
 #define REQUEST_ID_CHARS   "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ-_.=+/"
 
 struct http {
@@ -427,6 +429,23 @@ describe(struct http_exchange *x, enum err_code code, const char *host, bool is_
     (void)err_advise(&x->error, "%s", w->advice);
 }
 
+/* Set the error for a ca_file that libcurl cannot load. */
+static void
+describe_ca_file(const char *path, const char *detail, struct err *e)
+{
+    const char *why = "is not a valid PEM file";
+    struct stat st;
+
+    if (access(path, R_OK) < 0 || stat(path, &st) < 0) {
+        why = errno == ENOENT ? "does not exist" : "cannot be read";
+    } else if (st.st_size > CA_FILE_USUAL_MAX) {
+        why = "is too large for a CA bundle";
+    }
+    (void)err_set(e, ERR_TLS, "ca_file %s %s", path, why);
+    (void)err_add_detail(e, "%s", detail);
+    (void)err_advise(e, "check parameter ca_file");
+}
+
 /* Set the error for a request that got no answer. The error blames the server or the proxy. */
 static void
 explain(const struct transfer *t, CURLcode c)
@@ -437,6 +456,11 @@ explain(const struct transfer *t, CURLcode c)
     long tunnel_status = 0;
     char host[HTTP_HOST_MAX];
 
+    if (c == CURLE_SSL_CACERT_BADFILE && t->h->options.ca_file != NULL) {
+        x->answer.sent = false;
+        describe_ca_file(t->h->options.ca_file, detail, &x->error);
+        return;
+    }
     (void)curl_easy_getinfo(t->easy, CURLINFO_HTTP_CONNECTCODE, &tunnel_status);
     if (proxy == NULL || !is_fault_of_proxy(t, c, tunnel_status)) {
         describe(x, code_of(c, t), origin_of(x->request.url, host), false, detail);

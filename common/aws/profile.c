@@ -23,6 +23,7 @@ struct profile_setting {
     const char *key;
     const char *subkey; /* name of a setting that is nested below `key`, or NULL */
     const char *value;
+    unsigned line;
 };
 
 const char *
@@ -153,6 +154,7 @@ parse_file(const char *path, struct profile_file *f, struct err *damage, struct 
         const char *error = parse_line(&parser, strsep(&rest, "\r\n"), &setting);
 
         rest = crlf ? rest + 1 : rest;
+        setting.line = number;
         if (error != NULL && damage->code == 0) {
             (void)err_set(damage, ERR_PROFILE, "%s line %u has %s", path, number, error);
         }
@@ -316,6 +318,46 @@ profile_value(const struct profile_files *f, const char *profile, const char *ke
 {
     return either(find_in_profile(&f->credentials, profile, key),
                   find_in_profile(&f->config, profile, key));
+}
+
+/* Whether a name is that of a credential in any spelling: of a shell, of JSON, or with a typo. */
+static bool
+is_about_keys(const char *name)
+{
+    static const char *const signs[] = {
+        "access_key", "access-key",    "access key",   "accesskey",    "secret_key",
+        "secretkey",  "session_token", "sessiontoken", "aws_role_arn", "aws_secret"};
+
+    for (size_t i = 0; i < ARRAY_LEN(signs); i++) {
+        if (strcasestr(name, signs[i]) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static unsigned
+line_with_keys(const struct profile_file *f, const char *profile)
+{
+    for (size_t i = 0; i < f->n_settings; i++) {
+        const struct profile_setting *s = &f->settings[i];
+        /* In PowerShell's "$Env:NAME=VALUE", the colon has been taken for the separator. */
+        const char *name = strcasecmp(s->key, "$Env") == 0 ? s->value : s->key;
+
+        if (strcmp(s->section, profile) == 0 && strcmp(s->kind, "services") != 0 &&
+            s->value[0] != '\0' && is_about_keys(name)) {
+            return s->line;
+        }
+    }
+    return 0;
+}
+
+unsigned
+profile_line_with_keys(const struct profile_files *f, const char *profile)
+{
+    unsigned line = line_with_keys(&f->credentials, profile);
+
+    return line > 0 ? line : line_with_keys(&f->config, profile);
 }
 
 const char *

@@ -70,6 +70,15 @@ bool profile_exists(const struct profile_files *f, const char *profile);
 const char *profile_value(const struct profile_files *f, const char *profile, const char *key);
 
 /*!
+ * \brief Find a setting of \p profile that seems to hold credentials, however it is spelled
+ *
+ * An example is "export AWS_ACCESS_KEY_ID=...", which the AWS access portal offers for shells.
+ *
+ * \return the number of its line; 0 if there is none
+ */
+unsigned profile_line_with_keys(const struct profile_files *f, const char *profile);
+
+/*!
  * \brief Find the endpoint URL that \p profile sets for a service
  *
  * A profile can refer to a [services NAME] section with the setting "services = NAME". A URL in

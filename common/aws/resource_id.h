@@ -20,6 +20,20 @@ resource_id_is(const char *id, const char *prefix)
     return id[len + 1 + digits] == '\0' && (digits == 8 || digits == 17);
 }
 
+/*!
+ * \brief Return the id at the end of an ARN of EC2, or \p text itself if it is no such ARN
+ *
+ * An example is "arn:aws:ec2:ap-northeast-1:123456789012:route-table/rtb-0123456789abcdef0".
+ */
+static inline const char *
+resource_id_of(const char *text)
+{
+    const char *service = strncmp(text, "arn:", 4) == 0 ? strchr(text + 4, ':') : NULL;
+    const char *slash = strchr(text, '/');
+
+    return service != NULL && strncmp(service, ":ec2:", 5) == 0 && slash != NULL ? slash + 1 : text;
+}
+
 #define AWS_REGION_MAX 32 /* size of a region's name such as "ap-northeast-1" */
 
 /*! \brief Check that \p name looks like a region, such as "ap-northeast-1" or "us-gov-west-1". */

@@ -110,3 +110,9 @@ deadline_poll(struct deadline d, int fd, short events)
         }
     }
 }
+
+bool
+deadline_has_cut_short(struct deadline d, int code)
+{
+    return code == -ERR_DEADLINE || (code == -ERR_TIMEOUT && deadline_left_ms(d) == 0);
+}

@@ -66,4 +66,7 @@ int deadline_sleep(struct deadline d, uint64_t ms) OCF_MUST_CHECK;
  */
 int deadline_poll(struct deadline d, int fd, short events) OCF_MUST_CHECK;
 
+/*! \brief Whether a call has failed with \p code only because it ran out of time. */
+bool deadline_has_cut_short(struct deadline d, int code);
+
 #endif

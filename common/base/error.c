@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Give each error code its class and its text, and build messages. ocf/result.c turns errors into
- * exit codes.
+ * Give each error code its class and its text, and build messages. message.c writes them as lines,
+ * and ocf/result.c turns errors into exit codes.
  */
 #include "base/error.h"
 

@@ -95,7 +95,7 @@ enum err_code { ERR_NONE = 0, ERR_LIST(ERR_ENUM_ROW) ERR_CODE_END };
 struct err {
     int code;                /* -ERR_x; 0: no error */
     char text[ERR_TEXT_MAX]; /* message for people: what failed, on which object, and why */
-    /* The remedy to suggest to the user. If it is "", result_advice() supplies a default. */
+    /* The remedy to suggest to the user. If it is "", message_advice() supplies a default. */
     char advice[ERR_ADVICE_MAX];
     char aws_code[64];   /* error code of the AWS service, such as UnauthorizedOperation */
     char request_id[64]; /* id of the request at the AWS service, for a support case */

@@ -13,8 +13,13 @@ bool parse_number(const char *text, uint64_t *ret) OCF_MUST_CHECK;
 /*!
  * \brief Convert a duration to milliseconds: "10" (seconds), "10s", "500ms", "2min" or "1h"
  *
+ * As in Pacemaker, the unit may be in upper case, and blanks may precede it.
+ *
  * \return false for any other text, such as a negative number
  */
 bool parse_duration(const char *text, uint64_t *ret_ms) OCF_MUST_CHECK;
+
+/*! \brief Parse a Boolean as Pacemaker does. Returns false if \p text is not a Boolean. */
+bool parse_boolean(const char *text, bool *ret);
 
 #endif

@@ -11,6 +11,7 @@
 
 #include "base/deadline.h"
 #include "base/log.h"
+#include "base/parse.h"
 #include "base/sha256.h"
 
 #include <dirent.h>
@@ -350,4 +351,26 @@ cache_put(const struct cache *c, const char *key, const void *data, size_t len)
     if (c->dir_fd >= 0 && state_store(c, key, data, len, &e) < 0) {
         log_debug("%s", e.text);
     }
+}
+
+void
+cache_put_time(const struct cache *c, const char *key, uint64_t now_ms)
+{
+    char text[32];
+
+    (void)snprintf(text, sizeof(text), "%llu", (unsigned long long)now_ms);
+    cache_put(c, key, text, strlen(text));
+}
+
+bool
+cache_get_age(const struct cache *c, const char *key, uint64_t now_ms, uint64_t *ret_ms)
+{
+    OCF_BUF struct buf text = BUF_INIT(32);
+    uint64_t at_ms = 0;
+
+    if (!cache_get(c, key, &text) || !parse_number(buf_str(&text), &at_ms) || at_ms > now_ms) {
+        return false;
+    }
+    *ret_ms = now_ms - at_ms;
+    return true;
 }

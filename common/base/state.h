@@ -25,11 +25,13 @@
  *   active AGENT RESOURCE          empty: started here, for agents that add no address to the host
  *   degraded AGENT RESOURCE        empty: a monitor had a degraded result
  *   degradedMS AGENT RESOURCE      empty: likewise, for the monitor whose interval is MS
+ *   faultMS AGENT RESOURCE         see ocf/open_fault.c
  *   known-routes AGENT RESOURCE    see vip/known_routes.h
+ *   lost-routes AGENT RESOURCE     see vip/known_routes.h
  *   parameters AGENT RESOURCE      see OCF_PARAMS_KEY in ocf/actions.h
  *   unknown-since AGENT RESOURCE   monotonic time in ms of the first failure to reach AWS
  *   unknown-shown AGENT RESOURCE   empty: the node attribute unknown-RESOURCE is set
- *   said AGENT RESOURCE            see ocf/output.c
+ *   said AGENT RESOURCE            see ocf/repeated_warning.c
  *   pending AGENT RESOURCE         see deferred.h of transit-gateway-vip
  *   tgw-regions AGENT RESOURCE     see region_cache.h of transit-gateway-vip
  *   tgw-inventory AGENT RESOURCE   see region_cache.h of transit-gateway-vip
@@ -43,6 +45,8 @@
  *   zone-asked AGENT RESOURCE      monotonic time in ms of the last GetHostedZone of a monitor
  *   zone-shown AGENT RESOURCE      see visibility.c of route53-record
  *   event-since AGENT RESOURCE     monotonic time in ms when instance-health last saw an event
+ *   report AGENT RESOURCE          see check/report.h
+ *   report-seen AGENT RESOURCE     see reporting.c of instance-health
  *   reach AGENT RESOURCE           see reach.c of instance-health
  *   services-returned AGENT RESOURCE
  *                                  monotonic time in ms when services came back despite an event
@@ -138,5 +142,16 @@ void cache_put(const struct cache *c, const char *key, const void *data, size_t 
 
 /*! \brief As state_remove(), but a failure is only logged. */
 void cache_drop(const struct cache *c, const char *key);
+
+/*! \brief Store the monotonic time of an event. A failure is only logged. */
+void cache_put_time(const struct cache *c, const char *key, uint64_t now_ms);
+
+/*!
+ * \brief Find out how long ago cache_put_time() stored a time
+ *
+ * \return false, with \p ret_ms unchanged, if the time is not known, as after a reboot
+ */
+bool cache_get_age(const struct cache *c, const char *key, uint64_t now_ms,
+                   uint64_t *ret_ms) OCF_MUST_CHECK;
 
 #endif

@@ -182,6 +182,26 @@ xml_attribute(const struct xml_node *n, const char *name)
     return a == NULL ? NULL : first_text(a->children);
 }
 
+const char *
+xml_attribute_name(const struct xml_node *n, size_t i)
+{
+    const xmlAttr *a = node_of(n)->properties;
+
+    for (; a != NULL && i > 0; i--) {
+        a = a->next;
+    }
+    return a == NULL ? NULL : (const char *)a->name;
+}
+
+const struct xml_node *
+xml_parent(const struct xml_node *n)
+{
+    const xmlNode *parent = n == NULL ? NULL : node_of(n)->parent;
+
+    return parent == NULL || parent->type != XML_ELEMENT_NODE ? NULL
+                                                              : (const struct xml_node *)parent;
+}
+
 bool
 xml_is(const struct xml_node *n, const char *path, const char *text)
 {
@@ -226,4 +246,38 @@ xml_take_first(const struct xml_node **all)
 
     free(all);
     return first;
+}
+
+struct xml_document *
+xml_duplicate(const struct xml_node *n)
+{
+    return must_have(xmlCopyDoc(node_of(n)->doc, 1));
+}
+
+const struct xml_node *
+xml_add_element(const struct xml_node *parent, const char *name)
+{
+    return must_have(xmlNewChild(node_of(parent), NULL, (const xmlChar *)name, NULL));
+}
+
+void
+xml_set_attribute(const struct xml_node *n, const char *name, const char *value)
+{
+    if (n != NULL) {
+        (void)must_have(xmlSetProp(node_of(n), (const xmlChar *)name, (const xmlChar *)value));
+    }
+}
+
+int
+xml_write(const struct xml_node *n, struct buf *ret)
+{
+    xmlBufferPtr text = must_have(xmlBufferCreate());
+    int rc = 0;
+
+    if (xmlNodeDump(text, node_of(n)->doc, node_of(n), 0, 0) < 0) {
+        no_memory();
+    }
+    rc = buf_adds(ret, (const char *)xmlBufferContent(text));
+    xmlBufferFree(text);
+    return rc;
 }

@@ -2,6 +2,7 @@
 #ifndef OCF_AWS_XML_H
 #define OCF_AWS_XML_H
 
+#include "base/buffer.h"
 #include "base/error.h"
 
 /*
@@ -71,6 +72,12 @@ void xml_copy(const struct xml_node *n, const char *path, char *ret, size_t size
 /*! \brief Return the value of an attribute that has no namespace, or NULL if it is absent. */
 const char *xml_attribute(const struct xml_node *n, const char *name);
 
+/*! \brief Return the name of attribute number \p i, or NULL if the element has no more. */
+const char *xml_attribute_name(const struct xml_node *n, size_t i);
+
+/*! \brief Return the parent element, or NULL for the root. */
+const struct xml_node *xml_parent(const struct xml_node *n);
+
 /*! \brief Check whether the text of the element at \p path equals \p text. */
 bool xml_is(const struct xml_node *n, const char *path, const char *text);
 
@@ -92,6 +99,20 @@ const struct xml_node *xml_take_first(const struct xml_node **all);
 
 /* The first element that xml_select_all() finds; NULL: there is none. */
 #define xml_select(n, ...) xml_take_first(xml_select_all((n), __VA_ARGS__))
+
+/* --- changing a document, such as a copy of the CIB for a simulation --- */
+
+/*! \brief Return a copy of the document that has the element \p n. Free it with xml_done(). */
+struct xml_document *xml_duplicate(const struct xml_node *n) __attribute__((returns_nonnull));
+
+/*! \brief Append an empty child element, and return it. */
+const struct xml_node *xml_add_element(const struct xml_node *parent, const char *name);
+
+/*! \brief Set an attribute. Does nothing if \p n is NULL. */
+void xml_set_attribute(const struct xml_node *n, const char *name, const char *value);
+
+/*! \brief Append an element with its content as XML. Returns the same as buf_add(). */
+int xml_write(const struct xml_node *n, struct buf *ret);
 
 #define OCF_XML OCF_CLEANUP(xml_done)
 

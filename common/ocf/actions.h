@@ -63,12 +63,29 @@ void ocf_end_repeated_warning(const struct ocf_ctx *ctx, int exit_code);
  */
 void ocf_end_past_warning(const struct ocf_ctx *ctx, int exit_code);
 
-/*!
- * \brief Print each missing cluster setting, along with the command that sets it
- *
- * Missing settings are only warnings, because this node can run the resource without them.
- */
-void ocf_check_cluster(struct ocf_ctx *ctx);
+/*! \brief Publish the fault that this monitor has reported, unless it is published already. */
+void ocf_show_fault(const struct ocf_ctx *ctx);
+
+/*! \brief Withdraw the fault of this monitor. Returns false if that must be tried again. */
+bool ocf_hide_fault(const struct ocf_ctx *ctx);
+
+/*! \brief Publish that this monitor has repaired the fault \p why. */
+void ocf_show_repair(const struct ocf_ctx *ctx, const struct err *why);
+
+/*! \brief A short time for setting a node attribute, even after the deadline of a monitor. */
+struct deadline ocf_attribute_deadline(const struct ocf_ctx *ctx);
+
+/*! \brief Whether Pacemaker's executor runs this action. */
+bool ocf_is_run_by_cluster(void);
+
+/*! \brief Validate in the environment of Pacemaker, and name each variable that differs. */
+void ocf_adopt_environment(const struct ocf_ctx *ctx);
+
+/*! \brief Print findings, and move them to those of the action. */
+void ocf_take_findings(const struct ocf_ctx *ctx, struct findings *list);
+
+/*! \brief Print the findings of validate-all as data, if check/validation.h has asked for that. */
+void ocf_print_findings(const struct ocf_ctx *ctx);
 
 /*
  * An answer from AWS that lacks an object, such as a route, may just be out of date. The agent then
@@ -79,9 +96,6 @@ void ocf_check_cluster(struct ocf_ctx *ctx);
 
 /*! \brief Run the agent's probe. */
 void ocf_probe(struct ocf_ctx *ctx, struct ocf_probe *ret);
-
-/*! \brief Return true if a call failed only because the action was running out of time. */
-bool ocf_is_cut_short(const struct ocf_ctx *ctx, const struct err *e);
 
 /*! \brief Reset the timer of unknown_limit, and delete the node attribute unknown-RESOURCE. */
 void ocf_forget_unknown(const struct ocf_ctx *ctx);
@@ -95,17 +109,8 @@ const char *ocf_operation_name(enum ocf_operation operation);
  */
 #define OCF_REASON_PREFIX "ocf-exit-reason:"
 
-/*!
- * \brief A line that an unattended validate-all prints if it fails only because of the cluster's
- *        fencing, so that a start on this node would work. instance-health reads it
- */
-#define OCF_CAN_START_LINE "ocf-aws-can-start:1"
-
 /*! \brief Print a text to stderr as one line of printable ASCII. */
 void ocf_print_line(const char *format, ...) OCF_PRINTF(1, 2);
-
-/*! \brief Print an exit reason. If the reason is too long, print its full text first. */
-void ocf_print_reason(const char *what, const char *advice);
 
 /*!
  * \brief Print and log an exit reason: "CLIENTS, NOTE: cause; remedy"

@@ -8,6 +8,7 @@
 #include "base/log.h"
 #include "base/process.h"
 #include "base/version.h"
+#include "check/validation.h"
 #include "ocf/actions.h"
 
 #include <crm/common/results.h>
@@ -22,6 +23,12 @@
  */
 #define MARGIN_DIVISOR 20
 #define MARGIN_MIN_MS  500
+
+/*
+ * A monitor that has waited for AWS is at its deadline. It may use this share of its time beyond
+ * that for each of two node attributes, which leaves three fifths of its safety margin.
+ */
+#define GRACE_DIVISOR 100
 
 #define METADATA_MAX 262144
 
@@ -187,14 +194,15 @@ environment_number(const char *name, uint64_t default_value)
 }
 
 static struct deadline
-action_deadline(const struct ocf_agent *agent, const char *action, int cancel_fd)
+action_deadline(const struct ocf_agent *agent, const char *action, struct deadline clock,
+                int cancel_fd)
 {
     const struct metadata_action *a = metadata_action(&agent->metadata, action);
     uint64_t timeout_ms = environment_number("OCF_RESKEY_CRM_meta_timeout",
                                              (a == NULL ? 30 : a->timeout_s) * MS_PER_S);
     uint64_t margin_ms = MAX(timeout_ms / MARGIN_DIVISOR, MARGIN_MIN_MS);
 
-    return deadline_in(&clock_system, NULL,
+    return deadline_in(clock.ops, clock.arg,
                        timeout_ms > 2 * margin_ms ? timeout_ms - margin_ms : timeout_ms / 2,
                        cancel_fd);
 }
@@ -230,16 +238,18 @@ exit_code_without_memory(const struct ocf_ctx *ctx)
 }
 
 static int
-run_action(const struct ocf_agent *agent, enum ocf_operation operation)
+run_action(const struct ocf_agent *agent, enum ocf_operation operation, struct deadline clock)
 {
     OCF_CLOSE int cancel_fd = process_open_signals();
     const char *role = getenv("OCF_RESKEY_CRM_meta_role");
     OCF_FREE char *instance = NULL;
-    struct ocf_ctx ctx = {.agent = agent,
-                          .operation = operation,
-                          .depth = (unsigned)environment_number("OCF_CHECK_LEVEL", 0),
-                          .deadline =
-                              action_deadline(agent, ocf_operation_name(operation), cancel_fd)};
+    OCF_FINDINGS struct findings findings = {0};
+    struct ocf_ctx ctx = {
+        .agent = agent,
+        .findings = operation == OCF_OP_VALIDATE ? &findings : NULL,
+        .operation = operation,
+        .depth = (unsigned)environment_number("OCF_CHECK_LEVEL", 0),
+        .deadline = action_deadline(agent, ocf_operation_name(operation), clock, cancel_fd)};
     char entity[256];
     int code = PCMK_OCF_UNKNOWN_ERROR;
 
@@ -251,6 +261,8 @@ run_action(const struct ocf_agent *agent, enum ocf_operation operation)
         ctx.interval = getenv("OCF_RESKEY_CRM_meta_interval");
         ctx.role_stopped = role != NULL && strcmp(role, "Stopped") == 0;
     }
+    ctx.faults = ocf_is_active_monitor(&ctx) ? &findings : NULL;
+    ctx.grace_ms = deadline_left_ms(ctx.deadline) / GRACE_DIVISOR;
     no_memory_exits_with(exit_code_without_memory(&ctx));
     ctx.instance = instance = instance_name();
     ctx.params = NEW(char, agent->params_size);
@@ -258,17 +270,23 @@ run_action(const struct ocf_agent *agent, enum ocf_operation operation)
         (const struct aws_params *)(const void *)((char *)ctx.params + agent->aws_offset);
     (void)snprintf(entity, sizeof(entity), "%s(%s)", agent->metadata.name, ctx.instance);
     log_open(entity);
+    if (operation == OCF_OP_VALIDATE && ctx.depth >= 10) {
+        ocf_adopt_environment(&ctx);
+        validation_adopt_parameters();
+    }
     cache_open(&ctx.cache, getenv("HA_RSCTMP"));
+    ctx.client = (struct aws_client){.options = &ctx.aws_params->client, .cache = &ctx.cache};
     ocf_hold_repeated_warning(&ctx);
     code = load_and_run(&ctx);
     no_memory_exits_with(code);
+    ocf_print_findings(&ctx);
     ocf_end_repeated_warning(&ctx, code);
     ocf_end_past_warning(&ctx, code);
     if (agent->done != NULL) {
         agent->done(&ctx);
     }
     link_clear(&ctx);
-    ocf_client_done(&ctx.client);
+    aws_client_done(&ctx.client);
     cache_close(&ctx.cache);
     free(ctx.params);
     return code;
@@ -296,7 +314,8 @@ version_line(const struct metadata_agent *agent, struct buf *ret)
 }
 
 int
-ocf_main(const struct ocf_agent *agent, int argc, char **argv)
+ocf_main_on(const struct ocf_agent *agent, const struct clock_ops *clock, void *arg, int argc,
+            char **argv)
 {
     /* All arguments after the action are ignored. Source: OCF Resource Agent API 1.1. */
     const char *action = argc > 1 ? argv[1] : "";
@@ -304,7 +323,8 @@ ocf_main(const struct ocf_agent *agent, int argc, char **argv)
     if (strcmp(action, "meta-data") == 0) {
         return print(metadata_xml, agent);
     }
-    if (strcmp(action, "usage") == 0 || strcmp(action, "help") == 0) {
+    if (strcmp(action, "usage") == 0 || strcmp(action, "help") == 0 ||
+        strcmp(action, "--help") == 0 || strcmp(action, "-h") == 0) {
         return print(metadata_usage, agent);
     }
     if (strcmp(action, "--version") == 0) {
@@ -313,10 +333,16 @@ ocf_main(const struct ocf_agent *agent, int argc, char **argv)
     for (enum ocf_operation op = 0; op < ARRAY_LEN(actions); op++) {
         if (op != OCF_OP_PROBE && strcmp(action, ocf_operation_name(op)) == 0) {
             process_protect_secrets();
-            return run_action(agent, op);
+            return run_action(agent, op, (struct deadline){.ops = clock, .arg = arg});
         }
     }
     ocf_print_line(OCF_REASON_PREFIX "unknown action \"%.40s\": try \"%s usage\"",
                    argc > 1 ? action : "(none)", agent->metadata.name);
     return argc > 1 ? PCMK_OCF_UNIMPLEMENT_FEATURE : PCMK_OCF_INVALID_PARAM;
+}
+
+int
+ocf_main(const struct ocf_agent *agent, int argc, char **argv)
+{
+    return ocf_main_on(agent, &clock_system, NULL, argc, argv);
 }

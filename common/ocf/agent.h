@@ -2,6 +2,8 @@
 #ifndef OCF_AWS_AGENT_H
 #define OCF_AWS_AGENT_H
 
+#include "aws/ec2.h"
+#include "check/finding.h"
 #include "ocf/client.h"
 #include "ocf/link.h"
 #include "ocf/metadata.h"
@@ -78,9 +80,16 @@ struct ocf_agent {
 
     /*!
      * Check permissions and objects at AWS for validate-all with OCF_CHECK_LEVEL=10. Prints the
-     * results with ocf_finding(). May be NULL.
+     * results with OCF_FINDING(). May be NULL.
      */
     void (*preflight)(struct ocf_ctx *ctx);
+
+    /*!
+     * Check the settings of the cluster for validate-all with OCF_CHECK_LEVEL=10; check_all() of
+     * check/check.h does that. May be NULL.
+     */
+    void (*check_cluster)(const char *resource, struct aws_client *client, struct deadline d,
+                          struct findings *ret);
 
     /*! Free the memory that the callbacks have stored in the agent's struct. May be NULL. */
     void (*done)(struct ocf_ctx *ctx);
@@ -101,26 +110,23 @@ struct ocf_ctx {
     unsigned depth;       /* OCF_CHECK_LEVEL */
     struct deadline deadline;
     struct cache cache;
-    struct ocf_client client;
+    struct aws_client client;
     struct links links;
-    enum ocf_state monitored; /* the state that ocf_monitor() has found */
-    struct {
-        int exit_code;
-        char text[RESULT_REASON_MAX + 1]; /* the exit reason */
-    } worst;                              /* the worst finding of preflight() */
-    unsigned n_errors;                    /* number of findings that are errors */
+    enum ocf_state monitored;  /* the state that ocf_monitor() has found */
+    uint64_t grace_ms;         /* how long after its deadline a monitor may set a node attribute */
+    struct findings *findings; /* of validate-all; NULL in all other actions */
+    struct findings
+        *faults; /* of a recurring monitor; NULL if `ocf-aws status` shall not see them */
 };
-
-/*
- * EC2 may return stale data for some seconds after a write. A read that is made OCF_READ_LAG_MS
- * after a write is sure to show the write.
- */
-#define OCF_READ_LAG_MS 20000
 
 #define OCF_REWRITE_FAILED "active according to AWS; writing it again failed"
 
 /*! \brief Run the action that argv[1] names, and return its exit code. Called by main(). */
 int ocf_main(const struct ocf_agent *agent, int argc, char **argv);
+
+/*! \brief As ocf_main(), with another clock. \p arg is that of struct deadline. */
+int ocf_main_on(const struct ocf_agent *agent, const struct clock_ops *clock, void *arg, int argc,
+                char **argv);
 
 /* --- for callbacks ---------------------------------------------------------------------------- */
 
@@ -148,19 +154,24 @@ enum ocf_acquired ocf_write_result(int rc);
  */
 void ocf_warn(const struct ocf_ctx *ctx, const char *prefix, const struct err *e);
 
-/*!
- * \brief Print one finding of preflight()
- *
- * \param[in] code  -ERR_x for a problem, else 0. validate-all returns the exit code of the worst
- *                  problem
- */
-void ocf_finding(struct ocf_ctx *ctx, int code, const char *format, ...) OCF_PRINTF(3, 4);
+/*! \brief Print a finding of preflight(), and keep it for the result. Use OCF_FINDING(). */
+void ocf_finding(const struct ocf_ctx *ctx, const struct err *e, const char *const *words);
 
-/*! \brief Print the text and the advice of an error as a finding of preflight(). */
-void ocf_finding_error(struct ocf_ctx *ctx, const struct err *e);
+/* OCF_FINDING(ctx, "id", "name", text, ...); see FINDING(). */
+#define OCF_FINDING(ctx, ...) ocf_finding((ctx), NULL, (const char *const[]){__VA_ARGS__, NULL})
 
-/*! \brief Print the result of the check named \p what: the error in \p e, or else "ok". */
-void ocf_finding_of(struct ocf_ctx *ctx, const char *what, const struct err *e);
+/* The same, with the values of finding_set_error() too. */
+#define OCF_FINDING_WITH(ctx, e, ...)                                                              \
+    ocf_finding((ctx), (e), (const char *const[]){__VA_ARGS__, NULL})
+
+/*! \brief Report a check of preflight() that has passed. */
+void ocf_passed(const struct ocf_ctx *ctx, const char *format, ...) OCF_PRINTF(2, 3);
+
+/*! \brief Report an error as a finding of preflight(); see findings_add_error(). */
+void ocf_finding_error(const struct ocf_ctx *ctx, const struct err *e);
+
+/*! \brief Report the check named \p what: the error in \p e, or else that it has passed. */
+void ocf_finding_of(const struct ocf_ctx *ctx, const char *what, const struct err *e);
 
 /* --- the node's state directory --------------------------------------------------------------- */
 

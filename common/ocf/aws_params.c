@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Define the parameters that several agents share, with their descriptions. client.c applies the
- * values to the requests.
+ * Define the parameters that several agents share, with their descriptions. aws/client.c applies
+ * the values to the requests.
  */
 #include "ocf/aws_params.h"
 
@@ -9,7 +9,7 @@
 #define METADATA_URL_ROW                                                                                         \
     {                                                                                                            \
         .name = "metadata_url", .type = PARAM_URL, .flags = PARAM_RELOADABLE,                                    \
-        .offset = offsetof(struct aws_params, metadata_url),                                                     \
+        .offset = offsetof(struct aws_params, client.metadata_url),                                              \
         .shortdesc = {"Base URL of the instance metadata service",                                               \
                       "インスタンスメタデータサービスのベース URL"},                                             \
         .longdesc = {"Base URL of the instance metadata service (IMDS). Only IMDSv2 is used. "                   \
@@ -26,7 +26,7 @@ const struct param aws_params_rows[] = {
      .type = PARAM_STRING,
      .flags = PARAM_RELOADABLE | PARAM_ASCII,
      .max = 32,
-     .offset = offsetof(struct aws_params, region),
+     .offset = offsetof(struct aws_params, client.region),
      .shortdesc = {"AWS region", "AWS リージョン"},
      .longdesc = {"Region whose AWS endpoints are called. Default: the region of the "
                   "instance.",
@@ -36,7 +36,7 @@ const struct param aws_params_rows[] = {
      .type = PARAM_STRING,
      .flags = PARAM_RELOADABLE,
      .max = 128,
-     .offset = offsetof(struct aws_params, profile),
+     .offset = offsetof(struct aws_params, client.profile),
      .shortdesc = {"Profile of the credentials file", "認証情報ファイルのプロファイル名"},
      .longdesc = {"Profile in the shared credentials and config files. If it has only a "
                   "region, without keys or a role, the credentials of the instance role "
@@ -51,7 +51,7 @@ const struct param aws_params_rows[] = {
      .type = PARAM_STRING,
      .flags = PARAM_RELOADABLE,
      .max = 1024,
-     .offset = offsetof(struct aws_params, credentials_file),
+     .offset = offsetof(struct aws_params, client.credentials_file),
      .shortdesc = {"Path of the credentials file", "認証情報ファイルのパス"},
      .longdesc = {"File that contains the profile, in the format of ~/.aws/credentials or "
                   "~/.aws/config. Each action reads it, so new keys need no restart.",
@@ -61,7 +61,7 @@ const struct param aws_params_rows[] = {
     {.name = "role_arn",
      .type = PARAM_ROLES,
      .flags = PARAM_RELOADABLE,
-     .offset = offsetof(struct aws_params, role_arn),
+     .offset = offsetof(struct aws_params, client.role_arn),
      .shortdesc = {"IAM role to assume", "引き受ける IAM ロール"},
      .longdesc = {"ARN of an IAM role to assume, for example if another account owns the "
                   "route tables of a shared VPC. Requests for the interface of this node "
@@ -78,14 +78,14 @@ const struct param aws_params_rows[] = {
      .type = PARAM_STRING,
      .flags = PARAM_RELOADABLE,
      .max = 1224,
-     .offset = offsetof(struct aws_params, external_id),
+     .offset = offsetof(struct aws_params, client.external_id),
      .shortdesc = {"External id for the roles", "ロールの外部 ID"},
      .longdesc = {"External id that the trust policies of the assumed roles require.",
                   "引き受けるロールの信頼ポリシーが要求する外部 ID。"}},
     {.name = "endpoint_url",
      .type = PARAM_URL,
      .flags = PARAM_RELOADABLE,
-     .offset = offsetof(struct aws_params, endpoint_url),
+     .offset = offsetof(struct aws_params, client.endpoint_url),
      .shortdesc = {"Base URL of the AWS services", "AWS サービスのベース URL"},
      .longdesc = {"Base URL of all AWS services, for example for VPC interface endpoints. "
                   "{service} and {region} are replaced. Default: AWS_ENDPOINT_URL, else "
@@ -98,7 +98,7 @@ const struct param aws_params_rows[] = {
     {.name = "proxy",
      .type = PARAM_URL,
      .flags = PARAM_RELOADABLE,
-     .offset = offsetof(struct aws_params, proxy),
+     .offset = offsetof(struct aws_params, client.proxy),
      .shortdesc = {"Proxy for AWS requests", "AWS へのリクエスト用プロキシ"},
      .longdesc = {"Proxy for AWS requests, http://HOST:PORT. It is never used for IMDS. "
                   "Default: https_proxy and no_proxy of the environment.",
@@ -108,7 +108,7 @@ const struct param aws_params_rows[] = {
      .type = PARAM_STRING,
      .flags = PARAM_RELOADABLE,
      .max = 1024,
-     .offset = offsetof(struct aws_params, ca_file),
+     .offset = offsetof(struct aws_params, client.ca_file),
      .shortdesc = {"File with trusted CA certificates", "信頼する CA 証明書のファイル"},
      .longdesc = {"PEM file with CA certificates to trust instead of those of the system. "
                   "Default: AWS_CA_BUNDLE, else the CA certificates of the system.",
@@ -118,7 +118,7 @@ const struct param aws_params_rows[] = {
      .type = PARAM_STRING,
      .flags = PARAM_RELOADABLE | PARAM_TUNING,
      .max = 1024,
-     .offset = offsetof(struct aws_params, record_dir),
+     .offset = offsetof(struct aws_params, client.record_dir),
      .shortdesc = {"Directory for recordings of AWS requests", "AWS へのリクエストの記録先"},
      .longdesc = {"Directory to which each request to AWS and its answer are written, without "
                   "credentials and with ids, names and addresses replaced. Default: nothing is "
@@ -131,7 +131,7 @@ const struct param aws_params_rows[] = {
      .default_text = "5s",
      .min = 100,
      .max = 60000,
-     .offset = offsetof(struct aws_params, api_timeout_ms),
+     .offset = offsetof(struct aws_params, client.api_timeout_ms),
      .shortdesc = {"Timeout of one request", "1 回のリクエストのタイムアウト"},
      .longdesc = {"Timeout of one attempt of an AWS request. Failed attempts are repeated "
                   "until the timeout of the action.",

@@ -2,6 +2,7 @@
 #ifndef OCF_AWS_AWS_PARAMS_H
 #define OCF_AWS_AWS_PARAMS_H
 
+#include "aws/client.h"
 #include "ocf/param.h"
 
 /*
@@ -18,17 +19,7 @@ enum on_drift { ON_DRIFT_REPORT, ON_DRIFT_REPAIR };
 
 /* The parameters of all agents that call AWS. Each agent's struct contains this struct. */
 struct aws_params {
-    const char *region;
-    const char *profile;
-    const char *credentials_file;
-    struct param_roles role_arn;
-    const char *external_id;
-    const char *endpoint_url;
-    const char *metadata_url;
-    const char *proxy;
-    const char *ca_file;
-    const char *record_dir;
-    uint64_t api_timeout_ms;
+    struct aws_options client;
     enum on_unknown on_unknown;
     uint64_t unknown_limit_ms;
     enum on_drift on_drift;

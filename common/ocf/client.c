@@ -1,47 +1,35 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/*
- * Open the AWS sessions of an action: find region, endpoint, role and credentials from the
- * parameters and the environment. The callers make the API calls.
- */
-#include "ocf/client.h"
-
-#include "aws/clock_skew.h"
-#include "base/log.h"
+/* Use the AWS client of an action until the deadline of the action. */
 #include "ocf/agent.h"
-
-#include <stdio.h>
-
-/* --- HTTP and instance metadata -------------------------------------------------------------- */
 
 int
 ocf_ec2_instance(struct ocf_ctx *ctx, struct ec2_instance **ret, struct err *e)
 {
-    const struct aws_params *p = ctx->aws_params;
-    struct ocf_client *c = &ctx->client;
-
-    if (c->transport.send == NULL) {
-        const struct http_options options = {
-            .proxy = p->proxy,
-            .ca_file = p->ca_file != NULL ? p->ca_file : aws_getenv("AWS_CA_BUNDLE")};
-
-        TRY(http_open(&options, &c->transport, e));
-    }
-    if (c->instance.cache == NULL) {
-        c->instance.cache = &ctx->cache;
-        imds_init(&c->instance.imds, &c->transport, &ctx->cache,
-                  p->metadata_url != NULL ? p->metadata_url : imds_default_url());
-    }
-    *ret = &c->instance;
-    return 0;
+    return aws_client_instance(&ctx->client, ret, e);
 }
 
 int
 ocf_nic(struct ocf_ctx *ctx, const char *interface, struct instance_nic *ret, struct err *e)
 {
-    struct ec2_instance *instance = NULL;
+    return aws_client_nic(&ctx->client, interface, ctx->deadline, ret, e);
+}
 
-    TRY(ocf_ec2_instance(ctx, &instance, e));
-    return instance_nic(instance, interface, ctx->deadline, ret, e);
+int
+ocf_aws(struct ocf_ctx *ctx, struct aws_session **ret, struct err *e)
+{
+    return aws_client_session(&ctx->client, ctx->deadline, ret, e);
+}
+
+int
+ocf_aws_in(struct ocf_ctx *ctx, const char *region, struct aws_session **ret, struct err *e)
+{
+    return aws_client_session_in(&ctx->client, region, ctx->deadline, ret, e);
+}
+
+int
+ocf_aws_for_eni(struct ocf_ctx *ctx, struct aws_session **ret, struct err *e)
+{
+    return aws_client_session_for_eni(&ctx->client, ctx->deadline, ret, e);
 }
 
 int
@@ -51,165 +39,4 @@ ocf_check_interface(const struct ocf_ctx *ctx, const char *interface, struct err
                     (ctx->operation == OCF_OP_VALIDATE && ctx->depth >= 10);
 
     return may_look ? instance_check_interface(interface, e) : 0;
-}
-
-/* --- sessions -------------------------------------------------------------------------------- */
-
-struct ocf_remote {
-    struct ocf_remote *next;
-    char region[AWS_REGION_MAX];
-    struct aws_session session;
-    /*
-     * All sessions with the same role use the credentials of the first such session. In later ones,
-     * this member only holds the role's ARN.
-     */
-    struct credential_chain credentials;
-};
-
-static void
-init_credentials(struct ocf_ctx *ctx, struct credential_chain *c, const char *role_arn)
-{
-    const struct aws_params *p = ctx->aws_params;
-    const struct credentials_options options = {.profile = p->profile,
-                                                .credentials_file = p->credentials_file,
-                                                .role_arn = role_arn,
-                                                .external_id = p->external_id};
-
-    credentials_init(c, options, &ctx->client.session, &ctx->client.instance.imds);
-}
-
-/*
- * Read the endpoints that a profile may set. An unreadable profile is ignored here, because
- * credentials_get() reports the error later if it needs the profile.
- */
-static void
-read_profile(struct ocf_client *c)
-{
-    const struct credentials_options *options = &c->credentials.options;
-    struct err e = {0};
-
-    c->session.profile = credentials_profile(options);
-    if (c->session.profile == NULL) {
-        return;
-    }
-    if (profile_files_read(options->credentials_file, &c->config, &e) < 0) {
-        log_debug("cannot read endpoints from the profile: %s", e.text);
-        return;
-    }
-    c->session.config = &c->config;
-}
-
-int
-ocf_aws(struct ocf_ctx *ctx, struct aws_session **ret, struct err *e)
-{
-    const struct aws_params *p = ctx->aws_params;
-    struct ocf_client *c = &ctx->client;
-    struct ec2_instance *instance = NULL;
-
-    TRY(ocf_ec2_instance(ctx, &instance, e));
-    if (c->session.region == NULL) {
-        c->region.max = 64;
-        TRY(p->region != NULL ? 0 : instance_region(instance, ctx->deadline, &c->region, e));
-        c->recorder.dir = p->record_dir;
-        c->session = (struct aws_session){
-            .transport = c->transport,
-            .credentials = &c->credentials.source,
-            .region = p->region != NULL ? p->region : buf_str(&c->region),
-            .endpoint_url = p->endpoint_url,
-            .cache = &ctx->cache,
-            .recorder = &c->recorder,
-            .attempt_ms = p->api_timeout_ms,
-            .skew_s = clock_skew_get(&ctx->cache, ctx->deadline),
-        };
-        init_credentials(ctx, &c->credentials, param_role(&p->role_arn, c->session.region));
-        read_profile(c);
-    }
-    *ret = &c->session;
-    return 0;
-}
-
-static bool
-has_role(const struct credential_chain *c, const char *role_arn)
-{
-    const char *own = c->options.role_arn;
-
-    return own == role_arn || (own != NULL && role_arn != NULL && strcmp(own, role_arn) == 0);
-}
-
-int
-ocf_aws_as(struct ocf_ctx *ctx, const char *region, const char *role_arn, struct aws_session **ret,
-           struct err *e)
-{
-    struct ocf_client *c = &ctx->client;
-    const struct aws_session *same_role = NULL;
-    struct ocf_remote *new = NULL;
-
-    TRY(ocf_aws(ctx, ret, e));
-    same_role = has_role(&c->credentials, role_arn) ? &c->session : NULL;
-    if (same_role != NULL && strcmp(same_role->region, region) == 0) {
-        return 0;
-    }
-    for (struct ocf_remote *r = c->remotes; r != NULL; r = r->next) {
-        if (!has_role(&r->credentials, role_arn)) {
-            continue;
-        }
-        if (strcmp(r->region, region) == 0) {
-            *ret = &r->session;
-            return 0;
-        }
-        same_role = &r->session;
-    }
-    new = NEW(struct ocf_remote, 1);
-    (void)snprintf(new->region, sizeof(new->region), "%s", region);
-    init_credentials(ctx, &new->credentials, role_arn);
-    new->session = c->session;
-    new->session.region = new->region;
-    new->session.credentials =
-        same_role != NULL ? same_role->credentials : &new->credentials.source;
-    new->next = c->remotes;
-    c->remotes = new;
-    *ret = &new->session;
-    return 0;
-}
-
-int
-ocf_aws_in(struct ocf_ctx *ctx, const char *region, struct aws_session **ret, struct err *e)
-{
-    return ocf_aws_as(ctx, region, param_role(&ctx->aws_params->role_arn, region), ret, e);
-}
-
-int
-ocf_aws_for_eni(struct ocf_ctx *ctx, struct aws_session **ret, struct err *e)
-{
-    struct ocf_client *c = &ctx->client;
-    OCF_BUF struct buf account = BUF_INIT(64);
-    char in_arn[80];
-
-    TRY(ocf_aws(ctx, ret, e));
-    if (has_role(&c->credentials, NULL)) {
-        return 0;
-    }
-    TRY(instance_account(&c->instance, ctx->deadline, &account, e));
-    (void)snprintf(in_arn, sizeof(in_arn), ":iam::%s:role/", buf_str(&account));
-    if (strstr(c->credentials.options.role_arn, in_arn) != NULL) {
-        return 0;
-    }
-    return ocf_aws_as(ctx, c->session.region, NULL, ret, e);
-}
-
-void
-ocf_client_done(struct ocf_client *c)
-{
-    while (c->remotes != NULL) {
-        struct ocf_remote *r = c->remotes;
-
-        c->remotes = r->next;
-        credentials_done(&r->credentials);
-        free(r);
-    }
-    credentials_done(&c->credentials);
-    profile_files_done(&c->config);
-    imds_done(&c->instance.imds);
-    http_close(&c->transport);
-    buf_done(&c->region);
 }

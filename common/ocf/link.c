@@ -183,7 +183,7 @@ suspect_loss(struct ocf_probe *p)
 
     (void)snprintf(p->why.text, sizeof(p->why.text), "someone took the IP, and %s%.450s",
                    is_denied ? "IAM denies " : "", is_denied ? api.action : api.text);
-    p->why.action[0] = '\0'; /* else result_line() would replace the text of a denial */
+    p->why.action[0] = '\0'; /* else message_line() would replace the text of a denial */
     p->unconfirmed = true;
 }
 
@@ -325,7 +325,7 @@ send_changes(struct ocf_ctx *ctx, enum link_change change, bool all, bool dry_ru
         c->session = l->session;
         if (is_rewrite || l->deferrable) {
             /* Do not wait long, because the start can succeed without this call. */
-            c->timeout_ms = ctx->aws_params->api_timeout_ms;
+            c->timeout_ms = ctx->aws_params->client.api_timeout_ms;
         }
         b.links[b.n++] = l;
     }
@@ -503,6 +503,16 @@ report_dry_run(struct ocf_ctx *ctx, const struct link *l, const struct aws_call 
     ocf_finding_of(ctx, buf_str(&what), &c->error);
 }
 
+/* Keep a link and the result of its dry run for `ocf-aws status -v`. */
+static void
+report_link(struct ocf_ctx *ctx, const struct link *l, const struct aws_call *c)
+{
+    OCF_FINDING(ctx, "link", "region", l->region == NULL ? "" : l->region, "container",
+                l->container, "address", l->address.family == 0 ? "" : CIDR_TEXT(&l->address),
+                "target", l->target, "fault", l->text == NULL ? "" : l->text, "action", c->action,
+                "allowed", NUMBER(c->error.code == 0));
+}
+
 bool
 link_try(struct ocf_ctx *ctx, enum link_change change)
 {
@@ -514,6 +524,9 @@ link_try(struct ocf_ctx *ctx, enum link_change change)
 
         if (count_alike(&b, i, i) == n) { /* report identical results only once */
             report_dry_run(ctx, b.links[i], &b.calls[i], n);
+        }
+        if (change == LINK_TAKE) {
+            report_link(ctx, b.links[i], &b.calls[i]);
         }
         is_allowed = is_allowed && b.calls[i].error.code == 0;
     }

@@ -4,12 +4,11 @@
  * The rules in link.c say when a resource counts as lost.
  */
 #include "base/log.h"
+#include "cluster/node_attribute.h"
 #include "ocf/actions.h"
-#include "ocf/node_attribute.h"
 
 #include <crm/common/results.h>
 #include <stdio.h>
-#include <sys/param.h>
 
 /*
  * Name of an entry in the node's state directory. Never rename it, because running resources keep
@@ -17,13 +16,6 @@
  */
 #define UNKNOWN_KEY "unknown-since"
 #define SHOWN_KEY   "unknown-shown"
-
-#define SHOW_MS 300
-/*
- * A monitor that has waited for AWS is at its deadline. It may use this share of its time beyond
- * that, which leaves four fifths of its safety margin.
- */
-#define GRACE_DIVISOR 100
 
 /* --- AWS does not answer ---------------------------------------------------------------------- */
 
@@ -51,22 +43,18 @@ is_unknown_too_long(const struct ocf_ctx *ctx)
  * answers again, so location rules use the attribute to keep a failing service on this node.
  */
 static void
-show_unknown(const struct ocf_ctx *ctx, bool is_unknown, uint64_t grace_ms)
+show_unknown(const struct ocf_ctx *ctx, bool is_unknown)
 {
-    uint64_t limit_ms = MIN(SHOW_MS, deadline_left_ms(ctx->deadline) + grace_ms);
     OCF_FREE char *key = ocf_key(ctx, SHOWN_KEY);
     char name[NODE_ATTRIBUTE_MAX];
     struct err e = {0};
 
-    if (getenv("OCF_RESKEY_CRM_meta_on_node") == NULL) {
-        return; /* not run by the cluster */
-    }
-    if (!is_unknown && state_has(&ctx->cache, key, NULL) <= 0) {
+    if (!ocf_is_run_by_cluster() || (!is_unknown && state_has(&ctx->cache, key, NULL) <= 0)) {
         return;
     }
     (void)snprintf(name, sizeof(name), "unknown-%s", ctx->instance);
-    if (node_attribute_write(name, is_unknown ? "1" : NULL, false,
-                             deadline_in(&clock_system, NULL, limit_ms, -1), &e) < 0) {
+    if (node_attribute_write(name, is_unknown ? "1" : NULL, false, ocf_attribute_deadline(ctx),
+                             &e) < 0) {
         log_debug("%s; the next monitor tries again", e.text);
     } else if (is_unknown) {
         (void)!state_touch(&ctx->cache, key, NULL);
@@ -79,7 +67,7 @@ void
 ocf_forget_unknown(const struct ocf_ctx *ctx)
 {
     if (ctx->operation != OCF_OP_PROBE) {
-        show_unknown(ctx, false, 0);
+        show_unknown(ctx, false);
     }
     if (ctx->aws_params->unknown_limit_ms > 0) {
         ocf_entry_drop(ctx, UNKNOWN_KEY);
@@ -155,7 +143,8 @@ confirm_loss(struct ocf_ctx *ctx, struct ocf_probe *p)
             return;
         }
         ocf_probe(ctx, p);
-        if (i > 0 && p->state == OCF_UNKNOWN && ocf_is_cut_short(ctx, &p->why)) {
+        if (i > 0 && p->state == OCF_UNKNOWN &&
+            deadline_has_cut_short(ctx->deadline, p->why.code)) {
             before.local = p->local;
             *p = before; /* time ran out, but two reads have already shown the loss */
         }
@@ -171,11 +160,12 @@ confirm_loss(struct ocf_ctx *ctx, struct ocf_probe *p)
 static void
 repair(struct ocf_ctx *ctx, struct ocf_probe *p)
 {
+    const struct err why = p->why;
     struct err e = {0};
 
     log_notice("monitor: %s; repairing it because of on_drift=repair", p->why.text);
     if (ctx->agent->acquire(ctx, false, &e) == OCF_ACQUIRE_FAILED) {
-        log_warning("monitor: repair failed: %s", RESULT_TEXT(&e));
+        log_warning("monitor: repair failed: %s", MESSAGE(&e));
         return;
     }
     if (e.code < 0) {
@@ -183,6 +173,9 @@ repair(struct ocf_ctx *ctx, struct ocf_probe *p)
     }
     ocf_probe(ctx, p);
     confirm_loss(ctx, p);
+    if (p->state == OCF_ACTIVE || p->state == OCF_PROPAGATING) {
+        ocf_show_repair(ctx, &why);
+    }
 }
 
 /*
@@ -199,9 +192,9 @@ advise_to_wait(enum clients clients, struct err *why)
     size_t cause_len = details == NULL ? strlen(why->text) : (size_t)(details - why->text);
     size_t len = strlen(clients_text(clients)) + strlen(": ; ") + cause_len;
 
-    if (why->advice[0] == '\0' && len + strlen(brief) <= RESULT_REASON_MAX &&
+    if (why->advice[0] == '\0' && len + strlen(brief) <= EXIT_REASON_MAX &&
         (on_fail == NULL || strcmp(on_fail, "restart") == 0)) {
-        (void)err_advise(why, "%s", len + strlen(full) <= RESULT_REASON_MAX ? full : brief);
+        (void)err_advise(why, "%s", len + strlen(full) <= EXIT_REASON_MAX ? full : brief);
     }
 }
 
@@ -227,7 +220,6 @@ report_state(const struct ocf_ctx *ctx, struct ocf_probe *p)
 int
 ocf_monitor(struct ocf_ctx *ctx)
 {
-    uint64_t grace_ms = deadline_left_ms(ctx->deadline) / GRACE_DIVISOR;
     bool may_write = ocf_is_active_monitor(ctx);
     struct ocf_probe p;
 
@@ -251,7 +243,7 @@ ocf_monitor(struct ocf_ctx *ctx)
     ctx->monitored = p.state;
     if (p.state == OCF_UNKNOWN) {
         if (may_write && p.why.code != -ERR_CANCELLED) {
-            show_unknown(ctx, true, grace_ms);
+            show_unknown(ctx, true);
         }
         return report_unknown(ctx, &p);
     }

@@ -21,13 +21,6 @@ ocf_probe(struct ocf_ctx *ctx, struct ocf_probe *ret)
     ctx->agent->probe(ctx, ret);
 }
 
-bool
-ocf_is_cut_short(const struct ocf_ctx *ctx, const struct err *e)
-{
-    return e->code == -ERR_DEADLINE ||
-           (e->code == -ERR_TIMEOUT && deadline_left_ms(ctx->deadline) == 0);
-}
-
 enum ocf_acquired
 ocf_write_result(int rc)
 {

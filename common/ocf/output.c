@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Print exit reasons, warnings and findings for the operator, and log them. result.c writes and
+ * Print exit reasons and warnings for the operator, and log them. base/message.c writes and
  * shortens the texts.
  */
 #include "base/log.h"
 #include "base/text.h"
+#include "check/faults.h"
 #include "ocf/actions.h"
 
 #include <stdio.h>
@@ -28,7 +29,7 @@ ocf_operation_name(enum ocf_operation operation)
 void
 ocf_print_line(const char *format, ...)
 {
-    char line[RESULT_TEXT_MAX];
+    char line[MESSAGE_MAX];
     va_list args;
 
     va_start(args, format);
@@ -64,23 +65,24 @@ ocf_release_output(bool print)
     is_held = false;
 }
 
-void
-ocf_print_reason(const char *what, const char *advice)
+/* Print an exit reason. If the reason is too long, print its full text first. */
+static void
+print_reason(const char *what, const char *advice)
 {
-    char text[RESULT_TEXT_MAX];
+    char text[MESSAGE_MAX];
 
-    if (strlen(result_join(what, advice, text, sizeof(text))) > RESULT_REASON_MAX) {
+    if (strlen(message_join(what, advice, text, sizeof(text))) > EXIT_REASON_MAX) {
         ocf_print_line("%s", text);
     }
-    result_shorten(what, advice, text, RESULT_REASON_MAX + 1);
+    message_shorten(what, advice, text, EXIT_REASON_MAX + 1);
     ocf_print_line(OCF_REASON_PREFIX "%s", text);
 }
 
 static void
 log_details(const struct ocf_ctx *ctx, int priority, const char *prefix, const struct err *e)
 {
-    log_at(priority, "%s: %s: %s%s%s%s%s", ocf_operation_name(ctx->operation), prefix,
-           RESULT_TEXT(e), e->aws_code[0] != '\0' ? " code=" : "", e->aws_code,
+    log_at(priority, "%s: %s: %s%s%s%s%s", ocf_operation_name(ctx->operation), prefix, MESSAGE(e),
+           e->aws_code[0] != '\0' ? " code=" : "", e->aws_code,
            e->request_id[0] != '\0' ? " request=" : "", e->request_id);
 }
 
@@ -93,103 +95,56 @@ head_of(const struct ocf_ctx *ctx, enum clients clients)
     return clients_text(ctx->agent->has_no_clients ? CLIENTS_NOT_AFFECTED : clients);
 }
 
+static void
+keep_fault(const struct ocf_ctx *ctx, enum clients clients, const struct err *e)
+{
+    if (ctx->faults != NULL) {
+        faults_add(ctx->faults, ctx->agent->has_no_clients ? CLIENTS_NOT_AFFECTED : clients, e);
+    }
+}
+
 void
 ocf_report_state(const struct ocf_ctx *ctx, enum clients clients, const struct err *why)
 {
-    char what[RESULT_TEXT_MAX];
+    char what[MESSAGE_MAX];
 
     (void)snprintf(what, sizeof(what), "%s: %s", head_of(ctx, clients), why->text);
-    ocf_print_reason(what, why->advice);
+    print_reason(what, why->advice);
     log_details(ctx, LOG_INFO, head_of(ctx, clients), why);
+    keep_fault(ctx, clients, why);
 }
 
 void
 ocf_report(const struct ocf_ctx *ctx, int priority, enum clients clients, const char *note,
            const struct err *e)
 {
-    const char *whole = RESULT_TEXT(e);
-    char prefix[RESULT_REASON_MAX + 1];
-    char reason[RESULT_REASON_MAX + 1];
+    const char *whole = MESSAGE(e);
+    char prefix[EXIT_REASON_MAX + 1];
+    char reason[EXIT_REASON_MAX + 1];
 
     (void)snprintf(prefix, sizeof(prefix), "%s%s%s", head_of(ctx, clients),
                    note == NULL ? "" : ", ", note == NULL ? "" : note);
-    if (strlen(prefix) + strlen(": ") + strlen(whole) > RESULT_REASON_MAX) {
+    if (strlen(prefix) + strlen(": ") + strlen(whole) > EXIT_REASON_MAX) {
         ocf_print_line("%s: %s", prefix, whole); /* `whole` may hold a command to run */
     }
-    result_line(prefix, e, reason, sizeof(reason));
+    message_line(prefix, e, reason, sizeof(reason));
     ocf_print_line(OCF_REASON_PREFIX "%s", reason);
     log_details(ctx, priority, prefix, e);
+    keep_fault(ctx, clients, e);
+    if (ctx->findings != NULL) {
+        (void)findings_add_error(ctx->findings, NULL, e);
+    }
 }
 
 void
 ocf_warn(const struct ocf_ctx *ctx, const char *prefix, const struct err *e)
 {
-    char text[RESULT_TEXT_MAX];
+    char text[MESSAGE_MAX];
 
-    result_line(prefix, e, text, sizeof(text));
+    message_line(prefix, e, text, sizeof(text));
     ocf_print_line("WARNING: %s", text);
     log_details(ctx, LOG_WARNING, prefix, e);
-}
-
-/*
- * Print a finding. Returns true if this finding is the worst so far; the caller then sets the exit
- * reason.
- */
-static bool
-print_finding(struct ocf_ctx *ctx, int code, const char *text)
-{
-    int exit_code = result_exit_code_of_error(code);
-
-    ocf_print_line("%s: %s", code == 0 ? "ok" : "ERROR", text);
-    ctx->n_errors += code != 0;
-    if (exit_code <= ctx->worst.exit_code) {
-        return false;
-    }
-    ctx->worst.exit_code = exit_code;
-    return true;
-}
-
-void
-ocf_finding_error(struct ocf_ctx *ctx, const struct err *e)
-{
-    if (print_finding(ctx, e->code, RESULT_TEXT(e))) {
-        result_shorten(e->text, e->advice, ctx->worst.text, sizeof(ctx->worst.text));
-    }
-}
-
-void
-ocf_finding(struct ocf_ctx *ctx, int code, const char *format, ...)
-{
-    struct err e = {.code = code};
-    va_list args;
-
-    va_start(args, format);
-    text_format_line(e.text, sizeof(e.text), format, args);
-    va_end(args);
-    ocf_finding_error(ctx, &e);
-}
-
-void
-ocf_finding_of(struct ocf_ctx *ctx, const char *what, const struct err *e)
-{
-    const char *action = strchr(what, ':'); /* `what` may be an IAM action: ec2:ReplaceRoute */
-    size_t len = action == NULL ? 0 : strlen(++action);
-    struct err shown = *e;
-    char text[RESULT_TEXT_MAX];
-
-    if (e->code == 0) {
-        ocf_finding(ctx, 0, "%s", what);
-        return;
-    }
-    if (err_class(e->code) == ERR_CLASS_CONFIG) {
-        ocf_finding_error(ctx, e); /* the error names the wrong parameter, so omit `what` */
-        return;
-    }
-    if (len > 0 && strncmp(e->text, action, len) == 0 && strncmp(e->text + len, ": ", 2) == 0) {
-        (void)snprintf(shown.text, sizeof(shown.text), "%s", e->text + len + 2);
-    }
-    result_line(what, &shown, text, sizeof(text));
-    if (print_finding(ctx, e->code, text)) {
-        result_line(what, &shown, ctx->worst.text, sizeof(ctx->worst.text));
+    if (ctx->findings != NULL) {
+        finding_set_error(FINDING(ctx->findings, "agent-warning"), prefix, e);
     }
 }

@@ -8,13 +8,15 @@
 #include "base/buffer.h"
 #include "base/text.h"
 
+#include <limits.h>
 #include <stdio.h>
 #include <strings.h>
 #include <sys/param.h>
 
-#define SEPARATORS      " \t\n,"
 #define ONLY_ONCE       "a list with each item only once"
+#define ONLY_HOSTS      "a single address, without a prefix or with /32 or /128"
 #define VALUE_SHOWN_MAX 60
+#define LIST_SHOWN_MAX  40 /* of a longer list, an error shows only the wrong item */
 #define ALLOWED_MAX     128
 
 bool
@@ -26,9 +28,92 @@ param_next(struct param_walk *w)
         w->p = w->table->rows;
     }
     if (w->p != NULL) {
-        (void)snprintf(w->variable, sizeof(w->variable), PARAM_PREFIX "%s", w->p->name);
+        /* snprintf() would cost each action tens of thousands of instructions. */
+        char *name = stpcpy(w->variable, PARAM_PREFIX);
+
+        *(char *)mempcpy(name, w->p->name,
+                         strnlen(w->p->name, sizeof(w->variable) - sizeof(PARAM_PREFIX))) = '\0';
     }
     return w->p != NULL;
+}
+
+/* --- spellings -------------------------------------------------------------------------------- */
+
+/* Convert full-width characters (U+3000, and U+FF01 to U+FF5E) to their ASCII equivalents. */
+static void
+convert_full_width(char *text)
+{
+    for (const unsigned char *s = (const unsigned char *)text; *s != '\0'; text++) {
+        bool has_3_bytes = (s[0] & 0xf0) == 0xe0 && (s[1] & 0xc0) == 0x80 && (s[2] & 0xc0) == 0x80;
+        int code = has_3_bytes ? (s[0] & 0x0f) << 12 | (s[1] & 0x3f) << 6 | (s[2] & 0x3f) : 0;
+
+        if (code == 0x3000 || (code >= 0xff01 && code <= 0xff5e)) {
+            *text = (char)(code == 0x3000 ? ' ' : code - 0xff01 + '!');
+            s += 3;
+        } else {
+            *text = (char)*s++;
+        }
+    }
+    *text = '\0';
+}
+
+/* Return the length of the separator of a list at the beginning of a text, or 0 if there is none.
+ */
+static size_t
+separator_len(const char *text)
+{
+    static const char *const separators[] = {" ",      "\t",     "\n",     "\r",     ",",
+                                             "\u00a0", "\u3000", "\u3001", "\uff0c", "\uff64"};
+
+    for (size_t i = 0; i < ARRAY_LEN(separators); i++) {
+        if (*text == separators[i][0] && text_begins_with(text, separators[i])) {
+            return strlen(separators[i]);
+        }
+    }
+    return 0;
+}
+
+/* Skip separators. Returns false at the end of the list. */
+static bool
+find_item(const char **list)
+{
+    for (size_t len = separator_len(*list); len > 0; len = separator_len(*list)) {
+        *list += len;
+    }
+    return **list != '\0';
+}
+
+static char *
+take_item(const char **list)
+{
+    size_t len = 0;
+    char *item = NULL;
+
+    while ((*list)[len] != '\0' && separator_len(*list + len) == 0) {
+        len++;
+    }
+    item = must_have(strndup(*list, len));
+    *list += len;
+    convert_full_width(item);
+    return item;
+}
+
+char *
+param_next_item(const char **list)
+{
+    return find_item(list) ? take_item(list) : NULL;
+}
+
+bool
+param_parse_address(const char *text, struct addr *ret)
+{
+    struct addr a = {0};
+
+    if (addr_parse_cidr(text, &a) && a.prefix_len == addr_len(&a) * CHAR_BIT) {
+        *ret = a;
+        return true;
+    }
+    return addr_parse(text, ret);
 }
 
 /* --- the types -------------------------------------------------------------------------------- */
@@ -76,14 +161,15 @@ refuse_with_words(struct setting s, const char *more)
     return refuse(s, "%s%s", buf_str(&words), more);
 }
 
-/* Return the position of a value in a list like "a|b|c", counted from 1, or 0 if not found. */
+/* Return the position of a value, in any case, in a list like "a|b|c": from 1, or 0 if not found.
+ */
 static int
 position_in(const char *words, const char *value)
 {
     for (int i = 1; words != NULL && *words != '\0'; i++) {
         size_t len = strcspn(words, "|");
 
-        if (strlen(value) == len && strncmp(words, value, len) == 0) {
+        if (strlen(value) == len && strncasecmp(words, value, len) == 0) {
             return i;
         }
         words += len + (words[len] == '|' ? 1 : 0);
@@ -134,27 +220,36 @@ set_url(struct setting s)
     return 0;
 }
 
-bool
-param_parse_boolean(const char *text, bool *ret)
-{
-    static const char *const yes[] = {"true", "yes", "on", "y", "1"};
-    static const char *const no[] = {"false", "no", "off", "n", "0"};
-
-    for (size_t i = 0; i < ARRAY_LEN(yes); i++) {
-        bool is_yes = strcasecmp(text, yes[i]) == 0;
-
-        if (is_yes || strcasecmp(text, no[i]) == 0) {
-            *ret = is_yes;
-            return true;
-        }
-    }
-    return false;
-}
-
 static int
 set_boolean(struct setting s)
 {
-    return param_parse_boolean(s.value, s.member) ? 0 : refuse(s, "true or false");
+    return parse_boolean(s.value, s.member) ? 0 : refuse(s, "true or false");
+}
+
+/* Write examples that the parameter allows, as ", like 5s, 500ms or 2min". */
+static void
+add_duration_examples(const struct param *p, struct buf *ret)
+{
+    static const struct {
+        const char *text;
+        uint64_t ms;
+    } examples[] = {{"5s", 5000}, {"500ms", 500}, {"2min", 120000}};
+    const char *fitting[ARRAY_LEN(examples)] = {NULL};
+    size_t n = 0;
+
+    for (size_t i = 0; i < ARRAY_LEN(examples); i++) {
+        uint64_t ms = examples[i].ms;
+
+        /* A parameter whose minimum is in whole seconds may not allow fractions, such as a TTL. */
+        if (ms >= p->min && ms <= p->max && (ms % MS_PER_S == 0 || p->min % MS_PER_S != 0)) {
+            fitting[n++] = examples[i].text;
+        }
+    }
+    for (size_t i = 0; i < n; i++) {
+        const char *separator = i + 1 < n ? ", " : " or ";
+
+        BUF_CAT(ret, i == 0 ? ", like " : separator, fitting[i]);
+    }
 }
 
 static int
@@ -162,14 +257,16 @@ set_duration(struct setting s)
 {
     unsigned long long min_ms = s.p->min;
     unsigned long long max_ms = s.p->max;
+    OCF_BUF struct buf examples = BUF_INIT(ALLOWED_MAX);
     uint64_t ms = 0;
 
     if (parse_duration(s.value, &ms) && ms >= min_ms && ms <= max_ms) {
         *(uint64_t *)s.member = ms;
         return 0;
     }
-    return refuse(s, "a duration from %llums to %llus, like 5s, 500ms or 2min", min_ms,
-                  max_ms / MS_PER_S);
+    add_duration_examples(s.p, &examples);
+    return refuse(s, "a duration from %llums to %llus%s", min_ms, max_ms / MS_PER_S,
+                  buf_str(&examples));
 }
 
 static int
@@ -209,12 +306,25 @@ check_reachable(struct setting s, const struct addr *a)
     return s.e->code;
 }
 
+/* Whether a text is an address with a prefix length that is not that of one host. */
+static bool
+has_wrong_prefix(const char *text)
+{
+    OCF_FREE char *before_slash = must_have(strndup(text, strcspn(text, "/")));
+    struct addr a;
+
+    return addr_parse(before_slash, &a) && !param_parse_address(text, &a);
+}
+
 static int
 set_address(struct setting s)
 {
     struct addr a;
 
-    if (!addr_parse(s.value, &a) || (s.p->allowed != NULL && a.family != AF_INET)) {
+    if (has_wrong_prefix(s.value)) {
+        return refuse(s, ONLY_HOSTS);
+    }
+    if (!param_parse_address(s.value, &a) || (s.p->allowed != NULL && a.family != AF_INET)) {
         return refuse(s, "one %s address like 10.1.0.10",
                       s.p->allowed == NULL ? "IPv4 or IPv6" : s.p->allowed);
     }
@@ -225,20 +335,33 @@ set_address(struct setting s)
 static int
 set_id(struct setting s)
 {
-    if (!resource_id_is(s.value, s.p->allowed)) {
+    const char *id = resource_id_of(s.value);
+
+    if (!resource_id_is(id, s.p->allowed)) {
         return refuse(s, "one id like %s-0123456789abcdef0", s.p->allowed);
     }
-    memcpy(s.member, s.value, strlen(s.value) + 1);
+    memcpy(s.member, id, strlen(id) + 1);
     return 0;
 }
 
 /* --- lists ------------------------------------------------------------------------------------ */
 
+/* Return the setting that an error shows for a wrong item: the list, or the item of a long list. */
+static struct setting
+shown_for(struct setting list, const char *item)
+{
+    list.value = strlen(list.value) > LIST_SHOWN_MAX ? item : list.value;
+    return list;
+}
+
 static int
-refuse_addresses(struct setting s)
+refuse_addresses(struct setting s, const char *item)
 {
     if (s.p->type == PARAM_CIDRS) {
         return refuse(s, "networks like 192.168.0.0/24 or 2001:db8::/64, without host bits");
+    }
+    if (has_wrong_prefix(item)) {
+        return refuse(s, ONLY_HOSTS);
     }
     if (s.p->allowed != NULL) {
         return refuse_with_words(s, ", or IPv4 or IPv6 addresses like 10.1.0.10");
@@ -250,20 +373,19 @@ static int
 set_addresses(struct setting s)
 {
     struct param_addresses found = {.word = position_in(s.p->allowed, s.value)};
-    OCF_FREE char *copy = must_have(strdup(found.word > 0 ? "" : s.value));
     bool is_cidrs = s.p->type == PARAM_CIDRS;
     bool may_be_empty = (s.p->flags & PARAM_REQUIRED) == 0 && s.p->allowed == NULL;
-    struct setting item = s;
     int unreachable = 0;
 
-    for (char *rest = copy; (item.value = strtok_r(rest, SEPARATORS, &rest)) != NULL;) {
+    for (const char *rest = found.word > 0 ? "" : s.value; find_item(&rest);) {
+        OCF_FREE char *word = take_item(&rest);
         struct addr a;
 
-        if (!(is_cidrs ? addr_parse_cidr(item.value, &a) : addr_parse(item.value, &a))) {
-            return refuse_addresses(s);
+        if (!(is_cidrs ? addr_parse_cidr(word, &a) : param_parse_address(word, &a))) {
+            return refuse_addresses(shown_for(s, word), word);
         }
         if (unreachable == 0 && !is_cidrs) {
-            unreachable = check_reachable(item, &a);
+            unreachable = check_reachable((struct setting){s.p, word, s.member, s.e}, &a);
         }
         for (size_t i = 0; i < found.n; i++) {
             if (addr_equal(&found.items[i], &a)) {
@@ -276,7 +398,7 @@ set_addresses(struct setting s)
         found.items[found.n++] = a;
     }
     if (found.n == 0 && found.word == 0 && !may_be_empty) {
-        return refuse_addresses(s);
+        return refuse_addresses(s, "");
     }
     *(struct param_addresses *)s.member = found;
     return unreachable;
@@ -295,15 +417,15 @@ static int
 set_ids(struct setting s)
 {
     struct param_ids found = {.n = 0};
-    OCF_FREE char *copy = must_have(strdup(s.value));
-    const char *word = NULL;
 
-    for (char *rest = copy; (word = strtok_r(rest, SEPARATORS, &rest)) != NULL;) {
+    for (const char *rest = s.value; find_item(&rest);) {
+        OCF_FREE char *item = take_item(&rest);
+        const char *word = s.p->type == PARAM_REGIONS ? item : resource_id_of(item);
         bool is_valid = s.p->type == PARAM_REGIONS ? region_name_is_valid(word)
                                                    : resource_id_is(word, s.p->allowed);
 
         if (!is_valid || found.n == PARAM_IDS_MAX) {
-            return refuse_ids(s);
+            return refuse_ids(is_valid ? s : shown_for(s, item));
         }
         for (size_t i = 0; i < found.n; i++) {
             if (strcmp(found.items[i], word) == 0) {
@@ -319,76 +441,21 @@ set_ids(struct setting s)
     return 0;
 }
 
-/* Whether a text has the form "arn:PARTITION:iam::ACCOUNT:role/[PATH/]NAME". */
-static bool
-is_role_arn(const char *text)
-{
-    if (!text_begins_with(text, "arn:aws") || !text_is_word(text) ||
-        text[strlen(text) - 1] == '/') {
-        return false;
-    }
-    text += 4 + strspn(text + 4, "abcdefghijklmnopqrstuvwxyz-");
-    return text_begins_with(text, ":iam::") && strspn(text + 6, "0123456789") == 12 &&
-           text_begins_with(text + 18, ":role/");
-}
-
-/* Add an item of a list, "ARN" or "REGION=ARN", to `roles`. */
-static int
-add_role(struct setting item, struct param_roles *roles)
-{
-    const char *equals = is_role_arn(item.value) ? NULL : strchr(item.value, '=');
-    const char *arn = equals == NULL ? item.value : equals + 1;
-    OCF_FREE char *region =
-        must_have(strndup(item.value, equals == NULL ? 0 : equals - item.value));
-
-    if (!is_role_arn(arn) || (equals != NULL && !region_name_is_valid(region))) {
-        return refuse(item, "ARN or REGION=ARN, like arn:aws:iam::123456789012:role/NAME");
-    }
-    if (strlen(arn) >= PARAM_ARN_MAX) {
-        return refuse(item, "ARNs of at most %d characters", PARAM_ARN_MAX - 1);
-    }
-    for (size_t i = 0; i < roles->n; i++) {
-        if (strcmp(roles->items[i].region, region) == 0) {
-            return refuse(item, equals == NULL ? "only one ARN without a region"
-                                               : "only one role for each region");
-        }
-    }
-    if (roles->n == PARAM_ROLES_MAX) {
-        return refuse(item, "a list of at most %d roles", PARAM_ROLES_MAX);
-    }
-    (void)snprintf(roles->items[roles->n].region, AWS_REGION_MAX, "%s", region);
-    (void)snprintf(roles->items[roles->n++].arn, PARAM_ARN_MAX, "%s", arn);
-    return 0;
-}
-
 static int
 set_roles(struct setting s)
 {
-    struct param_roles found = {.n = 0};
-    OCF_FREE char *copy = must_have(strdup(s.value));
-    struct setting item = s;
+    struct aws_roles found = {.n = 0};
 
-    for (char *rest = copy; (item.value = strtok_r(rest, SEPARATORS, &rest)) != NULL;) {
-        TRY(add_role(item, &found));
+    for (const char *rest = s.value; find_item(&rest);) {
+        OCF_FREE char *item = take_item(&rest);
+        const char *allowed = aws_roles_add(&found, item);
+
+        if (allowed != NULL) {
+            return refuse((struct setting){s.p, item, s.member, s.e}, "%s", allowed);
+        }
     }
-    *(struct param_roles *)s.member = found;
+    *(struct aws_roles *)s.member = found;
     return 0;
-}
-
-const char *
-param_role(const struct param_roles *roles, const char *region)
-{
-    const char *other = NULL;
-
-    for (size_t i = 0; i < roles->n; i++) {
-        if (strcmp(roles->items[i].region, region) == 0) {
-            return roles->items[i].arn;
-        }
-        if (roles->items[i].region[0] == '\0') {
-            other = roles->items[i].arn;
-        }
-    }
-    return other;
 }
 
 /* --- loading ---------------------------------------------------------------------------------- */
@@ -456,24 +523,6 @@ param_load(const struct param_table *tables, void *ret, struct err *e)
 }
 
 /* --- typing errors ---------------------------------------------------------------------------- */
-
-/* Convert full-width characters (U+3000, and U+FF01 to U+FF5E) to their ASCII equivalents. */
-static void
-convert_full_width(char *text)
-{
-    for (const unsigned char *s = (const unsigned char *)text; *s != '\0'; text++) {
-        bool has_3_bytes = (s[0] & 0xf0) == 0xe0 && (s[1] & 0xc0) == 0x80 && (s[2] & 0xc0) == 0x80;
-        int code = has_3_bytes ? (s[0] & 0x0f) << 12 | (s[1] & 0x3f) << 6 | (s[2] & 0x3f) : 0;
-
-        if (code == 0x3000 || (code >= 0xff01 && code <= 0xff5e)) {
-            *text = (char)(code == 0x3000 ? ' ' : code - 0xff01 + '!');
-            s += 3;
-        } else {
-            *text = (char)*s++;
-        }
-    }
-    *text = '\0';
-}
 
 void
 param_tidy_environment(const struct param_table *tables)

@@ -2,7 +2,7 @@
 #ifndef OCF_AWS_PARAM_H
 #define OCF_AWS_PARAM_H
 
-#include "aws/resource_id.h"
+#include "aws/roles.h"
 #include "base/address.h"
 #include "base/error.h"
 #include "base/parse.h"
@@ -34,7 +34,7 @@ enum param_type {
     PARAM_ID,        /* char[AWS_ID_MAX], "" when not set; `allowed` is its prefix, e.g. "rtb" */
     PARAM_IDS,       /* struct param_ids; `allowed` is the prefix of each id, e.g. "rtb" */
     PARAM_REGIONS,   /* struct param_ids; region names */
-    PARAM_ROLES,     /* struct param_roles; a list of IAM roles, each as ARN or REGION=ARN */
+    PARAM_ROLES,     /* struct aws_roles; a list of IAM roles, each as ARN or REGION=ARN */
     PARAM_CHOICE,    /* an enum; `allowed` lists its words in order, as in "ok|fail" */
 };
 
@@ -49,21 +49,6 @@ struct param_ids {
     char items[PARAM_IDS_MAX][AWS_ID_MAX];
     size_t n;
 };
-
-#define PARAM_ARN_MAX   640 /* enough for the path (512) and the name (64) of a role */
-#define PARAM_ROLES_MAX 40  /* maximum number of roles in a list: one for each region */
-
-struct param_roles {
-    struct {
-        char
-            region[AWS_REGION_MAX]; /* empty for the default role, which all unlisted regions use */
-        char arn[PARAM_ARN_MAX];
-    } items[PARAM_ROLES_MAX];
-    size_t n;
-};
-
-/*! \brief Return a region's role ARN, or NULL if it has none. The result points into \p roles. */
-const char *param_role(const struct param_roles *roles, const char *region);
 
 enum param_flags {
     PARAM_REQUIRED = 1 << 0,
@@ -135,11 +120,21 @@ int param_load(const struct param_table *tables, void *ret, struct err *e) OCF_M
  */
 void param_tidy_environment(const struct param_table *tables);
 
-/*! \brief Parse a Boolean as Pacemaker does. Returns false if \p text is not a Boolean. */
-bool param_parse_boolean(const char *text, bool *ret);
-
 /*! \brief Check a value, and store it at \p base plus p->offset. Returns as param_load(). */
 int param_set(const struct param *p, const char *value, void *base, struct err *e) OCF_MUST_CHECK;
+
+/*!
+ * \brief Take the next item of a list, and advance \p list
+ *
+ * Items are separated by blanks or commas, including those of Japanese input methods. Full-width
+ * characters are converted to ASCII.
+ *
+ * \return the item, which the caller frees; NULL at the end of the list
+ */
+char *param_next_item(const char **list) OCF_MUST_CHECK;
+
+/*! \brief Parse the address of one host, which may end with /32 or, for IPv6, /128. */
+bool param_parse_address(const char *text, struct addr *ret) OCF_MUST_CHECK;
 
 /*!
  * \brief The name of the parameter that is most similar to \p name; NULL if none is similar

@@ -46,23 +46,15 @@ ocf_entry_drop(const struct ocf_ctx *ctx, const char *what)
 void
 ocf_time_note(const struct ocf_ctx *ctx, const char *what)
 {
-    OCF_BUF struct buf text = BUF_INIT(32);
+    OCF_FREE char *key = ocf_key(ctx, what);
 
-    buf_addf(&text, "%llu", (unsigned long long)deadline_now_ms(ctx->deadline));
-    ocf_entry_put(ctx, what, &text);
+    cache_put_time(&ctx->cache, key, deadline_now_ms(ctx->deadline));
 }
 
 bool
 ocf_time_since(const struct ocf_ctx *ctx, const char *what, uint64_t *ret_ms)
 {
-    OCF_BUF struct buf text = BUF_INIT(32);
-    uint64_t now_ms = deadline_now_ms(ctx->deadline);
-    uint64_t at_ms = 0;
+    OCF_FREE char *key = ocf_key(ctx, what);
 
-    if (!ocf_entry_get(ctx, what, &text) || !parse_number(buf_str(&text), &at_ms) ||
-        at_ms > now_ms) {
-        return false;
-    }
-    *ret_ms = now_ms - at_ms;
-    return true;
+    return cache_get_age(&ctx->cache, key, deadline_now_ms(ctx->deadline), ret_ms);
 }

@@ -2,7 +2,7 @@
 #ifndef OCF_AWS_RESULT_H
 #define OCF_AWS_RESULT_H
 
-#include "base/error.h"
+#include "base/message.h"
 #include "ocf/aws_params.h"
 
 /* The state of a resource, as a probe finds it. */
@@ -69,35 +69,5 @@ int result_exit_code(enum ocf_state v, enum ocf_operation operation, enum ocf_st
  * action; 1: any other error, which may go away by itself.
  */
 int result_exit_code_of_error(int code);
-
-/*! \brief Return the error's own advice, or the default advice for its code, or else "". */
-const char *result_advice(const struct err *e);
-
-#define RESULT_REASON_MAX 128  /* longest exit reason that Pacemaker keeps, in characters */
-#define RESULT_TEXT_MAX   1024 /* buffer size for a full-length message */
-
-/*! \brief Write "what; advice" to \p out, or "what: aws ..." for a command. Returns \p out. */
-const char *result_join(const char *what, const char *advice, char *out, size_t size);
-
-/* An error's text joined with its advice. The string is valid until the end of the block. */
-#define RESULT_TEXT(e)                                                                             \
-    result_join((e)->text, (e)->advice, (char[RESULT_TEXT_MAX]){""}, RESULT_TEXT_MAX)
-
-/*!
- * \brief The same as result_join(), but cut the end of \p what if the text is too long
- *
- * Details in parentheses are dropped first, and next the part of the advice from ", then". A
- * command that does not fit is replaced by a reference to the log.
- */
-void result_shorten(const char *what, const char *advice, char *out, size_t size);
-
-/*!
- * \brief Write a message of at most \p size - 1 characters: the error, AWS's request id, and advice
- *
- * If the message is too long, the request id is left out and the error is cut, but not the advice.
- *
- * \param[in] prefix  the first words, such as "clients not served"
- */
-void result_line(const char *prefix, const struct err *e, char *out, size_t size);
 
 #endif

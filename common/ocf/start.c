@@ -177,10 +177,10 @@ start_until_active(struct ocf_ctx *ctx, struct err *why)
             return 0;
         }
         /* If the probe only ran out of time, keep the earlier error, which explains more. */
-        if (why->code == 0 || !ocf_is_cut_short(ctx, &p.why)) {
+        if (why->code == 0 || !deadline_has_cut_short(ctx->deadline, p.why.code)) {
             *why = p.why;
         }
-        if (p.state == OCF_UNKNOWN && !ocf_is_cut_short(ctx, &p.why)) {
+        if (p.state == OCF_UNKNOWN && !deadline_has_cut_short(ctx->deadline, p.why.code)) {
             s.last_error.code = 0;
         }
         s.is_propagating =

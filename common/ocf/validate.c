@@ -5,11 +5,16 @@
  */
 #include "base/log.h"
 #include "base/text.h"
+#include "check/finding_text.h"
+#include "check/validation.h"
+#include "cluster/daemon_environment.h"
 #include "ocf/actions.h"
 
 #include <crm/common/results.h>
 #include <stdio.h>
 #include <strings.h>
+
+#define VALUE_SHOWN_MAX 60
 
 /* Whether a variable is set by Pacemaker or the OCF standard, and not by the user. */
 static bool
@@ -26,20 +31,19 @@ is_foreign(const char *name)
     return false;
 }
 
-/*
- * Warn of unknown parameters. Without a warning, a parameter with a spelling error would be ignored
- * silently.
- */
+/* Without a warning, a parameter with a spelling error would be ignored silently. */
 static void
-warn_of_unknown(const struct metadata_agent *agent, const char *name, const char *value)
+warn_of_unknown(const struct ocf_ctx *ctx, const char *name, const char *value)
 {
+    const struct metadata_agent *agent = &ctx->agent->metadata;
     const char *near = param_nearest(agent->tables, name);
+    OCF_FREE char *shown = must_have(strndup(value, VALUE_SHOWN_MAX));
 
     if (near == NULL) { /* the value may be a secret, so do not print it */
-        ocf_print_line("WARNING: %s: %s has no such parameter", name, agent->name);
+        OCF_FINDING(ctx, "unknown-parameter", "parameter", name, "agent", agent->name);
     } else if (strcmp(near, name) != 0) {
-        ocf_print_line("WARNING: %s=\"%.60s\": %s has no such parameter; did you mean %s?", name,
-                       value, agent->name, near);
+        OCF_FINDING(ctx, "misspelt-parameter", "parameter", name, "value", shown, "agent",
+                    agent->name, "near", near);
     } else {
         return;
     }
@@ -51,23 +55,24 @@ warn_of_unknown(const struct metadata_agent *agent, const char *name, const char
  * anybody on the network path could read the request and its session token.
  */
 static void
-warn_of_clear_url(const char *name, const char *url)
+warn_of_clear_url(const struct ocf_ctx *ctx, const char *name, const char *url)
 {
     const char *rest = text_after_userinfo(url);
 
     if (strncasecmp(url, "http://", 7) == 0) {
-        ocf_print_line("WARNING: %s=\"%s%.100s\": requests go there unencrypted, with the session "
-                       "token: use https://",
-                       name, rest == NULL ? "" : "http://...@", rest == NULL ? url : rest);
+        char shown[128];
+
+        (void)snprintf(shown, sizeof(shown), "%s%.100s", rest == NULL ? "" : "http://...@",
+                       rest == NULL ? url : rest);
+        OCF_FINDING(ctx, "unencrypted-endpoint", "parameter", name, "url", shown);
         log_warning("validate-all: %s: requests to AWS are not encrypted", name);
     }
 }
 
-int
-ocf_validate(struct ocf_ctx *ctx)
+static void
+check_environment(const struct ocf_ctx *ctx)
 {
-    const char *url = ctx->aws_params->endpoint_url;
-    unsigned n_cluster_errors = 0;
+    const char *url = ctx->aws_params->client.endpoint_url;
 
     for (char **entry = environ; *entry != NULL; entry++) {
         const char *value = strchr(*entry, '=');
@@ -79,30 +84,61 @@ ocf_validate(struct ocf_ctx *ctx)
         }
         (void)snprintf(variable, sizeof(variable), "%.*s", (int)(value - *entry), *entry);
         if (text_begins_with(variable, PARAM_PREFIX) && !is_foreign(name)) {
-            warn_of_unknown(&ctx->agent->metadata, name, value + 1);
+            warn_of_unknown(ctx, name, value + 1);
         }
         /* Without the parameter endpoint_url, the environment may have a URL for each service. */
         if (url == NULL && text_begins_with(variable, "AWS_ENDPOINT_URL")) {
-            warn_of_clear_url(variable, value + 1);
+            warn_of_clear_url(ctx, variable, value + 1);
         }
     }
     if (url != NULL) {
-        warn_of_clear_url("endpoint_url", url);
+        warn_of_clear_url(ctx, "endpoint_url", url);
     }
+}
+
+void
+ocf_adopt_environment(const struct ocf_ctx *ctx)
+{
+    OCF_BUF struct buf changed = BUF_INIT(MESSAGE_MAX);
+
+    if (daemon_environment_adopt(&changed) && changed.len > 0) {
+        OCF_FINDING(ctx, "other-environment", "variables", buf_str(&changed));
+    }
+}
+
+void
+ocf_print_findings(const struct ocf_ctx *ctx)
+{
+    if (ctx->findings != NULL && validation_is_asked()) {
+        validation_print(ctx->findings);
+    }
+}
+
+int
+ocf_validate(struct ocf_ctx *ctx)
+{
+    const struct finding *worst = NULL;
+    char reason[EXIT_REASON_MAX + 1];
+
+    check_environment(ctx);
     if (ctx->depth < 10) {
-        return ctx->worst.exit_code;
+        return PCMK_OCF_OK;
     }
-    ocf_check_cluster(ctx);
-    n_cluster_errors = ctx->n_errors;
+    /* A program that asks for the findings checks the cluster once, for all resources. */
+    if (ctx->agent->check_cluster != NULL && !validation_is_asked()) {
+        struct findings of_cluster = {0};
+
+        ctx->agent->check_cluster(ctx->instance, &ctx->client, ctx->deadline, &of_cluster);
+        ocf_take_findings(ctx, &of_cluster);
+    }
     if (ctx->agent->preflight != NULL) {
         ctx->agent->preflight(ctx);
-        if (ctx->worst.exit_code != PCMK_OCF_OK) {
-            ocf_print_reason(ctx->worst.text, "");
-        }
     }
-    if (n_cluster_errors > 0 && ctx->n_errors == n_cluster_errors &&
-        getenv("OCF_AWS_UNATTENDED") != NULL) {
-        ocf_print_line(OCF_CAN_START_LINE);
+    worst = findings_worst_exit(ctx->findings);
+    if (worst == NULL) {
+        return PCMK_OCF_OK;
     }
-    return ctx->worst.exit_code;
+    finding_reason(worst, reason);
+    ocf_print_line(OCF_REASON_PREFIX "%s", reason);
+    return finding_exit_code(worst);
 }

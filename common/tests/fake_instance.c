@@ -2,12 +2,16 @@
 /* Make the context of an agent on a simulated EC2 instance. fake_http.c answers the requests. */
 #include "fake_instance.h"
 
+#include "check/finding_text.h"
+#include "ocf/actions.h"
+
 #include <sys/mman.h>
 
 void
 fake_instance_init(struct fake *f, struct ocf_ctx *ctx, const struct ocf_agent *agent)
 {
-    static const struct aws_params params = {.metadata_url = FAKE_IMDS, .api_timeout_ms = 5000};
+    static const struct aws_params params = {
+        .client = {.metadata_url = FAKE_IMDS, .api_timeout_ms = 5000}};
     static const struct ocf_agent nameless = {.metadata = {.name = "test-agent"}};
 
     *ctx = (struct ocf_ctx){.agent = agent == NULL ? &nameless : agent,
@@ -16,6 +20,9 @@ fake_instance_init(struct fake *f, struct ocf_ctx *ctx, const struct ocf_agent *
                             .operation = OCF_OP_MONITOR,
                             .deadline = fake_deadline(f, 30000),
                             .cache = f->cache};
+    ctx->findings = NEW(struct findings, 1);
+    ctx->client.options = &params.client;
+    ctx->client.cache = &ctx->cache;
     ctx->client.transport = f->transport;
     ctx->client.session = f->session;
 }
@@ -24,7 +31,49 @@ void
 fake_instance_done(struct ocf_ctx *ctx)
 {
     link_clear(ctx);
-    ocf_client_done(&ctx->client);
+    aws_client_done(&ctx->client);
+    findings_done(ctx->findings);
+    free(ctx->findings);
+}
+
+void
+fake_instance_set_params(struct ocf_ctx *ctx, const struct aws_params *params)
+{
+    ctx->aws_params = params;
+    ctx->client.options = &params->client;
+}
+
+int
+fake_instance_exit_code(const struct ocf_ctx *ctx)
+{
+    const struct finding *worst = findings_worst_exit(ctx->findings);
+
+    return worst == NULL ? 0 : finding_exit_code(worst);
+}
+
+const char *
+fake_instance_exit_reason(const struct ocf_ctx *ctx)
+{
+    static char reason[EXIT_REASON_MAX + 1];
+    const struct finding *worst = findings_worst_exit(ctx->findings);
+
+    reason[0] = '\0';
+    if (worst != NULL) {
+        finding_reason(worst, reason);
+    }
+    return reason;
+}
+
+const char *
+fake_instance_print(struct findings *list)
+{
+    static char text[16384];
+    struct fake_instance_stderr capture;
+
+    fake_instance_stderr_begin(&capture);
+    ocf_take_findings(&(const struct ocf_ctx){0}, list);
+    fake_instance_stderr_end(&capture, text, sizeof(text));
+    return text;
 }
 
 void

@@ -46,6 +46,16 @@ void fake_instance_init(struct fake *f, struct ocf_ctx *ctx, const struct ocf_ag
 
 void fake_instance_done(struct ocf_ctx *ctx);
 
+/*! \brief Give the context other parameters, which are borrowed. */
+void fake_instance_set_params(struct ocf_ctx *ctx, const struct aws_params *params);
+
+/*! \brief The result that validate-all would have with the findings so far. */
+int fake_instance_exit_code(const struct ocf_ctx *ctx);
+const char *fake_instance_exit_reason(const struct ocf_ctx *ctx);
+
+/*! \brief Return what validate-all prints for findings, and free them. Static storage. */
+const char *fake_instance_print(struct findings *list);
+
 #define FAKE_INSTANCE OCF_CLEANUP(fake_instance_done) struct ocf_ctx
 
 /* Captured output of stderr. */

@@ -96,7 +96,7 @@ fuzz_id(const char *id, const char *prefix, bool may_be_empty)
 void
 fuzz_error(struct buf *trace, int rc, const struct err *e)
 {
-    char reason[RESULT_REASON_MAX + 1];
+    char reason[EXIT_REASON_MAX + 1];
 
     FUZZ_CHECK(rc < 0 && rc > -ERR_CODE_END);
     FUZZ_CHECK(e->code == rc);
@@ -109,7 +109,7 @@ fuzz_error(struct buf *trace, int rc, const struct err *e)
     fuzz_line(e->aws_code);
     fuzz_line(e->request_id);
     fuzz_word(e->action);
-    result_line("cannot check", e, reason, sizeof(reason));
+    message_line("cannot check", e, reason, sizeof(reason));
     fuzz_line(reason);
     fuzz_say(trace, "%d %s|%s|%s|%s\n", rc, e->text, e->aws_code, e->request_id, reason);
 }

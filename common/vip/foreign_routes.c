@@ -5,7 +5,7 @@
 #include "base/array.h"
 #include "base/log.h"
 #include "base/text.h"
-#include "ocf/cib.h"
+#include "cluster/cib.h"
 
 #include <stdio.h>
 

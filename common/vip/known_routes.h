@@ -13,9 +13,14 @@
  * a monitor compares the routes that it has seen earlier with the routes that exist now.
  *
  * A list is a text with one line for each route: REGION TABLE DESTINATION. The node keeps its list
- * in the state directory. A monitor adds routes to the list. Start and reload-agent replace the
+ * in the state directory. A monitor and reload-agent add routes to the list. A start replaces the
  * list, so `crm_resource --force-start` on the active node makes the agent forget a deleted route.
  * A stop removes the list. A damaged list counts as empty.
+ *
+ * A loss must outlast the node that has seen it. While routes are lost, the active node therefore
+ * keeps them in the resource's meta attribute aws-lost-routes, as words REGION,TABLE,DESTINATION.
+ * The first monitor after a start reads the attribute, and counts these routes as known. A standby
+ * node keeps nothing, so it has nothing to forget. Changing a meta attribute restarts no resource.
  */
 
 /* An empty list. Its size limit leaves room for far more routes than AWS quotas allow. */
@@ -61,6 +66,12 @@ void known_routes_update(const struct ocf_ctx *ctx, const struct known_routes_in
 
 /*! \brief Remove the list, when the resource stops. */
 void known_routes_drop(const struct ocf_ctx *ctx);
+
+/*! \brief Remove the list and the meta attribute, when the routes no longer need to be known. */
+void known_routes_forget(const struct ocf_ctx *ctx);
+
+/*! \brief For preflight(): print the link of a lost route. */
+void known_routes_report(const struct ocf_ctx *ctx, const struct link *l);
 
 /* The fixed parts of the message "rtb-1 has lost its route to 10.1.0.10/32: create it, ...". */
 #define KNOWN_ROUTES_WHAT   "has lost its route to"

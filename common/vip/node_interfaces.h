@@ -3,7 +3,7 @@
 #define OCF_AWS_NODE_INTERFACES_H
 
 #include "aws/ec2_addresses.h"
-#include "ocf/cluster_nodes.h"
+#include "cluster/cluster_nodes.h"
 
 /* Finds out whether a network interface in a VPC belongs to a node of this cluster. */
 

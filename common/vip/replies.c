@@ -2,9 +2,11 @@
 /* Find out whether replies from the addresses of a resource can leave this node. */
 #include "vip/replies.h"
 
-#include "base/log.h"
 #include "base/routing.h"
+#include "vip/not_checked.h"
 #include "vip/source_dest.h"
+
+#define SUBJECT "path of replies"
 
 enum fate { DELIVERED, MAY_BE_DROPPED, DROPPED };
 
@@ -14,17 +16,21 @@ fate_at(struct ocf_ctx *ctx, const char *name, const struct instance_nic *own, b
 {
     struct instance_nic nic = {0};
     enum source_dest check = SOURCE_DEST_UNKNOWN;
-    struct err ignored = {0};
+    struct err e = {0};
+    int rc = ocf_nic(ctx, name, &nic, &e);
 
+    if (rc < 0 && rc != -ERR_PARAM_LOCAL) {
+        not_checked(ctx, SUBJECT, &e);
+    }
     /* AWS does not see the source address inside a tunnel. A bridge uses the ENI below it. */
-    if (ocf_nic(ctx, name, &nic, &ignored) < 0 || strcmp(nic.eni_id, own->eni_id) == 0) {
+    if (rc < 0 || strcmp(nic.eni_id, own->eni_id) == 0) {
         return DELIVERED;
     }
     check = source_dest_recall(ctx, nic.eni_id, may_ask && ctx->operation == OCF_OP_MONITOR);
     /* An outdated result must neither fail a start nor mislead the operator who validates. */
     if (ctx->operation == OCF_OP_VALIDATE ||
         (ctx->operation == OCF_OP_START && check != SOURCE_DEST_OFF)) {
-        check = source_dest_ask(ctx, nic.eni_id, &ignored);
+        check = source_dest_ask(ctx, nic.eni_id, &e);
     }
     if (check == SOURCE_DEST_UNKNOWN) {
         return MAY_BE_DROPPED;
@@ -42,7 +48,7 @@ find_fate(struct ocf_ctx *ctx, const struct addr *a, const struct instance_nic *
     enum fate fate = DROPPED;
 
     if (routing_find_replies(a, nic->link.index, &r, why) < 0) {
-        log_info("%s", why->text);
+        not_checked(ctx, SUBJECT, why);
         return DELIVERED;
     }
     if (r.share == ROUTING_ALL) {

@@ -12,6 +12,8 @@
 
 #include <stdio.h>
 
+#define DENIED_SHOWN_MAX 10 /* tables whose ARN the validation names */
+
 const struct param route_create_rows[] = {
     {.name = "create_routes",
      .type = PARAM_BOOLEAN,
@@ -110,6 +112,26 @@ route_call(struct ocf_ctx *ctx, const struct link *l, enum link_change change, b
     ec2_ask_dry_run(ret, dry_run);
 }
 
+/* Name the ARN of a table that the policy lacks. A policy that lacks the action denies all tables.
+ */
+static void
+report_denied_table(const struct ocf_ctx *ctx, const struct link *l, const struct aws_call *c)
+{
+    const char *region = l->session == NULL ? ctx->client.session.region : l->session->region;
+    size_t n = 0;
+
+    for (size_t i = 0; i < ctx->findings->n; i++) {
+        const struct finding *f = &ctx->findings->items[i];
+
+        if (finding_is(f, "route-table-denied") &&
+            (++n == DENIED_SHOWN_MAX || strcmp(finding_get(f, "table"), l->container) == 0)) {
+            return;
+        }
+    }
+    OCF_FINDING(ctx, "route-table-denied", "table", l->container, "region", region, "action",
+                c->action);
+}
+
 void
 route_settle(struct ocf_ctx *ctx, const struct link *l, enum link_change change, struct aws_call *c)
 {
@@ -121,9 +143,12 @@ route_settle(struct ocf_ctx *ctx, const struct link *l, enum link_change change,
                    (strcmp(c->error.aws_code, "InvalidParameterValue") == 0 &&
                     strstr(c->error.text, "There is no route defined") != NULL);
 
-    (void)ctx;
-    (void)l;
     (void)change;
+    /* An error with advice of its own comes from another policy than that of the role. */
+    if (!c->write && c->error.code == -ERR_DENIED && c->error.advice[0] == '\0' &&
+        ctx->findings != NULL && resource_id_is(l->container, "rtb")) {
+        report_denied_table(ctx, l, c);
+    }
     if (is_gone) {
         c->error.code = c->write ? -ERR_UNCERTAIN : -ERR_NOT_FOUND;
     }
@@ -237,13 +262,13 @@ route_preflight_eni(struct ocf_ctx *ctx, const struct route_params *params, cons
     bool is_active = is_here && (routes == OCF_ACTIVE || routes == OCF_DEGRADED);
 
     if (check == SOURCE_DEST_OFF) {
-        ocf_finding(ctx, 0, "source/dest check of %s is off", eni_id);
+        ocf_passed(ctx, "source/dest check of %s is off", eni_id);
     } else if (check == SOURCE_DEST_UNKNOWN && may_turn_off) {
         ocf_warn(ctx, "monitors cannot see the source/dest check", &e);
     } else if (check == SOURCE_DEST_UNKNOWN) {
         ocf_finding_of(ctx, "source/dest check", &e);
     } else if (may_turn_off && !is_active) {
-        ocf_finding(ctx, 0, "source/dest check of %s is on; a start turns it off", eni_id);
+        ocf_passed(ctx, "source/dest check of %s is on; a start turns it off", eni_id);
     } else {
         report_check_on(ctx, eni_id, &e);
         ocf_finding_error(ctx, &e);

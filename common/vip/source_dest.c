@@ -51,7 +51,7 @@ load(const struct ocf_ctx *ctx, const char *eni_id, enum source_dest *ret)
 enum source_dest
 source_dest_ask(struct ocf_ctx *ctx, const char *eni_id, struct err *e)
 {
-    struct deadline d = deadline_cap(ctx->deadline, ctx->aws_params->api_timeout_ms);
+    struct deadline d = deadline_cap(ctx->deadline, ctx->aws_params->client.api_timeout_ms);
     struct aws_session *aws = NULL;
     enum source_dest known = SOURCE_DEST_UNKNOWN;
     bool is_on = true;

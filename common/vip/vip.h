@@ -96,4 +96,7 @@ enum vip_place { VIP_OUTSIDE_VPC, VIP_INSIDE_SUBNET };
 void vip_preflight(struct ocf_ctx *ctx, const struct vip_params *v, const struct instance_nic *nic,
                    enum vip_place place);
 
+/*! \brief For preflight(): whether vip_look() finds the resource here. A failure is reported. */
+bool vip_preflight_is_here(const struct ocf_ctx *ctx, const struct vip_params *v);
+
 #endif

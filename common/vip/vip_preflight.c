@@ -5,6 +5,8 @@
  */
 #include "vip/vip.h"
 
+#include "vip/not_checked.h"
+
 #include <stdio.h>
 
 /*
@@ -53,18 +55,28 @@ vip_preflight(struct ocf_ctx *ctx, const struct vip_params *v, const struct inst
         if (find_network(ctx, nic, place, a, net, &e) < 0) {
             ocf_finding_of(ctx, "the networks of the interface", &e);
         } else if (place == VIP_OUTSIDE_VPC && net[0] == '\0') {
-            ocf_finding(ctx, 0, "%s lies outside %s", ADDR_TEXT(a), nic->vpc_id);
+            ocf_passed(ctx, "%s lies outside %s", ADDR_TEXT(a), nic->vpc_id);
         } else if (place == VIP_OUTSIDE_VPC) {
-            ocf_finding(ctx, -ERR_PARAM,
-                        "ip=\"%s\" lies inside %s of %s: choose an address outside the VPC",
-                        ADDR_TEXT(a), net, nic->vpc_id);
+            OCF_FINDING(ctx, "address-inside-vpc", "address", ADDR_TEXT(a), "network", net, "vpc",
+                        nic->vpc_id);
         } else if (net[0] != '\0') {
-            ocf_finding(ctx, 0, "%s lies inside %s", ADDR_TEXT(a), nic->subnet_id);
+            ocf_passed(ctx, "%s lies inside %s", ADDR_TEXT(a), nic->subnet_id);
         } else {
-            ocf_finding(ctx, -ERR_PARAM_LOCAL,
-                        "ip=\"%s\" lies outside %s: choose an address of that subnet", ADDR_TEXT(a),
+            OCF_FINDING(ctx, "address-outside-subnet", "address", ADDR_TEXT(a), "subnet",
                         nic->subnet_id);
         }
     }
     replies_preflight(ctx, &v->addresses, nic);
+}
+
+bool
+vip_preflight_is_here(const struct ocf_ctx *ctx, const struct vip_params *v)
+{
+    struct err e = {0};
+    enum ocf_state state = vip_look(ctx, v, &e);
+
+    if (state == OCF_UNKNOWN) {
+        not_checked(ctx, "state of the resource on this node", &e);
+    }
+    return state == OCF_ACTIVE;
 }

@@ -14,7 +14,8 @@ HEADING = re.compile(r"^(#+) (.*)$")
 def english_pages() -> list[Path]:
     """Return the README and the English pages that are written by hand."""
     docs = REPOSITORY / "docs"
-    return [REPOSITORY / "README.md", *docs.glob("*.md"), *docs.glob("agents/*.md")]
+    pages = [REPOSITORY / "README.md", *docs.glob("*.md"), *docs.glob("agents/*.md")]
+    return [page for page in pages if page != docs / "findings.md"]
 
 
 def without_blocks(text: str) -> str:
@@ -25,6 +26,12 @@ def without_blocks(text: str) -> str:
 def blocks(text: str) -> list[str]:
     """Return the blocks of commands in a page's text, without comments."""
     return [re.sub(r" +#.*", "", textwrap.dedent(block)) for _indent, block in BLOCK.findall(text)]
+
+
+def anchors(page: Path) -> list[str]:
+    """Return what a link to each heading of a page names, as GitHub makes it."""
+    headings = re.findall(r"^#+ (.*)$", without_blocks(page.read_text()), re.MULTILINE)
+    return [re.sub(r"[^\w\- ]", "", heading.lower()).replace(" ", "-") for heading in headings]
 
 
 def section(page: Path, title: str) -> str:

@@ -198,3 +198,26 @@ def agent_without_leaks(cloud: Transit, **parameters: str) -> Iterator[Runner]:
 def commands(text: str) -> list[str]:
     """Return the commands in a text that create routes of Transit Gateways."""
     return sorted({found.group(0) for found in COMMAND.finditer(text)})
+
+
+@contextmanager
+def attached(cloud: Ec2) -> Iterator[None]:
+    """Attach the VPC to a Transit Gateway by a subnet that uses the table `public`."""
+    (table,) = cloud.call("DescribeRouteTables", RouteTableIds=[cloud.table("public")])[
+        "RouteTables"
+    ]
+    where = {"VpcId": table["VpcId"]}
+    subnet = cloud.call("CreateSubnet", CidrBlock="10.0.200.0/28", **where)["Subnet"]["SubnetId"]
+    cloud.call("AssociateRouteTable", RouteTableId=table["RouteTableId"], SubnetId=subnet)
+    gateway = cloud.call("CreateTransitGateway")["TransitGateway"]["TransitGatewayId"]
+    where["TransitGatewayId"] = gateway
+    made = cloud.call("CreateTransitGatewayVpcAttachment", SubnetIds=[subnet], **where)
+    attachment = made["TransitGatewayVpcAttachment"]["TransitGatewayAttachmentId"]
+    description = f"Network Interface for Transit Gateway Attachment {attachment}"
+    cloud.call("CreateNetworkInterface", SubnetId=subnet, Description=description)
+    back = {"RouteTableId": cloud.table("private-a"), "DestinationCidrBlock": "172.16.0.0/16"}
+    cloud.call("CreateRoute", TransitGatewayId=gateway, **back)
+    try:
+        yield
+    finally:
+        cloud.call("DeleteRoute", **back)

@@ -32,6 +32,7 @@ PR_CAPBSET_DROP = 24
 
 OCF_AGENTS = Path("/usr/lib/ocf/resource.d")
 FENCE_AGENTS = Path("/usr/sbin")
+COMMANDS = Path("/usr/bin")
 # cts/deps puts the command `aws` here if the distribution has no package of it.
 OWN_AWS_CLI = REPOSITORY / ".venv" / "awscli" / "for-nodes"
 AWAITED = {signal.SIGCHLD, SHUTDOWN_SIGNAL}
@@ -190,18 +191,19 @@ def _combine_agents(directory: Path, agents: str | None) -> Path | None:
     return combined
 
 
-def _add_fence_agents(agents: str | None, has_watchdog: bool) -> None:
-    """Add the fence agents, sbd and a missing AWS CLI to the programs of the host, for this node
-    only. The build puts the fence agents into a directory beside the resource agents.
+def _add_programs(agents: str | None, has_watchdog: bool) -> None:
+    """Add the fence agents, ocf-aws, sbd and a missing AWS CLI to the programs of the host, for
+    this node only. The build puts its programs into directories beside the resource agents.
     """
-    added = [watchdog.PROGRAMS] if has_watchdog else []
+    added = {FENCE_AGENTS: [watchdog.PROGRAMS] if has_watchdog else [], COMMANDS: []}
     if OWN_AWS_CLI.is_dir():
-        added.append(OWN_AWS_CLI)
-    if agents and (built := Path(agents).with_name("fence")).is_dir():
-        added.append(built)
-    if added:
-        layers = ":".join(map(str, [*added, FENCE_AGENTS]))
-        _mount("overlay", FENCE_AGENTS, "overlay", data=f"lowerdir={layers}")
+        added[FENCE_AGENTS].append(OWN_AWS_CLI)
+    for target, name in ((FENCE_AGENTS, "fence"), (COMMANDS, "bin")):
+        if agents and (built := Path(agents).with_name(name)).is_dir():
+            added[target].append(built)
+        if added[target]:
+            layers = ":".join(map(str, [*added[target], target]))
+            _mount("overlay", target, "overlay", data=f"lowerdir={layers}")
 
 
 def _own_files(state: State, directory: Path, own_fence_aws: bool) -> dict[Path, _Source]:
@@ -261,7 +263,7 @@ def _enter(state: State, node: str, options: dict[str, Any]) -> None:
     disk = volumes.get(volume.ROOT, directory)
     _make_directories(disk)
     has_watchdog = state.watchdog(node).exists()
-    _add_fence_agents(options["agents"], has_watchdog)
+    _add_programs(options["agents"], has_watchdog)
     combined = _combine_agents(directory, options["agents"])
     agents_source = _Source(combined) if combined else None
     own_directories = {target: _Source(disk / name) for name, target in _on_disk().items()}

@@ -54,7 +54,8 @@ def pytest_collection() -> Generator[None, object, object]:
 def agents(tmp_path_factory: pytest.TempPathFactory) -> Path:
     """Copy the agents to be tested, so that a build cannot replace them in the cluster."""
     place = tmp_path_factory.mktemp("build")
-    shutil.copytree(BUILD / "fence", place / "fence")
+    for programs in ("fence", "bin"):
+        shutil.copytree(BUILD / programs, place / programs)
     return with_resource_usage(BUILD / "agents", place / "agents")
 
 

@@ -95,9 +95,7 @@ def run_pytest(
     split = ["-n", str(AT_ONCE), "--dist", "loadfile", "--no-loadscope-reorder"]
     command = [sys.executable, "-m", "pytest", f"--junit-xml={report}", "-m", mark, *split]
     command += [*tests, *arguments]
-    # Without cached bytecode, each process would compile all tests and rewrite their assertions.
-    environment = dict(os.environ, PYTHONDONTWRITEBYTECODE="")
-    done = subprocess.run(command, env=environment, check=False)
+    done = subprocess.run(command, check=False)
     if not report.exists():
         return Count(failed=1)
     found = ElementTree.fromstring(report.read_bytes())

@@ -4,18 +4,6 @@
 # クラスターの問題を 1 件につき 1 行で表示し、問題があれば 1 で終了します。root で実行してください。
 set -u
 
-sections=none,nodes,attributes,failures,fencing-failed,fencing-pending,maint-mode
-if ! status=$(crm_mon -1 --include="$sections" 2>&1); then
-    echo "no cluster on $(uname -n): $(echo "$status" | head -n 1)"
-    exit 1
-fi
-
-echo "$status" | awk '
-    /^[A-Z].*:$/ { attributes = /^Node Attributes:/; next }
-    !/\*/ || /^ *\* (Guest|Remote)?Online: / { next }
-    { sub(/^ *\* /, ""); gsub(/[ \t]+/, " ") }
-    attributes && /^Node: / { node = $2; next }
-    attributes && !/^(fencing-|restart-|aws-event |db-waiting |(reach|ready)-[^ ]* : 0)/ { next }
-    { print (attributes ? node " " : "") $0; found = 1 }
-    END { exit found }
-'
+# `ocf-aws status` also reports a disabled service, and a cluster without instance-health.
+# `ocf-aws status` は、無効化されたサービスと、instance-health のないクラスターも報告します。
+! LC_ALL=C ocf-aws status --brief 2>&1 | grep -v -e '\[service-disabled\]$' -e '\[no-instance-health\]$'

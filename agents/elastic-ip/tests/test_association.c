@@ -285,8 +285,8 @@ read_by_both_must_agree(void **state)
     p.public_ip = ip("52.9.0.13");
     assert_int_equal(ask(&ctx, &p, &e), OCF_UNKNOWN);
     assert_int_equal(e.code, -ERR_PARAM);
-    assert_string_equal(RESULT_TEXT(&e), "public_ip=\"52.9.0.13\": allocation_id=\"" ALLOC
-                                         "\" is " WEB "; set only one");
+    assert_string_equal(MESSAGE(&e), "public_ip=\"52.9.0.13\": allocation_id=\"" ALLOC "\" is " WEB
+                                     "; set only one");
 }
 
 /* The public address that our private one has is found, and not that of another private one. */

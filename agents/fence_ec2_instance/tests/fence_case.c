@@ -52,7 +52,13 @@ run(struct fake *f, const struct fence_case *c, char *ret_messages, size_t size)
     assert_int_equal(setenv("CHANGES", fake_path(f, "changes"), 1), 0);
     assert_int_equal(setenv("PCMK_service", c->by_pacemaker ? "pacemaker-fenced" : "", 1), 0);
     assert_int_equal(fence_options_read(1, NULL, input, &o, &e), 0);
-    fake_instance_init(f, &fence.ctx, NULL);
+    o.aws.client.metadata_url = FAKE_IMDS;
+    fence.cache = f->cache;
+    fence.request = fence.deadline;
+    fence.client = (struct aws_client){.options = &o.aws.client,
+                                       .cache = &fence.cache,
+                                       .transport = f->transport,
+                                       .session = f->session};
     fake_instance_stderr_begin(&capture);
     code = fence_run(&fence);
     if (c->waits) {
@@ -60,7 +66,7 @@ run(struct fake *f, const struct fence_case *c, char *ret_messages, size_t size)
         late_stop_wait(&fence);
     }
     fake_instance_stderr_end(&capture, ret_messages, size);
-    fake_instance_done(&fence.ctx);
+    aws_client_done(&fence.client);
     memset(changes, 0, sizeof(changes));
     assert_true(read(changed, changes, sizeof(changes) - 1) >= 0);
     return code;

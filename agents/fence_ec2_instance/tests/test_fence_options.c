@@ -56,7 +56,7 @@ options_from_standard_input(void **state)
     assert_false(o.skip_os_shutdown);
     assert_int_equal(o.power_timeout_ms, 240000);
     assert_int_equal(o.delay_ms, 15000);
-    assert_string_equal(o.aws.endpoint_url, "https://vpce.example");
+    assert_string_equal(o.aws.client.endpoint_url, "https://vpce.example");
     assert_int_equal(o.retry_on, 3);
     assert_string_equal(o.unknown, "colour no value");
     fence_options_done(&o);
@@ -120,7 +120,7 @@ options_have_defaults(void **state)
     assert_null(o.region);
     assert_true(o.skip_os_shutdown);
     assert_false(o.skip_race_check);
-    assert_int_equal(o.aws.api_timeout_ms, 5000);
+    assert_int_equal(o.aws.client.api_timeout_ms, 5000);
     assert_int_equal(o.retry_on, 1);
     fence_options_done(&o);
 }
@@ -281,6 +281,19 @@ power_timeout_counts_unless_pacemaker_has_the_limit(void **state)
     assert_int_equal(unsetenv("PCMK_service"), 0);
 }
 
+static void
+options_plug_may_be_the_arn_of_an_instance(void **state)
+{
+    struct fence_options o;
+    struct err e = {0};
+
+    assert_int_equal(
+        parse(*state, "action=off\nplug=arn:aws:ec2:us-east-1:123456789012:instance/" ID, &o, &e),
+        0);
+    assert_string_equal(o.plug_id, ID);
+    fence_options_done(&o);
+}
+
 int
 main(void)
 {
@@ -295,6 +308,7 @@ main(void)
         FAKE_TEST(options_from_the_command_line),
         FAKE_TEST(superfluous_arguments_are_refused),
         FAKE_TEST(power_timeout_counts_unless_pacemaker_has_the_limit),
+        FAKE_TEST(options_plug_may_be_the_arn_of_an_instance),
     };
 
     return cmocka_run_group_tests_name("fence_options", tests, NULL, NULL);

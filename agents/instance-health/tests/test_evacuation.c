@@ -28,6 +28,12 @@ struct cluster {
 #define UNFENCED          PAIR("ready-vip", "0: n1 cannot be fenced, its instance is protected")
 #define NONE              "<constraints/>"
 
+#define ONLY_EVENT_OF(node)                                                                        \
+    "echo \"<cib><configuration><nodes/><resources/></configuration><status><node_state "          \
+    "uname='" node                                                                                 \
+    "'><transient_attributes><instance_attributes><nvpair name='#aws-health' value='red'/>"        \
+    "</instance_attributes></transient_attributes></node_state></status></cib>\""
+
 #define OPERATION(node, operation, rc)                                                             \
     "<node_state id='" node "' uname=\"n" node "\" in_ccm='true' crmd='online' join='member' "     \
     "expected='member'><lrm id='" node "'><lrm_resources><lrm_resource id='vip' type='Dummy' "     \
@@ -127,8 +133,7 @@ nothing_is_decided_before_the_cluster_knows_the_event(void **state)
 
     (void)state;
     fake_program("crm_node", "echo n1");
-    fake_program("cibadmin", "echo '<cib><status><node_state uname=\"n1\"/><node_state "
-                             "uname=\"n2\">" RED "</node_state></status></cib>'");
+    fake_program("cibadmin", ONLY_EVENT_OF("n2"));
     assert_int_equal(
         evacuation_simulate("red", deadline_in(&clock_system, NULL, 500, -1), &has_left, name, &e),
         -ERR_TIMEOUT);
@@ -136,10 +141,10 @@ nothing_is_decided_before_the_cluster_knows_the_event(void **state)
     assert_int_equal(
         evacuation_simulate("red", deadline_in(&clock_system, NULL, 5000, -1), &has_left, name, &e),
         -ERR_SYSTEM);
-    assert_string_equal(e.text, "cibadmin returned 102");
+    assert_string_equal(e.text, "cibadmin finds no cluster (exit code 102)");
 }
 
-#define RUNS(id, more) "<resource id='" id "' active='true' " more "/>"
+#define RUNS(id, more) "<resource id='" id "' active='true' " more "><node name='n'/></resource>"
 
 /* This test replaces the scheduler, so it runs last. */
 static void
@@ -160,7 +165,7 @@ clones_count_by_role_and_fence_devices_do_not_count(void **state)
 
     (void)state;
     fake_program("crm_node", "echo n1");
-    fake_program("cibadmin", "echo '<constraints/><node_state uname=\"n1\">" RED "</node_state>'");
+    fake_program("cibadmin", ONLY_EVENT_OF("n1"));
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         char name[EVACUATION_NAME_MAX] = "";
         char script[1024];

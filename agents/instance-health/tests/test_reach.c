@@ -37,14 +37,15 @@ history_shows_whether_this_node_is_active(void **state)
         FAKE_INSTANCE ctx;
 
         print_message("  %s\n", cases[i].name);
-        (void)snprintf(script, sizeof(script),
-                       "cat <<'END'\n<cib><configuration><resources><primitive id='vip' "
-                       "provider='aws' type='route-table-vip'><instance_attributes>"
-                       "<nvpair name='ip' value='127.0.0.1'/></instance_attributes></primitive>"
-                       "</resources></configuration><status><node_state uname='n1'><lrm>"
-                       "<lrm_resources><lrm_resource id='vip'>%s</lrm_resource></lrm_resources>"
-                       "</lrm></node_state></status></cib>\nEND",
-                       cases[i].history);
+        (void)snprintf(
+            script, sizeof(script),
+            "cat <<'END'\n<cib><configuration><resources><primitive id='vip' "
+            "provider='aws' type='route-table-vip'><instance_attributes>"
+            "<nvpair name='ip' value='x\u3001127.0.0.1/32'/></instance_attributes></primitive>"
+            "</resources></configuration><status><node_state uname='n1'><lrm>"
+            "<lrm_resources><lrm_resource id='vip'>%s</lrm_resource></lrm_resources>"
+            "</lrm></node_state></status></cib>\nEND",
+            cases[i].history);
         fake_program("cibadmin", script);
         fake_program("attrd_updater", "");
         fake_instance_init(*state, &ctx, NULL);

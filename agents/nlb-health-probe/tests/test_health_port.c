@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-#include "tests/fake_http.h"
+#include "tests/fake_instance.h"
 
 #include "../health_port.h"
 #include "base/sha256.h"
@@ -159,13 +159,16 @@ health_port_preflight_keeps_the_advice_in_a_long_reason(void **state)
 {
     struct params p = {.port = 54321, .bind.n = 1};
     struct ocf_ctx ctx = context(*state, &p);
+    OCF_FINDINGS struct findings findings = {0};
 
+    ctx.findings = &findings;
     assert_true(addr_parse("2001:db8:1111:2222:3333:4444:5555:6666", &p.bind.items[0]));
     health_port_preflight(&ctx);
-    if (strstr(ctx.worst.text, "cannot listen") == NULL) {
+    if (strstr(fake_instance_exit_reason(&ctx), "cannot listen") == NULL) {
         skip(); /* this host has no IPv6, or allows foreign addresses */
     }
-    assert_non_null(strstr(ctx.worst.text, "; a virtual IP must start before this resource"));
+    assert_non_null(
+        strstr(fake_instance_exit_reason(&ctx), "; a virtual IP must start before this resource"));
 }
 
 /* Any user can fill the queue of the control socket. */

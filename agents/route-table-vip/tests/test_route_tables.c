@@ -38,6 +38,7 @@ begin(struct fake *f, struct ocf_ctx *ctx, unsigned options)
                                            .links = &route_table_links};
 
     foreign_routes_done(&p.foreign);
+    ec2_route_tables_done(&p.tables);
     p = (struct route_table_vip){
         .vip = {.interface = FAKE_LINK, .addresses = {.n = 1}},
         .cidr_routes = {.n = (options & WITH_V6) != 0},
@@ -164,7 +165,7 @@ route_tables_show_the_state_and_what_to_write(void **state)
         print_message("  case %zu\n", i);
         begin(f, &ctx, cases[i].options);
         assert_int_equal(look(f, &ctx, cases[i].tables, &e), cases[i].state);
-        assert_string_equal(RESULT_TEXT(&e), cases[i].reason);
+        assert_string_equal(MESSAGE(&e), cases[i].reason);
         for (size_t k = 0; k < 4 && cases[i].writes[k] != NULL; k++) {
             FAKE_SCRIPT(f, {.body = cases[i].writes[k], .status = 200, .answer = FINE});
         }
@@ -185,7 +186,7 @@ route_tables_miss_a_table_that_has_lost_its_route(void **state)
     assert_int_equal(look(f, &ctx, TABLES(TABLE(A, TO(OURS)) TABLE(B, TO(OURS))), &e), OCF_ACTIVE);
     ctx.operation = OCF_OP_MONITOR;
     assert_int_equal(look(f, &ctx, TABLES(TABLE(A, TO(OURS))), &e), OCF_DEGRADED);
-    assert_string_equal(RESULT_TEXT(&e),
+    assert_string_equal(MESSAGE(&e),
                         B " has lost its route to " V4 "; create the route to this node");
     /* It does not keep the others from being written, and is not created. */
     assert_int_equal(route_tables_check(&ctx, &e), 0);
@@ -254,9 +255,9 @@ route_tables_check_gives_the_command_for_a_missing_route(void **state)
             assert_string_equal(told, "ok: routes: 1 here, 0 elsewhere, 1 to create\n");
             continue;
         }
-        assert_string_equal(RESULT_TEXT(&e), cases[i].text);
+        assert_string_equal(MESSAGE(&e), cases[i].text);
         assert_begins(told + strlen("ERROR: "), cases[i].text);
-        assert_int_equal(ctx.worst.exit_code, 6);
+        assert_int_equal(fake_instance_exit_code(&ctx), 6);
     }
 }
 

@@ -50,7 +50,7 @@ find(struct fake *f, struct record r, bool refresh, char ret[ERR_TEXT_MAX])
     ctx.params = &r;
     assert_int_equal(record_parse_names(&r, &e), 0);
     if (hosted_zone_find(&ctx, refresh, &e) < 0) {
-        (void)snprintf(ret, ERR_TEXT_MAX, "%s", RESULT_TEXT(&e));
+        (void)snprintf(ret, ERR_TEXT_MAX, "%s", MESSAGE(&e));
     } else {
         (void)snprintf(ret, ERR_TEXT_MAX, "%s%s%s", r.zones[0].id, r.n_zones > 1 ? " " : "",
                        r.zones[1].id);
@@ -217,12 +217,13 @@ static void
 hosted_zone_find_remembers_by_account(void **state)
 {
     static const struct aws_params accounts[] = {
-        {.profile = NULL},
-        {.role_arn = {.items = {{.arn = "arn:aws:iam::1:role/r"}}, .n = 1}},
-        {.role_arn = {.items = {{.region = "eu-west-1", .arn = "arn:aws:iam::1:role/r"}}, .n = 1}},
-        {.profile = "other"},
-        {.credentials_file = "/other"},
-        {.endpoint_url = "https://aws.test"},
+        {.client.profile = NULL},
+        {.client.role_arn = {.items = {{.arn = "arn:aws:iam::1:role/r"}}, .n = 1}},
+        {.client.role_arn = {.items = {{.region = "eu-west-1", .arn = "arn:aws:iam::1:role/r"}},
+                             .n = 1}},
+        {.client.profile = "other"},
+        {.client.credentials_file = "/other"},
+        {.client.endpoint_url = "https://aws.test"},
     };
     struct fake *f = *state;
 

@@ -154,6 +154,13 @@ record_check_names_what_is_wrong(void **state)
         {{.name = "db.corp.example", .zone = "corp.example."}, NULL},
         {{.name = "corp.example", .zone = "CORP.example", .ttl_ms = 1000}, NULL},
         {{.name = "x.y", .hosted_zone_id = "/hostedzone/Z1"}, NULL},
+        {{.name = "x.y", .hosted_zone_id = "arn:aws-us-gov:route53:::hostedzone/Z1"}, NULL},
+        {{.name = "x.y", .hosted_zone_id = "arn:aws:route53:::change/C1"}, "hosted_zone_id=\"arn:"},
+        {{.name = "x.y", .zone = "Z78J0123456789"},
+         "zone=\"Z78J0123456789\": allowed is a name like"},
+        {{.name = "x.y", .zone = "arn:aws:route53:::hostedzone/Z1"},
+         "/Z1\": allowed is a name like"},
+        {{.name = "x.z1", .zone = "Z1"}, NULL},
         {{.name = NULL, .zone = "y"}, "name is not set"},
         {{.name = "a..b", .zone = "b"}, "name=\"a..b\""},
         {{.name = "a.b"}, "set hosted_zone_id or zone, one of them is required"},
@@ -262,7 +269,7 @@ record_is_compared_and_only_what_differs_is_written(void **state)
         assert_int_equal(look(n), cases[i].state);
         if (cases[i].state == OCF_UNKNOWN) {
             assert_int_equal(n->why.code, -ERR_PARAM);
-            assert_non_null(strstr(RESULT_TEXT(&n->why), cases[i].why));
+            assert_non_null(strstr(MESSAGE(&n->why), cases[i].why));
         } else {
             assert_string_equal(n->why.text, cases[i].why);
         }
@@ -396,8 +403,7 @@ record_read_families_of_the_interface(void **state)
                 HAS("Z1", MEMBER("n2", "10.0.1.10")));
     assert_int_equal(look(n), OCF_ACTIVE);
     assert_int_equal(checks_leftover(&n->r, &n->r.zones[0], &n->why), -ERR_PARAM_LOCAL);
-    assert_non_null(
-        strstr(RESULT_TEXT(&n->why), "AAA" A_RECORD "points elsewhere; assign an IPv6"));
+    assert_non_null(strstr(MESSAGE(&n->why), "AAA" A_RECORD "points elsewhere; assign an IPv6"));
     assert_int_equal(look(n), OCF_ACTIVE);
     assert_int_equal(checks_leftover(&n->r, &n->r.zones[0], &n->why), 0);
     n->r.set_identifier = "n1";
@@ -479,9 +485,9 @@ record_write_that_always_comes_too_late_is_an_error(void **state)
 static void
 assert_no_part_of_a_command(const struct err *e)
 {
-    char reason[RESULT_REASON_MAX + 1];
+    char reason[EXIT_REASON_MAX + 1];
 
-    result_line(clients_text(CLIENTS_NOT_HERE), e, reason, sizeof(reason));
+    message_line(clients_text(CLIENTS_NOT_HERE), e, reason, sizeof(reason));
     assert_null(strstr(reason, "aws route53"));
 }
 
@@ -526,7 +532,7 @@ record_write_of_a_protected_record_names_the_protection(void **state)
                     {.method = "POST", .url = WRITES("Z1"), .status = 400, .answer = answer});
         assert_int_equal(look(n), OCF_ELSEWHERE);
         assert_int_equal(write_changes(n), cases[i].rc);
-        assert_non_null(strstr(RESULT_TEXT(&n->why), cases[i].text));
+        assert_non_null(strstr(MESSAGE(&n->why), cases[i].text));
         assert_no_part_of_a_command(&n->why);
     }
 }
@@ -838,7 +844,7 @@ untouchable_explain_protection_never_cuts_the_command(void **state)
         assert_true(route53_id("Z0123456789ABCDEFGHIJ", r->zones[0].id));
         (void)err_set(&e, ERR_CONFLICT, IS_PROTECTED("A") IS_PROTECTED("AAAA"));
         untouchable_explain_protection(r, &r->zones[0], &e);
-        assert_non_null(strstr(RESULT_TEXT(&e), cases[i].end));
+        assert_non_null(strstr(MESSAGE(&e), cases[i].end));
     }
 }
 
@@ -892,12 +898,12 @@ static void
 record_parse_names_of_a_long_wrong_name_keeps_the_advice(void **state)
 {
     struct record r = {.name = "a name that is long and also has blanks.corp.example"};
-    char reason[RESULT_REASON_MAX + 1];
+    char reason[EXIT_REASON_MAX + 1];
     struct err e = {0};
 
     (void)state;
     assert_int_equal(record_parse_names(&r, &e), -ERR_PARAM);
-    result_line("configuration", &e, reason, sizeof(reason));
+    message_line("configuration", &e, reason, sizeof(reason));
     assert_non_null(strstr(reason, "; write non-ASCII characters in Punycode"));
 }
 

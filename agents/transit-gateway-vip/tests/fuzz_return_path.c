@@ -76,7 +76,7 @@ fuzz_run(const char *text, size_t len, struct buf *trace)
         }
     }
     preflight(&ctx, &t, trace);
-    fuzz_say(trace, "%d\n", ctx.worst.exit_code);
+    fuzz_say(trace, "%d\n", fake_instance_exit_code(&ctx));
     tgw_region_clear(regions[0]);
     tgw_region_clear(regions[1]);
 }

@@ -111,7 +111,7 @@ write_plan(const struct network_plan *p, struct buf *ret)
         const struct err problem = plan_problem(l);
 
         if (problem.code < 0) {
-            buf_addf(ret, "! %s: %s\n", l->region, RESULT_TEXT(&problem));
+            buf_addf(ret, "! %s: %s\n", l->region, MESSAGE(&problem));
         } else if (l->fit != LINK_RIGHT && !l->manual) {
             const struct tgw_region *r = &p->t.regions[regions_find(&p->t, l->region)];
             const struct ec2_route *seen =

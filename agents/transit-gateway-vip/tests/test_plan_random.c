@@ -527,7 +527,7 @@ struct problem {
     const char *region;
     char object[AWS_ID_MAX]; /* "": the node's VPC */
     struct addr destination; /* family 0: all destinations */
-    char text[RESULT_TEXT_MAX];
+    char text[MESSAGE_MAX];
 };
 
 struct plan {
@@ -545,7 +545,7 @@ read_problem(const struct link *l)
     const struct err e = plan_problem(l);
     struct problem p = {.region = l->region};
 
-    (void)result_join(e.text, e.advice, p.text, sizeof(p.text));
+    (void)message_join(e.text, e.advice, p.text, sizeof(p.text));
     while (strstr(p.text, words[p.kind]) == NULL) {
         CHECK(++p.kind < KINDS, "%s", p.text);
     }

@@ -91,7 +91,7 @@ preflight(struct fake *f, struct network *w, char output[4096], int *ret_code)
     fake_instance_stderr_begin(&caught);
     return_path_check(&ctx, &t);
     fake_instance_stderr_end(&caught, output, 4096);
-    *ret_code = ctx.worst.exit_code;
+    *ret_code = fake_instance_exit_code(&ctx);
 }
 
 static void

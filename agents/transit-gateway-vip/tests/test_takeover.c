@@ -198,7 +198,7 @@ look(struct action *a, bool writes_deferred)
         lost_regions_write_deferred(&a->ctx, &p);
     }
     a->e = p.why;
-    (void)result_join(p.why.text, p.why.advice, a->e.text, sizeof(a->e.text));
+    (void)message_join(p.why.text, p.why.advice, a->e.text, sizeof(a->e.text));
     return p.state;
 }
 
@@ -946,8 +946,8 @@ takeover_monitor_keeps_deferred_writes_of_an_unreachable_region(void **state)
 
         begin_action(&a, state, OCF_OP_MONITOR);
         patient = *a.ctx.aws_params;
-        patient.api_timeout_ms = 60000;
-        a.ctx.aws_params = &patient;
+        patient.client.api_timeout_ms = 60000;
+        fake_instance_set_params(&a.ctx, &patient);
         store(&a, deferred[i]);
         FAKE_SCRIPT(a.f, TOKYO_IS_RIGHT, HANGS(OSAKA));
         assert_int_equal(monitor(&a), OCF_DEGRADED);

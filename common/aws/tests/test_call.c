@@ -1306,6 +1306,40 @@ aws_call_no_secret_in_any_error(void **state)
     assert_null(strstr(e.text, "the-token"));
 }
 
+static void
+aws_call_blames_a_region_that_cannot_exist(void **state)
+{
+    static const struct {
+        const char *region;
+        const char *endpoint_url;
+        const struct aws_service *service;
+        enum err_code error;
+        bool is_blamed;
+    } cases[] = {
+        {"ap-northeast-1a", NULL, &ec2, ERR_RESOLVE, true},
+        {"ap-northeast1", NULL, &ec2, ERR_RESOLVE, true},
+        {"tokyo", NULL, &ec2, ERR_PROXY, true},
+        {"tokyo", "https://{service}.{region}.amazonaws.com", &ec2, ERR_RESOLVE, true},
+        {"tokyo", "https://{service}.{region}.example.com", &ec2, ERR_RESOLVE, false},
+        {"tokyo", NULL, &route53, ERR_RESOLVE, false},
+        {"xx-new-north-7", NULL, &ec2, ERR_RESOLVE, false},
+    };
+    struct fake *f = *state;
+
+    for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+        OCF_AWS_CALL struct aws_call c;
+
+        f->session.region = cases[i].region;
+        f->session.endpoint_url = cases[i].endpoint_url;
+        FAKE_SCRIPT(f, {.error = cases[i].error});
+        aws_call_init(&c, cases[i].service, "Describe");
+        c.timeout_ms = 1; /* one attempt */
+        assert_int_equal(call(f, &c), -(int)cases[i].error);
+        assert_int_equal(strstr(c.error.text, "allowed is a region like") != NULL,
+                         cases[i].is_blamed);
+    }
+}
+
 int
 main(void)
 {
@@ -1358,6 +1392,7 @@ main(void)
         FAKE_TEST(aws_call_cancelled_tells_so),
         FAKE_TEST(aws_call_secret_answer_asked_for_and_wiped),
         FAKE_TEST(aws_call_no_secret_in_any_error),
+        FAKE_TEST(aws_call_blames_a_region_that_cannot_exist),
     };
 
     return cmocka_run_group_tests_name("call", tests, NULL, NULL);

@@ -1248,6 +1248,58 @@ credentials_damaged_cache_entries_are_misses(void **state)
     }
 }
 
+static void
+credentials_profile_with_misnamed_keys_does_not_use_the_instance_role(void **state)
+{
+    static const char *const texts[] = {
+        "[p]\nexport AWS_ACCESS_KEY_ID=AKIA\nexport AWS_SECRET_ACCESS_KEY=s\n",
+        "[profile p]\nSET AWS_ACCESS_KEY_ID=AKIA\n",
+        "[p]\n$Env:AWS_ACCESS_KEY_ID=\"AKIA\"\n",
+        "[p]\n\"AccessKeyId\": \"AKIA\",\n",
+        "[p]\naws_access_key = AKIA\naws_secret_key = s\n",
+        "[p]\nexport AWS_ROLE_ARN=arn:p\n",
+    };
+
+    for (size_t i = 0; i < ARRAY_LEN(texts); i++) {
+        CHAIN *c = new_chain(*state);
+
+        use_profile(c, "p", texts[i]);
+        assert_refused(c, -ERR_PROFILE, "profile \"p\" has a misnamed key in line 2");
+    }
+}
+
+static void
+credentials_misnamed_keys_of_another_profile_do_not_matter(void **state)
+{
+    struct fake *f = *state;
+    CHAIN *c = new_chain(f);
+
+    use_profile(c, "p", "[q]\nexport AWS_ACCESS_KEY_ID=AKIA\n[p]\nregion=us-east-1\n");
+    FAKE_SCRIPT(f, GIVES_TOKEN, ROLE_GIVES("ASIA1", IN_AN_HOUR));
+    assert_key(c, "ASIA1");
+}
+
+static void
+credentials_in_quotes_are_not_sent(void **state)
+{
+    static const char *const texts[] = {
+        "[p]\n" KEYS("\"AKIA\""),
+        "[p]\naws_access_key_id=AKIA\naws_secret_access_key='s'\n",
+        "[p]\n" KEYS("AKIA") "aws_session_token=\"t\"\n",
+    };
+    CHAIN *by_environment = new_chain(*state);
+
+    for (size_t i = 0; i < ARRAY_LEN(texts); i++) {
+        CHAIN *c = new_chain(*state);
+
+        use_profile(c, "p", texts[i]);
+        assert_refused(c, -ERR_PROFILE, "profile \"p\" has a key or token in quotes");
+    }
+    use_environment("\"AKIA\"");
+    assert_refused(by_environment, -ERR_NO_CREDENTIALS,
+                   "AWS_ACCESS_KEY_ID or one of its secrets is in quotes");
+}
+
 int
 main(void)
 {
@@ -1301,6 +1353,9 @@ main(void)
         FAKE_TEST(credentials_that_cannot_be_renewed_yet_are_used_without_asking_each_time),
         FAKE_TEST(credentials_denied_are_fetched_anew_by_the_next_action),
         FAKE_TEST(credentials_damaged_cache_entries_are_misses),
+        FAKE_TEST(credentials_profile_with_misnamed_keys_does_not_use_the_instance_role),
+        FAKE_TEST(credentials_misnamed_keys_of_another_profile_do_not_matter),
+        FAKE_TEST(credentials_in_quotes_are_not_sent),
     };
 
     return cmocka_run_group_tests_name("credentials", tests, NULL, NULL);

@@ -109,6 +109,19 @@ aws_classify_auth_failure_of_an_object_is_no_matter_of_keys(void **state)
     }
 }
 
+static void
+aws_classify_changes_quotes_but_keeps_apostrophes(void **state)
+{
+    OCF_BUF struct buf body = BUF_INIT(1024);
+    struct err e = {0};
+
+    (void)state;
+    buf_adds(&body, "<E><Error><Code>X</Code><Message>'a' can't be the users' id='it's', or ''"
+                    "</Message></Error></E>");
+    assert_int_equal(aws_classify("Act", 400, &body, &e), -ERR_REJECTED);
+    assert_non_null(strstr(e.text, "\"a\" can't be the users' id=\"it's\", or \"\""));
+}
+
 int
 main(void)
 {
@@ -116,6 +129,7 @@ main(void)
         cmocka_unit_test(aws_classify_every_known_code),
         cmocka_unit_test(aws_classify_unknown_code_goes_by_status),
         cmocka_unit_test(aws_classify_auth_failure_of_an_object_is_no_matter_of_keys),
+        cmocka_unit_test(aws_classify_changes_quotes_but_keeps_apostrophes),
     };
 
     return cmocka_run_group_tests_name("errors", tests, NULL, NULL);

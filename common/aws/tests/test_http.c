@@ -1523,6 +1523,33 @@ http_missing_ca_file_is_tls_error(void **state)
 }
 
 static void
+http_unusable_ca_file_is_named(void **state)
+{
+    static const struct {
+        off_t size; /* -1: there is no file */
+        const char *says;
+    } cases[] = {{0, "is not a valid PEM file"},
+                 {100, "is not a valid PEM file"},
+                 {5000000, "is too large"},
+                 {-1, "does not exist"}};
+    char path[] = P_tmpdir "/ocf-aws-ca-XXXXXX";
+    OCF_CLOSE int fd = mkstemp(path);
+
+    (void)state;
+    for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+        EXCHANGE x = {0};
+
+        assert_int_equal(cases[i].size < 0 ? unlink(path) : ftruncate(fd, cases[i].size), 0);
+        assert_int_equal(
+            ask(&(struct once){.base = tls, .path = "/ok", .options = {.ca_file = path}}, &x), 0);
+        print_message("  %s\n", x.error.text);
+        assert_int_equal(x.error.code, -ERR_TLS);
+        assert_non_null(strstr(x.error.text, path));
+        assert_non_null(strstr(x.error.text, cases[i].says));
+    }
+}
+
+static void
 http_ca_file_that_is_no_file_refused_at_once(void **state)
 {
     static const char *const others[] = {"/dev/zero", "/"};
@@ -1669,6 +1696,7 @@ main(void)
         SERVER_TEST(http_certificate_in_ca_file_trusted),
         SERVER_TEST(http_hashed_directory_of_each_system_trusted),
         SERVER_TEST(http_missing_ca_file_is_tls_error),
+        SERVER_TEST(http_unusable_ca_file_is_named),
         cmocka_unit_test(http_ca_file_that_is_no_file_refused_at_once),
         cmocka_unit_test(http_url_parse_good_urls),
         cmocka_unit_test(http_url_parse_bad_urls_refused_untouched),

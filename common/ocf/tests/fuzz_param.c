@@ -16,7 +16,7 @@ struct values {
     struct param_addresses cidrs;
     struct param_ids ids;
     struct param_ids regions;
-    struct param_roles roles;
+    struct aws_roles roles;
     int choice;
     char id[AWS_ID_MAX];
     uint16_t port;
@@ -70,15 +70,15 @@ check_ids(const struct param_ids *list, const char *prefix, struct buf *trace)
 }
 
 static void
-check_roles(const struct param_roles *roles, struct buf *trace)
+check_roles(const struct aws_roles *roles, struct buf *trace)
 {
-    FUZZ_CHECK(roles->n <= PARAM_ROLES_MAX);
+    FUZZ_CHECK(roles->n <= AWS_ROLES_MAX);
     for (size_t i = 0; i < roles->n; i++) {
         FUZZ_CHECK(roles->items[i].region[0] == '\0' ||
                    region_name_is_valid(roles->items[i].region));
         FUZZ_CHECK(strncmp(roles->items[i].arn, "arn:aws", 7) == 0);
         fuzz_word(roles->items[i].arn);
-        FUZZ_CHECK(param_role(roles, roles->items[i].region) == roles->items[i].arn);
+        FUZZ_CHECK(aws_role_of(roles, roles->items[i].region) == roles->items[i].arn);
         fuzz_say(trace, "%s=%s\n", roles->items[i].region, roles->items[i].arn);
     }
 }

@@ -81,7 +81,7 @@ probe(struct ocf_ctx *ctx, struct ocf_probe *ret)
         terminate();
     }
     the.n_probes += the.n_probes + 1 < ANSWERS_MAX;
-    the.api_timeout_ms = ctx->aws_params->api_timeout_ms;
+    the.api_timeout_ms = ctx->aws_params->client.api_timeout_ms;
     the.probe_left_ms = deadline_left_ms(ctx->deadline);
     ret->local = the.local;
     (void)say(a, &ret->why);
@@ -108,7 +108,7 @@ acquire(struct ocf_ctx *ctx, bool rewrite, struct err *e)
 static int
 release_local(struct ocf_ctx *ctx, struct err *e)
 {
-    the.api_timeout_ms = ctx->aws_params->api_timeout_ms;
+    the.api_timeout_ms = ctx->aws_params->client.api_timeout_ms;
     the.n_releases++;
     return say(&the.release_local, e);
 }
@@ -186,7 +186,31 @@ set_meta_attributes(const char *operation)
     json_object_put(recording);
 }
 
-/* Run an action as Pacemaker does; a "probe" is a monitor. The clock is the system's. */
+/* The clock of the system, plus all sleeps, which take no time. It only moves forward. */
+static uint64_t skipped_ms;
+
+static uint64_t
+quick_mono_ms(void *arg)
+{
+    return clock_system.mono_ms(arg) + skipped_ms;
+}
+
+static int
+quick_sleep_ms(void *arg, uint64_t ms, int cancel_fd)
+{
+    skipped_ms += ms;
+    return clock_system.sleep_ms(arg, 1, cancel_fd); /* this notices a signal */
+}
+
+static int64_t
+quick_wall_s(void *arg)
+{
+    return clock_system.wall_s(arg);
+}
+
+static const struct clock_ops quick_clock = {quick_mono_ms, quick_wall_s, quick_sleep_ms};
+
+/* Run an action as Pacemaker does; a "probe" is a monitor. */
 static int
 run(const struct ocf_agent *a, const char *action, const char *timeout_ms)
 {
@@ -205,7 +229,7 @@ run(const struct ocf_agent *a, const char *action, const char *timeout_ms)
     the.n_probes = the.n_acquires = the.n_rewrites = the.n_releases = the.n_let_gos =
         the.n_finishes = 0;
     fake_instance_stderr_begin(&caught);
-    code = ocf_main(a, 2, argv);
+    code = ocf_main_on(a, &quick_clock, NULL, 2, argv);
     fake_instance_stderr_end(&caught, told, sizeof(told));
     return code;
 }
@@ -588,9 +612,19 @@ ocf_monitor_out_of_turn_says_the_fault_again(void **state)
     "\n--xml-text\n<lrm_rsc_op id=\"vip_last_failure_0\" op-digest=\"0\" call-id=\"1\" "           \
     "last-rc-change="
 
+/* The arguments of cibadmin since the last call. */
+static const char *
+status_edits(void)
+{
+    const char *found = strstr(fake_program_arguments(), "--modify");
+
+    return found == NULL ? "" : found;
+}
+
 static void
 monitor(enum ocf_state state, int code)
 {
+    fake_program("attrd_updater", "exit 0");
     the.probes[0] = (struct answer){state, state == OCF_ACTIVE ? 0 : -ERR_CONFLICT, "one route"};
     assert_int_equal(run(&agent, "monitor", "30000"), code);
 }
@@ -601,17 +635,17 @@ ocf_monitor_removes_a_warning_whose_cause_has_ended(void **state)
     (void)state;
     monitor(OCF_ACTIVE, PCMK_OCF_OK);
     monitor(OCF_DEGRADED, PCMK_OCF_DEGRADED);
-    assert_string_equal(fake_program_arguments(), "");
+    assert_string_equal(status_edits(), "");
     fake_program("cibadmin", "exit 0");
     monitor(OCF_ACTIVE, PCMK_OCF_OK);
-    assert_begins(fake_program_arguments(), FAILURE "[@interval='10000']" CHANGED);
+    assert_begins(status_edits(), FAILURE "[@interval='10000']" CHANGED);
     assert_string_equal(told, "");
     /* Again until it is gone, and not once more. */
     fake_program("cibadmin", "exit 105");
     monitor(OCF_ACTIVE, PCMK_OCF_OK);
-    assert_begins(fake_program_arguments(), FAILURE "[@interval='10000']" CHANGED);
+    assert_begins(status_edits(), FAILURE "[@interval='10000']" CHANGED);
     monitor(OCF_ACTIVE, PCMK_OCF_OK);
-    assert_string_equal(fake_program_arguments(), "");
+    assert_string_equal(status_edits(), "");
 }
 
 /* The monitor with OCF_CHECK_LEVEL sees more, and runs less often. */
@@ -623,10 +657,10 @@ ocf_monitor_keeps_the_warning_of_another_monitor(void **state)
     monitor(OCF_DEGRADED, PCMK_OCF_DEGRADED);
     the.interval = NULL;
     monitor(OCF_ACTIVE, PCMK_OCF_OK);
-    assert_string_equal(fake_program_arguments(), "");
+    assert_string_equal(status_edits(), "");
     the.interval = "600000";
     monitor(OCF_ACTIVE, PCMK_OCF_OK);
-    assert_begins(fake_program_arguments(), FAILURE "[@interval='600000']" CHANGED);
+    assert_begins(status_edits(), FAILURE "[@interval='600000']" CHANGED);
 }
 
 static void
@@ -635,8 +669,36 @@ ocf_stop_removes_the_warnings_of_what_it_stops(void **state)
     (void)state;
     monitor(OCF_DEGRADED, PCMK_OCF_DEGRADED);
     assert_int_equal(run(&agent, "stop", "30000"), PCMK_OCF_OK);
-    assert_begins(fake_program_arguments(), FAILURE CHANGED);
+    assert_begins(status_edits(), FAILURE CHANGED);
     assert_int_equal(run(&agent, "stop", "30000"), PCMK_OCF_OK);
+    assert_string_equal(status_edits(), "");
+}
+
+static void
+ocf_monitor_leaves_the_status_section_alone_if_asked(void **state)
+{
+    (void)state;
+    assert_int_equal(setenv(METADATA_PREFIX "aws_clear_degraded", "false", 1), 0);
+    monitor(OCF_DEGRADED, PCMK_OCF_DEGRADED);
+    monitor(OCF_ACTIVE, PCMK_OCF_OK);
+    monitor(OCF_DEGRADED, PCMK_OCF_DEGRADED);
+    assert_int_equal(run(&agent, "stop", "30000"), PCMK_OCF_OK);
+    assert_int_equal(unsetenv(METADATA_PREFIX "aws_clear_degraded"), 0);
+    assert_string_equal(status_edits(), "");
+}
+
+static void
+ocf_monitor_publishes_a_fault_once_and_withdraws_it(void **state)
+{
+    (void)state;
+    fake_program("cibadmin", "exit 105");
+    monitor(OCF_DEGRADED, PCMK_OCF_DEGRADED);
+    assert_begins(fake_program_arguments(), "--name\n#aws-fault-vip#10000\n--update\n<finding id=");
+    monitor(OCF_DEGRADED, PCMK_OCF_DEGRADED);
+    assert_string_equal(fake_program_arguments(), "");
+    monitor(OCF_ACTIVE, PCMK_OCF_OK);
+    assert_begins(fake_program_arguments(), "--name=#aws-fault-vip#10000\n--delete\n");
+    monitor(OCF_ACTIVE, PCMK_OCF_OK);
     assert_string_equal(fake_program_arguments(), "");
 }
 
@@ -1005,12 +1067,12 @@ ocf_monitor_counts_no_silence_from_before_a_start(void **state)
     the.probes[0] = (struct answer){OCF_UNKNOWN, -ERR_CONNECT, "nobody there"};
     assert_int_equal(run(&agent, "monitor", "30000"), PCMK_OCF_DEGRADED);
     assert_int_equal(run(&agent, "stop", "30000"), PCMK_OCF_OK);
-    assert_int_equal(usleep(1100000), 0);
+    skipped_ms += 1100;
     the.probes[0] = (struct answer){OCF_ACTIVE, 0, ""};
     assert_int_equal(run(&agent, "start", "30000"), PCMK_OCF_OK);
     the.probes[0] = (struct answer){OCF_UNKNOWN, -ERR_CONNECT, "nobody there"};
     assert_int_equal(run(&agent, "monitor", "30000"), PCMK_OCF_DEGRADED);
-    assert_int_equal(usleep(1100000), 0);
+    skipped_ms += 1100;
     assert_int_equal(run(&agent, "monitor", "30000"), PCMK_OCF_UNKNOWN_ERROR);
     assert_non_null(strstr(
         told, "ocf-exit-reason:unknown if clients served, past unknown_limit: nobody there"));
@@ -1257,7 +1319,8 @@ ocf_aws_asks_for_the_region_once(void **state)
 static void
 ocf_aws_with_a_region_asks_nothing(void **state)
 {
-    static const struct aws_params params = {.region = "us-gov-west-1", .metadata_url = FAKE_IMDS};
+    static const struct aws_params params = {
+        .client = {.region = "us-gov-west-1", .metadata_url = FAKE_IMDS}};
     struct fake *f = *state;
     struct aws_session *session = NULL;
     struct err e = {0};
@@ -1265,7 +1328,7 @@ ocf_aws_with_a_region_asks_nothing(void **state)
 
     fake_instance_init(f, &ctx, NULL);
     ctx.client.session = (struct aws_session){0};
-    ctx.aws_params = &params;
+    fake_instance_set_params(&ctx, &params);
     assert_int_equal(ocf_aws(&ctx, &session, &e), 0);
     assert_string_equal(session->region, "us-gov-west-1");
     assert_int_equal(f->n_requests, 0);
@@ -1311,14 +1374,14 @@ static void
 ocf_aws_in_gives_each_region_its_role_and_asks_the_own_sts(void **state)
 {
     static const struct aws_params params = {
-        .region = "ap-northeast-1",
-        .metadata_url = FAKE_IMDS,
-        .role_arn = {.items = {{"ap-northeast-1", ROLE_OF("own")},
-                               {"ap-northeast-2", ROLE_OF("asia")},
-                               {"ap-northeast-3", ROLE_OF("asia")},
-                               {"", ROLE_OF("rest")}},
-                     .n = 4},
-        .api_timeout_ms = 5000};
+        .client = {.region = "ap-northeast-1",
+                   .metadata_url = FAKE_IMDS,
+                   .role_arn = {.items = {{"ap-northeast-1", ROLE_OF("own")},
+                                          {"ap-northeast-2", ROLE_OF("asia")},
+                                          {"ap-northeast-3", ROLE_OF("asia")},
+                                          {"", ROLE_OF("rest")}},
+                                .n = 4},
+                   .api_timeout_ms = 5000}};
     struct fake *f = *state;
     FAKE_INSTANCE ctx;
 
@@ -1327,7 +1390,7 @@ ocf_aws_in_gives_each_region_its_role_and_asks_the_own_sts(void **state)
     fake_instance_init(f, &ctx, NULL);
     ctx.client.session = (struct aws_session){0};
     ctx.cache.dir_fd = -1;
-    ctx.aws_params = &params;
+    fake_instance_set_params(&ctx, &params);
     FAKE_SCRIPT(f, STS_GIVES("own&", "ASIAOWN"), STS_GIVES("asia&", "ASIAASIA"),
                 STS_GIVES("rest&", "ASIAREST"),
                 {.url = "https://ec2.", .status = 200, .answer = "<R/>", .times = 6});
@@ -1344,10 +1407,10 @@ static void
 ocf_aws_in_without_a_role_uses_the_keys_themselves(void **state)
 {
     static const struct aws_params params = {
-        .region = "ap-northeast-1",
-        .metadata_url = FAKE_IMDS,
-        .role_arn = {.items = {{"ap-northeast-3", ROLE_OF("asia")}}, .n = 1},
-        .api_timeout_ms = 5000};
+        .client = {.region = "ap-northeast-1",
+                   .metadata_url = FAKE_IMDS,
+                   .role_arn = {.items = {{"ap-northeast-3", ROLE_OF("asia")}}, .n = 1},
+                   .api_timeout_ms = 5000}};
     struct fake *f = *state;
     struct aws_session *own = NULL;
     struct aws_session *again = NULL;
@@ -1358,7 +1421,7 @@ ocf_aws_in_without_a_role_uses_the_keys_themselves(void **state)
     assert_int_equal(setenv("AWS_SECRET_ACCESS_KEY", FAKE_SECRET, 1), 0);
     fake_instance_init(f, &ctx, NULL);
     ctx.client.session = (struct aws_session){0};
-    ctx.aws_params = &params;
+    fake_instance_set_params(&ctx, &params);
     FAKE_SCRIPT(f, STS_GIVES("asia&", "ASIAASIA"),
                 {.url = "https://ec2.", .status = 200, .answer = "<R/>", .times = 3});
     assert_signed_in(&ctx, f, "ap-northeast-3", "ASIAASIA");
@@ -1401,13 +1464,13 @@ ocf_node_url_of_parameter_environment_and_default(void **state)
     struct fake *f = *state;
 
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        struct aws_params params = {.metadata_url = cases[i].parameter};
+        struct aws_params params = {.client.metadata_url = cases[i].parameter};
         struct ec2_instance *node = NULL;
         struct err e = {0};
         FAKE_INSTANCE ctx;
 
         fake_instance_init(f, &ctx, NULL);
-        ctx.aws_params = &params;
+        fake_instance_set_params(&ctx, &params);
         (void)unsetenv("AWS_EC2_METADATA_SERVICE_ENDPOINT");
         if (cases[i].variable != NULL) {
             (void)setenv("AWS_EC2_METADATA_SERVICE_ENDPOINT", cases[i].variable, 1);
@@ -1450,9 +1513,9 @@ ocf_finding_is_one_line_without_commands(void **state)
 
     (void)state;
     fake_instance_stderr_begin(&caught);
-    ocf_finding(&ctx, -ERR_NOT_FOUND, "record \"%s\"", "a\nocf-exit-reason:b\x1b[2J\xc2\x9b\xff");
+    ocf_passed(&ctx, "record \"%s\"", "a\nocf-exit-reason:b\x1b[2J\xc2\x9b\xff");
     fake_instance_stderr_end(&caught, told, sizeof(told));
-    assert_string_equal(told, "ERROR: record \"a ocf-exit-reason:b [2J ?\"\n");
+    assert_string_equal(told, "ok: record \"a ocf-exit-reason:b [2J ?\"\n");
 }
 
 static void
@@ -1497,6 +1560,8 @@ main(void)
         TEST(ocf_monitor_removes_a_warning_whose_cause_has_ended),
         TEST(ocf_monitor_keeps_the_warning_of_another_monitor),
         TEST(ocf_stop_removes_the_warnings_of_what_it_stops),
+        TEST(ocf_monitor_leaves_the_status_section_alone_if_asked),
+        TEST(ocf_monitor_publishes_a_fault_once_and_withdraws_it),
         TEST(ocf_start_settling_at_the_deadline_is_a_success_with_a_warning),
         TEST(ocf_start_settling_then_here_has_no_warning),
         TEST(ocf_start_settling_then_lost_is_acquired_again),

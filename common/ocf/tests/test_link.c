@@ -142,7 +142,7 @@ link_state_names_the_first_link_that_is_not_right(void **state)
 
         begin(*state, &ctx, cases[i].links, NULL);
         assert_int_equal(link_state(&ctx, &why), cases[i].state);
-        assert_string_equal(RESULT_TEXT(&why), cases[i].reason);
+        assert_string_equal(MESSAGE(&why), cases[i].reason);
     }
 }
 
@@ -338,7 +338,7 @@ link_take_sums_up_the_writes(void **state)
         assert_int_equal(result, cases[i].result);
         assert_int_equal(e.code, -(int)cases[i].code);
         assert_string_equal(told, e.code == 0 ? cases[i].text : "");
-        assert_begins(RESULT_TEXT(&e), e.code == 0 ? "" : cases[i].text);
+        assert_begins(MESSAGE(&e), e.code == 0 ? "" : cases[i].text);
     }
 }
 
@@ -443,7 +443,7 @@ link_try_prints_each_result_once(void **state)
         link_try(&ctx, cases[i].change);
         fake_instance_stderr_end(&caught, told, sizeof(told));
         assert_string_equal(told, cases[i].findings);
-        assert_int_equal(ctx.worst.exit_code, strstr(told, "ERROR") == NULL ? 0 : 4);
+        assert_int_equal(fake_instance_exit_code(&ctx), strstr(told, "ERROR") == NULL ? 0 : 4);
     }
     assert_int_equal(fake_count(f, "DryRun=true"), f->n_requests);
 }

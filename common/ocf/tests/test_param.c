@@ -17,7 +17,7 @@ struct params {
     struct param_addresses cidrs;
     struct param_ids ids;
     struct param_ids regions;
-    struct param_roles roles;
+    struct aws_roles roles;
     int choice;
 };
 
@@ -78,10 +78,11 @@ set(int row, const char *value, struct params *p, struct err *e)
 
 #define LONG_64  "xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx"
 #define ADDR     "IPv4 or IPv6 addresses like 10.1.0.10, without a prefix length"
+#define HOST     "a single address, without a prefix or with /32 or /128"
 #define CIDR     "networks like 192.168.0.0/24 or 2001:db8::/64, without host bits"
 #define ID       "ids like rtb-0123456789abcdef0, at most 200"
 #define BASE_URL "http://HOST[:PORT][/PATH] or https://..."
-#define TIME     "a duration from 100ms to 60s, like 5s, 500ms or 2min"
+#define TIME     "a duration from 100ms to 60s, like 5s or 500ms"
 
 static void
 param_set_bad_values_exact_message(void **state)
@@ -113,7 +114,7 @@ param_set_bad_values_exact_message(void **state)
         {DURATION, "-1", NULL, TIME},
         {DURATION, "", NULL, TIME},
         {DURATION, "5x", NULL, TIME},
-        {DURATION, "5 s", NULL, TIME},
+        {DURATION, "5 s s", NULL, TIME},
         {DURATION, " 5", NULL, TIME},
         {DURATION, "1.5s", NULL, TIME},
         {DURATION, "99ms", NULL, TIME},
@@ -130,7 +131,15 @@ param_set_bad_values_exact_message(void **state)
         {PORT, "http", NULL, "a port number from 1 to 65535"},
         {PORT, "99999999999999999999", NULL, "a port number from 1 to 65535"},
         {ADDRESS, "", NULL, "one IPv4 or IPv6 address like 10.1.0.10"},
-        {ADDRESS, "10.1.0.10/32", NULL, "one IPv4 or IPv6 address like 10.1.0.10"},
+        {ADDRESS, "10.1.0.10/24", NULL, HOST},
+        {ADDRESS, "10.1.0.10/128", NULL, HOST},
+        {ADDRESSES, "10.1.0.0/24", NULL, HOST},
+        {ADDRESSES, "2001:db8::/32", NULL, HOST},
+        {ADDRESSES, "10.1.0.10/", NULL, HOST},
+        {ADDRESSES, "10.1.0.10 10.1.0.10/32", NULL, "a list with each item only once"},
+        {IDS, "rtb-0123456789abcdef0,rtb-0123456789abcdef1,rtb-x", "rtb-x", ID},
+        {IDS, "arn:aws:ec2:us-east-1:1:vpc/vpc-01234567", NULL, ID},
+        {IDS, "arn:aws:s3:::bucket/rtb-01234567", NULL, ID},
         {ADDRESS, "10.1.0.10 10.1.0.11", NULL, "one IPv4 or IPv6 address like 10.1.0.10"},
         {ADDRESS4, "2001:db8::1", NULL, "one IPv4 address like 10.1.0.10"},
         {ID_ONE, "", NULL, "one id like eipalloc-0123456789abcdef0"},
@@ -141,7 +150,7 @@ param_set_bad_values_exact_message(void **state)
         {ADDRESSES, "", NULL, ADDR},
         {ADDRESSES, " , ", NULL, ADDR},
         {ADDRESSES, "10.1.0", NULL, ADDR},
-        {ADDRESSES, "10.1.0.10/24", NULL, ADDR},
+        {ADDRESSES, "10.1.0.10/24", NULL, HOST},
         {ADDRESSES, "10.1.0.256", NULL, ADDR},
         {ADDRESSES, "10.1.0.010", NULL, ADDR},
         {ADDRESSES, "10.1.0.10;10.1.0.11", NULL, ADDR},
@@ -166,7 +175,7 @@ param_set_bad_values_exact_message(void **state)
         {CHOICE, "", NULL, "degraded, ok or fail"},
         {CHOICE, "degrade", NULL, "degraded, ok or fail"},
         {CHOICE, "degraded|ok", NULL, "degraded, ok or fail"},
-        {CHOICE, "OK", NULL, "degraded, ok or fail"},
+        {CHOICE, "okay", NULL, "degraded, ok or fail"},
     };
 
     (void)state;
@@ -230,10 +239,14 @@ parse_duration_units_in_ms(void **state)
         const char *text;
         uint64_t ms;
     } cases[] = {
-        {"0", 0},         {"10", 10000},    {"10s", 10000},
-        {"10sec", 10000}, {"500ms", 500},   {"500msec", 500},
-        {"2m", 120000},   {"2min", 120000}, {"1h", 3600000},
-        {"1hr", 3600000}, {"007", 7000},    {"18446744073709551ms", 18446744073709551},
+        {"0", 0},           {"10", 10000},
+        {"10s", 10000},     {"10sec", 10000},
+        {"500ms", 500},     {"500msec", 500},
+        {"2m", 120000},     {"2min", 120000},
+        {"1h", 3600000},    {"1hr", 3600000},
+        {"30S", 30000},     {"30 s", 30000},
+        {"2  Min", 120000}, {"5MS", 5},
+        {"007", 7000},      {"18446744073709551ms", 18446744073709551},
     };
 
     (void)state;
@@ -254,7 +267,7 @@ parse_duration_overflow_refused_untouched(void **state)
                                         "99999999999999999999ms",
                                         "-0",
                                         "+1",
-                                        "1S",
+                                        "1 S ",
                                         "1d",
                                         "1 ",
                                         "1s1s"};
@@ -397,7 +410,7 @@ param_set_roles_of_regions(void **state)
         print_message("  %s\n", cases[i].value);
         assert_int_equal(set(ROLES, cases[i].value, &p, NULL), 0);
         for (size_t k = 0; k < 2; k++) {
-            const char *found = param_role(&p.roles, regions[k]);
+            const char *found = aws_role_of(&p.roles, regions[k]);
 
             assert_int_equal(found == NULL, expected[k] == NULL);
             assert_true(found == NULL || strcmp(found, expected[k]) == 0);
@@ -453,26 +466,26 @@ param_set_bad_roles_exact_message(void **state)
 static void
 param_set_roles_bounded_in_number_and_length(void **state)
 {
-    char list[PARAM_ROLES_MAX * 80 + 80] = "";
-    char arn[PARAM_ARN_MAX + 64];
+    char list[AWS_ROLES_MAX * 80 + 80] = "";
+    char arn[AWS_ARN_MAX + 64];
     size_t len = 0;
     struct params p;
 
     (void)state;
-    for (unsigned i = 0; i < PARAM_ROLES_MAX; i++) {
+    for (unsigned i = 0; i < AWS_ROLES_MAX; i++) {
         len +=
             (size_t)snprintf(list + len, sizeof(list) - len, "us-east-%u=" ROLE("r%u") " ", i, i);
     }
     assert_int_equal(set(ROLES, list, &p, NULL), 0);
-    assert_int_equal(p.roles.n, PARAM_ROLES_MAX);
-    assert_string_equal(param_role(&p.roles, "us-east-39"), ROLE("r39"));
+    assert_int_equal(p.roles.n, AWS_ROLES_MAX);
+    assert_string_equal(aws_role_of(&p.roles, "us-east-39"), ROLE("r39"));
     (void)snprintf(list + len, sizeof(list) - len, ROLE("one-more"));
     assert_int_equal(set(ROLES, list, &p, NULL), -ERR_PARAM);
-    for (size_t size = PARAM_ARN_MAX; size <= sizeof(arn); size += 32) {
+    for (size_t size = AWS_ARN_MAX; size <= sizeof(arn); size += 32) {
         memset(arn, 'x', sizeof(arn));
         memcpy(arn, ROLE(""), strlen(ROLE("")));
         arn[size - 1] = '\0';
-        assert_int_equal(set(ROLES, arn, &p, NULL), size == PARAM_ARN_MAX ? 0 : -ERR_PARAM);
+        assert_int_equal(set(ROLES, arn, &p, NULL), size == AWS_ARN_MAX ? 0 : -ERR_PARAM);
     }
 }
 
@@ -591,13 +604,13 @@ static void
 param_load_wrong_value_leaves_the_default(void **state)
 {
     const struct param_table shared[] = {{aws_params_rows, 0}, {aws_params_drift_rows, 0}, {0}};
-    struct aws_params p = {.region = NULL};
+    struct aws_params p = {.client.region = NULL};
 
     (void)state;
     fake_env("OCF_RESKEY_api_timeout", "soon");
     fake_env("OCF_RESKEY_on_drift", "pray");
     assert_int_equal(param_load(shared, &p, &(struct err){0}), -ERR_PARAM);
-    assert_int_equal(p.api_timeout_ms, 5000);
+    assert_int_equal(p.client.api_timeout_ms, 5000);
     assert_int_equal(p.on_drift, ON_DRIFT_REPORT);
 }
 
@@ -621,10 +634,10 @@ param_load_several_tables_each_at_its_base(void **state)
     fake_env("OCF_RESKEY_on_drift", "repair");
     assert_int_equal(param_load(both, &p, &(struct err){0}), 0);
     assert_int_equal(p.own.addresses.n, 1);
-    assert_string_equal(p.aws.region, "eu-west-1");
-    assert_int_equal(p.aws.api_timeout_ms, 5000);
+    assert_string_equal(p.aws.client.region, "eu-west-1");
+    assert_int_equal(p.aws.client.api_timeout_ms, 5000);
     assert_int_equal(p.aws.on_drift, ON_DRIFT_REPAIR);
-    assert_null(p.aws.proxy);
+    assert_null(p.aws.client.proxy);
 }
 
 static void
@@ -724,8 +737,7 @@ param_set_word_in_the_place_of_addresses(void **state)
     static const struct param row =
         ROW("value", PARAM_ADDRESSES, addresses, .allowed = "private|public");
     static const char *const wrong[] = {
-        "", "Private", "priv", "private|public", "privat ", "public private", "public 10.0.0.1",
-        ","};
+        "", "priv", "private|public", "privat ", "public private", "public 10.0.0.1", ","};
     struct params p = {.port = 0};
     struct err e = {0};
 
@@ -733,7 +745,7 @@ param_set_word_in_the_place_of_addresses(void **state)
     assert_int_equal(param_set(&row, "public", &p, &e), 0);
     assert_int_equal(p.addresses.word, 2);
     assert_int_equal(p.addresses.n, 0);
-    assert_int_equal(param_set(&row, "private", &p, &e), 0);
+    assert_int_equal(param_set(&row, "Private", &p, &e), 0);
     assert_int_equal(p.addresses.word, 1);
     assert_int_equal(param_set(&row, "10.0.0.1 2001:db8::1", &p, &e), 0);
     assert_int_equal(p.addresses.word, 0);
@@ -745,6 +757,81 @@ param_set_word_in_the_place_of_addresses(void **state)
     }
     assert_string_equal(e.text, "value=\",\": allowed is private or public, or IPv4 or IPv6 "
                                 "addresses like 10.1.0.10");
+}
+
+/* The struct is all that an agent sees, so equal structs give equal state files. */
+static void
+param_set_equivalent_spellings_give_the_same_struct(void **state)
+{
+    static const struct {
+        int row;
+        const char *plain;
+        const char *other;
+    } cases[] = {
+        {ADDRESS, "10.1.0.10", "10.1.0.10/32"},
+        {ADDRESS4, "52.0.0.1", "52.0.0.1/32"},
+        {ADDRESSES, "10.1.0.10 2001:db8::1", "10.1.0.10/32\u30012001:DB8::1/128"},
+        {CIDRS, "10.1.0.0/16,10.2.0.0/16", "10.1.0.0/16\u3001 10.2.0.0/16\u3001"},
+        {REGIONS, "us-east-1 us-east-2", "us-east-1\uff64us-east-2"},
+        {ROLES, "arn:aws:iam::123456789012:role/a", "\u3001arn:aws:iam::123456789012:role/a"},
+        {IDS, "rtb-01234567 rtb-0123456789abcdef0",
+         "rtb-01234567\u3001arn:aws-cn:ec2:cn-north-1:123456789012:route-table/"
+         "rtb-0123456789abcdef0"},
+        {ID_ONE, "eipalloc-01234567",
+         "arn:aws:ec2:us-east-1:123456789012:elastic-ip/eipalloc-01234567"},
+        {CHOICE, "fail", "Fail"},
+        {CHOICE, "ok", "OK"},
+        {DURATION, "30s", "30 S"},
+    };
+
+    (void)state;
+    for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+        OCF_FREE struct params *plain = NEW(struct params, 1);
+        OCF_FREE struct params *other = NEW(struct params, 1);
+
+        print_message("  %s\n", cases[i].other);
+        assert_int_equal(param_set(&rows[cases[i].row], cases[i].plain, plain, NULL), 0);
+        assert_int_equal(param_set(&rows[cases[i].row], cases[i].other, other, NULL), 0);
+        assert_true(addr_equal(&plain->address, &other->address));
+        assert_int_equal(plain->addresses.n, other->addresses.n);
+        assert_int_equal(plain->cidrs.n, other->cidrs.n);
+        for (size_t k = 0; k < PARAM_LIST_MAX; k++) {
+            assert_true(addr_equal(&plain->addresses.items[k], &other->addresses.items[k]));
+            assert_true(addr_equal(&plain->cidrs.items[k], &other->cidrs.items[k]));
+        }
+        assert_string_equal(plain->id, other->id);
+        assert_memory_equal(&plain->ids, &other->ids, sizeof(plain->ids));
+        assert_memory_equal(&plain->regions, &other->regions, sizeof(plain->regions));
+        assert_string_equal(plain->roles.items[0].arn, other->roles.items[0].arn);
+        assert_int_equal(plain->choice, other->choice);
+        assert_int_equal(plain->duration, other->duration);
+    }
+}
+
+static void
+param_set_examples_of_durations_are_allowed(void **state)
+{
+    static const struct {
+        uint64_t min;
+        uint64_t max;
+        const char *allowed;
+    } cases[] = {
+        {100, 600000, "a duration from 100ms to 600s, like 5s, 500ms or 2min"},
+        {0, 600000, "a duration from 0ms to 600s, like 5s or 2min"},
+        {10000, 600000, "a duration from 10000ms to 600s, like 2min"},
+        {10000, 60000, "a duration from 10000ms to 60s"},
+    };
+
+    (void)state;
+    for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+        const struct param row = {
+            .name = "t", .type = PARAM_DURATION, .min = cases[i].min, .max = cases[i].max};
+        uint64_t ms = 0;
+        struct err e = {0};
+
+        assert_int_equal(param_set(&row, "x", &ms, &e), -ERR_PARAM);
+        assert_string_equal(e.text + strlen("t=\"x\": allowed is "), cases[i].allowed);
+    }
 }
 
 int
@@ -774,6 +861,8 @@ main(void)
         FAKE_TEST(param_defaults_of_the_shared_rows_are_valid),
         FAKE_TEST(param_set_one_address_and_one_id),
         FAKE_TEST(param_set_word_in_the_place_of_addresses),
+        FAKE_TEST(param_set_equivalent_spellings_give_the_same_struct),
+        FAKE_TEST(param_set_examples_of_durations_are_allowed),
     };
 
     return cmocka_run_group_tests_name("param", tests, NULL, NULL);

@@ -182,8 +182,8 @@ result_reason_table_of_errors(void **state)
           .text =
               "a parenthesis that nothing opened, at the end of a text that is much longer than "
               "what an exit reason has room for, whatever it says)"},
-         "p: a parenthesis that nothing opened, at the end of a text that is much longer than what "
-         "an; check network and security group"},
+         "p: a parenthesis that nothing opened, at the end of a text that is much longer than "
+         "what...; check network and security group"},
         {"clients not affected",
          {.code = -ERR_THROTTLED,
           .aws_code = "RequestLimitExceeded",
@@ -200,7 +200,7 @@ result_reason_table_of_errors(void **state)
                   "fall within the subnet's address ranges"},
          "clients not served: AssignIpv6Addresses: InvalidParameterValue: Address "
          "2001:db8:100:4::77 does "
-         "not fall within the subnet's"},
+         "not fall within the subnet's..."},
         {"p",
          {.code = -ERR_THROTTLED, .text = "Request limit exceeded.", .request_id = "id"},
          "p: Request limit exceeded, request id; use longer monitor intervals"},
@@ -218,9 +218,9 @@ result_reason_table_of_errors(void **state)
 
     (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        char reason[RESULT_REASON_MAX + 1];
+        char reason[EXIT_REASON_MAX + 1];
 
-        result_line(cases[i].prefix, &cases[i].e, reason, sizeof(reason));
+        message_line(cases[i].prefix, &cases[i].e, reason, sizeof(reason));
         assert_string_equal(reason, cases[i].reason);
     }
 }
@@ -232,20 +232,20 @@ result_reason_long_texts_keep_the_advice(void **state)
     (void)state;
     for (int code = 0; code < ERR_CODE_END; code++) {
         struct err e = {.code = -code};
-        char brief[RESULT_REASON_MAX + 1];
-        char guarded[RESULT_REASON_MAX + 1 + 8];
+        char brief[EXIT_REASON_MAX + 1];
+        char guarded[EXIT_REASON_MAX + 1 + 8];
         const char *advice = NULL;
 
         (void)snprintf(e.text, sizeof(e.text), "t");
-        result_line("p", &e, brief, sizeof(brief));
+        message_line("p", &e, brief, sizeof(brief));
         advice = brief + strlen("p: t");
         memset(e.text, 'x', sizeof(e.text) - 1);
         memset(e.request_id, 'r', sizeof(e.request_id) - 1);
         memset(guarded, 'G', sizeof(guarded));
-        result_line("some clients not served", &e, guarded, RESULT_REASON_MAX + 1);
-        assert_int_equal(strlen(guarded), RESULT_REASON_MAX);
-        assert_string_equal(guarded + RESULT_REASON_MAX - strlen(advice), advice);
-        assert_int_equal(guarded[RESULT_REASON_MAX + 1], 'G');
+        message_line("some clients not served", &e, guarded, EXIT_REASON_MAX + 1);
+        assert_int_equal(strlen(guarded), EXIT_REASON_MAX);
+        assert_string_equal(guarded + EXIT_REASON_MAX - strlen(advice), advice);
+        assert_int_equal(guarded[EXIT_REASON_MAX + 1], 'G');
     }
 }
 
@@ -254,15 +254,15 @@ static void
 result_reason_names_no_half_command(void **state)
 {
     struct err e = {.code = -ERR_PARAM, .text = "no route", .advice = "aws ec2 create-route"};
-    char reason[RESULT_REASON_MAX + 1];
+    char reason[EXIT_REASON_MAX + 1];
 
     (void)state;
-    result_line("clients not served", &e, reason, sizeof(reason));
+    message_line("clients not served", &e, reason, sizeof(reason));
     assert_string_equal(reason, "clients not served: no route: aws ec2 create-route");
     (void)err_set(&e, ERR_PARAM, "no route to 10.1.0.10/32 in rtb-0123456789abcdef0");
     (void)err_advise(&e, "aws ec2 create-route --route-table-id rtb-0123456789abcdef0 "
                          "--destination-cidr-block 10.1.0.10/32");
-    result_line("clients not served", &e, reason, sizeof(reason));
+    message_line("clients not served", &e, reason, sizeof(reason));
     assert_string_equal(reason,
                         "clients not served: no route to 10.1.0.10/32 in rtb-0123456789abcdef0; "
                         "run the aws command in pacemaker.log");
@@ -285,16 +285,16 @@ result_shorten_keeps_the_advice_and_whole_ids(void **state)
         {SILENT ": ec2.ap-southeast-1.amazonaws.com", "check network and security group",
          SILENT "; check network and security group"},
         {DENIED " 123456789012 of the gateway", "allow it in the IAM policy",
-         DENIED "; allow it in the IAM policy"},
-        {DENIED " " WORDS, "", DENIED " so many words that they would leave no"},
-        {DENIED, WORDS, DENIED "; so many words that they would leave"},
+         DENIED "...; allow it in the IAM policy"},
+        {DENIED " " WORDS, "", DENIED " so many words that they would leave..."},
+        {DENIED, WORDS, DENIED "; so many words that they would..."},
     };
 
     (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        char reason[RESULT_REASON_MAX + 1];
+        char reason[EXIT_REASON_MAX + 1];
 
-        result_shorten(cases[i][0], cases[i][1], reason, sizeof(reason));
+        message_shorten(cases[i][0], cases[i][1], reason, sizeof(reason));
         assert_string_equal(reason, cases[i][2]);
     }
 }
@@ -303,13 +303,13 @@ static void
 result_reason_denied_long_action_keeps_the_advice(void **state)
 {
     struct err e = {.code = -ERR_DENIED, .text = "t"};
-    char reason[RESULT_REASON_MAX + 1];
+    char reason[EXIT_REASON_MAX + 1];
 
     (void)state;
     memset(e.action, 'a', sizeof(e.action) - 1);
     memset(e.request_id, 'r', sizeof(e.request_id) - 1);
-    result_line("unknown if clients served", &e, reason, sizeof(reason));
-    assert_int_equal(strlen(reason), RESULT_REASON_MAX);
+    message_line("unknown if clients served", &e, reason, sizeof(reason));
+    assert_int_equal(strlen(reason), EXIT_REASON_MAX);
     assert_non_null(strstr(reason, "; allow it in the IAM policy"));
 }
 
@@ -322,14 +322,14 @@ result_reason_of_any_text_is_ascii(void **state)
     (void)state;
     for (size_t shift = 0; shift < 8; shift++) {
         struct err e = {0};
-        char reason[RESULT_REASON_MAX + 1];
+        char reason[EXIT_REASON_MAX + 1];
 
         (void)err_set(&e, ERR_THROTTLED,
                       "%.*s\u6771\u4eac\u6771\u4eac\u6771\u4eac\u6771\u4eac"
                       "\u6771\u4eac\u6771\u4eac\u6771\u4eac\u6771\u4eac",
                       (int)shift, "xxxxxxxx");
-        result_line("p", &e, reason, sizeof(reason));
-        assert_int_equal(strlen(reason), RESULT_REASON_MAX);
+        message_line("p", &e, reason, sizeof(reason));
+        assert_int_equal(strlen(reason), EXIT_REASON_MAX);
         assert_string_equal(reason + strlen(reason) - strlen(advice), advice);
         assert_non_null(strstr(reason, "<U+6771><U+4EAC>"));
         for (const char *c = reason; *c != '\0'; c++) {
@@ -343,13 +343,60 @@ result_reason_long_prefix_within_limit(void **state)
 {
     struct err e = {.code = -ERR_THROTTLED, .text = "t"};
     char prefix[1024] = "";
-    char reason[RESULT_REASON_MAX + 1];
+    char reason[EXIT_REASON_MAX + 1];
 
     (void)state;
     memset(prefix, 'p', sizeof(prefix) - 1);
-    result_line(prefix, &e, reason, sizeof(reason));
-    assert_int_equal(strlen(reason), RESULT_REASON_MAX);
+    message_line(prefix, &e, reason, sizeof(reason));
+    assert_int_equal(strlen(reason), EXIT_REASON_MAX);
     assert_non_null(strstr(reason, "p; use longer monitor intervals"));
+}
+
+static void
+result_shorten_breaks_no_sentence(void **state)
+{
+    static const char *const cases[][3] = {
+        {"unknown if clients served, not monitored: "
+         "route_tables=\"rtb-0123456789abcdef0123456789abcdef\": "
+         "allowed is ids like rtb-0123456789abcdef0",
+         "",
+         "route_tables=\"rtb-0123456789abcdef01234...\": allowed is ids like "
+         "rtb-0123456789abcdef0"},
+        {"unknown if clients served, past unknown_limit: ap-northeast-1: "
+         "tgw-rtb-0123456789abcdef0: "
+         "cannot connect to metadata service",
+         "check the firewall", ": cannot connect...; check the firewall"},
+        {"configuration: the-second-node.corp.example cannot be fenced, because its instance has "
+         "stop protection now",
+         "aws ec2 modify-instance-attribute --no-disable-api-stop",
+         "has stop protection now; see pacemaker.log"},
+    };
+
+    (void)state;
+    for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+        char reason[EXIT_REASON_MAX + 1];
+
+        message_shorten(cases[i][0], cases[i][1], reason, sizeof(reason));
+        assert_string_equal(reason + strlen(reason) - strlen(cases[i][2]), cases[i][2]);
+    }
+}
+
+/* Whatever the room is, the last word is whole, and it is marked unless it ends a clause. */
+static void
+result_shorten_marks_each_cut_within_a_sentence(void **state)
+{
+    static const char what[] = "first: it cannot connect to the host, which is down (for a while)";
+
+    (void)state;
+    for (size_t size = sizeof("first: it..."); size < sizeof(what); size++) {
+        char reason[sizeof(what)];
+
+        message_shorten(what, "", reason, size);
+        assert_null(strstr(reason, "to..."));
+        assert_null(strstr(reason, "the..."));
+        assert_true(strstr(reason, "...") != NULL || strchr(":,", what[strlen(reason)]) != NULL ||
+                    what[strlen(reason) + 1] == '(');
+    }
 }
 
 int
@@ -368,6 +415,8 @@ main(void)
         cmocka_unit_test(result_reason_denied_long_action_keeps_the_advice),
         cmocka_unit_test(result_reason_of_any_text_is_ascii),
         cmocka_unit_test(result_reason_long_prefix_within_limit),
+        cmocka_unit_test(result_shorten_breaks_no_sentence),
+        cmocka_unit_test(result_shorten_marks_each_cut_within_a_sentence),
     };
 
     return cmocka_run_group_tests_name("result", tests, NULL, NULL);

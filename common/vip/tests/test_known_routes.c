@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 #include "tests/fake_instance.h"
+#include "tests/fake_program.h"
 
 #include "vip/known_routes.h"
 
@@ -91,6 +92,8 @@ known_routes_compare_misses_in_a_monitor_until_the_next_start(void **state)
     compare(f, OCF_OP_MONITOR, false, ALL_OF_TOKYO, NULL, "");
     compare(f, OCF_OP_MONITOR, false, ONE_OF_TOKYO, NULL, TOKYO_LOST);
     compare(f, OCF_OP_RELOAD, false, ONE_OF_TOKYO, NULL, "");
+    compare(f, OCF_OP_MONITOR, false, ONE_OF_TOKYO, NULL, TOKYO_LOST);
+    compare(f, OCF_OP_START, false, ONE_OF_TOKYO, NULL, "");
     compare(f, OCF_OP_MONITOR, false, ONE_OF_TOKYO, NULL, "");
     /* After a stop it is no matter of this node. */
     compare(f, OCF_OP_START, false, ALL_OF_TOKYO, NULL, "");
@@ -199,6 +202,88 @@ known_routes_compare_more_than_an_entry_holds_is_forgotten(void **state)
     compare(f, OCF_OP_MONITOR, false, "", NULL, "");
 }
 
+#define ON_NODE "OCF_RESKEY_CRM_meta_on_node"
+#define GET     "--resource\nvip\n--meta\n--get-parameter\naws-lost-routes\n"
+#define SET(value)                                                                                 \
+    "--resource\nvip\n--meta\n--set-parameter\naws-lost-routes\n--parameter-value\n" value "\n"
+#define DELETE "--resource\nvip\n--meta\n--delete-parameter\naws-lost-routes\n"
+#define WORD_B TOKYO "," B "," V4
+
+static void
+join_cluster(const char *inherited)
+{
+    fake_program("crm_resource", "echo \"$INHERITED\"");
+    (void)fake_program_arguments();
+    fake_env(ON_NODE, "n1");
+    fake_env("INHERITED", inherited);
+}
+
+static void
+a_loss_is_shared_once_and_until_it_ends(void **state)
+{
+    struct fake *f = *state;
+
+    join_cluster(NULL);
+    compare(f, OCF_OP_START, false, ALL_OF_TOKYO, NULL, "");
+    compare(f, OCF_OP_MONITOR, false, ALL_OF_TOKYO, NULL, "");
+    compare(f, OCF_OP_MONITOR, false, ALL_OF_TOKYO, NULL, "");
+    assert_string_equal(fake_program_arguments(), GET);
+    fake_program("crm_resource", "exit 1");
+    compare(f, OCF_OP_MONITOR, false, ONE_OF_TOKYO, NULL, TOKYO_LOST);
+    fake_program("crm_resource", "exit 0");
+    compare(f, OCF_OP_MONITOR, false, ONE_OF_TOKYO, NULL, TOKYO_LOST);
+    compare(f, OCF_OP_MONITOR, false, ONE_OF_TOKYO, NULL, TOKYO_LOST);
+    compare(f, OCF_OP_MONITOR, false, "", OSAKA, "");
+    assert_string_equal(fake_program_arguments(), SET(WORD_B) SET(WORD_B));
+    compare(f, OCF_OP_MONITOR, false, ALL_OF_TOKYO, NULL, "");
+    compare(f, OCF_OP_MONITOR, false, ALL_OF_TOKYO, NULL, "");
+    assert_string_equal(fake_program_arguments(), DELETE);
+}
+
+static void
+the_next_node_inherits_a_loss_until_the_operator_accepts_it(void **state)
+{
+    struct fake *f = *state;
+
+    join_cluster(WORD_B " " OSAKA "," A "," V6);
+    compare(f, OCF_OP_VALIDATE, false, ONE_OF_TOKYO, NULL, "");
+    compare(f, OCF_OP_START, false, ONE_OF_TOKYO, TOKYO, "");
+    compare(f, OCF_OP_START, false, ONE_OF_TOKYO, NULL, "");
+    compare(f, OCF_OP_MONITOR, false, ONE_OF_TOKYO, NULL, TOKYO_LOST OSAKA " " A " " V6 "\n");
+    assert_string_equal(fake_program_arguments(), GET);
+    fake_env(ON_NODE, NULL);
+    compare(f, OCF_OP_START, false, ONE_OF_TOKYO, NULL, "");
+    assert_string_equal(fake_program_arguments(), DELETE);
+    fake_env(ON_NODE, "n1");
+    compare(f, OCF_OP_MONITOR, false, ONE_OF_TOKYO, NULL, "");
+    assert_string_equal(fake_program_arguments(), "");
+}
+
+static void
+an_inherited_loss_that_has_ended_is_deleted_by_the_first_monitor(void **state)
+{
+    struct fake *f = *state;
+
+    join_cluster(WORD_B);
+    compare(f, OCF_OP_START, false, ALL_OF_TOKYO, NULL, "");
+    assert_string_equal(fake_program_arguments(), "");
+    compare(f, OCF_OP_MONITOR, false, ALL_OF_TOKYO, NULL, "");
+    assert_string_equal(fake_program_arguments(), GET DELETE);
+}
+
+static void
+a_damaged_attribute_is_ignored(void **state)
+{
+    static const char *const damaged[] = {"", " ", ",,", "yes", TOKYO "," B, WORD_B ",x"};
+    struct fake *f = *state;
+
+    for (size_t i = 0; i < ARRAY_LEN(damaged); i++) {
+        join_cluster(damaged[i]);
+        compare(f, OCF_OP_START, false, ONE_OF_TOKYO, NULL, "");
+        compare(f, OCF_OP_MONITOR, false, ONE_OF_TOKYO, NULL, "");
+    }
+}
+
 int
 main(void)
 {
@@ -210,7 +295,12 @@ main(void)
         FAKE_TEST(known_routes_compare_forgets_what_is_not_wanted),
         FAKE_TEST(known_routes_compare_without_a_list_that_can_be_read_misses_nothing),
         FAKE_TEST(known_routes_compare_more_than_an_entry_holds_is_forgotten),
+        FAKE_TEST(a_loss_is_shared_once_and_until_it_ends),
+        FAKE_TEST(the_next_node_inherits_a_loss_until_the_operator_accepts_it),
+        FAKE_TEST(an_inherited_loss_that_has_ended_is_deleted_by_the_first_monitor),
+        FAKE_TEST(a_damaged_attribute_is_ignored),
     };
 
-    return cmocka_run_group_tests_name("known_routes", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("known_routes", tests, fake_program_setup,
+                                       fake_program_teardown);
 }

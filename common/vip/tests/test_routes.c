@@ -99,7 +99,7 @@ route_settle_tells_missing_objects_from_refusals(void **state)
         c.write = true;
         FAKE_SCRIPT(f, {.status = 400, .answer = cases[i].answer});
         assert_true(aws_call_all(&f->session, &c, 1, fake_deadline(f, 30000)) < 0);
-        route_settle(NULL, NULL, LINK_TAKE, &c);
+        route_settle(&(struct ocf_ctx){0}, NULL, LINK_TAKE, &c);
         assert_int_equal(c.error.code, cases[i].code);
     }
 }
@@ -249,7 +249,7 @@ route_preflight_eni_writes_nothing(void **state)
         fake_instance_init(*state, &ctx, NULL);
         FAKE_SCRIPT(*state, cases[i].read, cases[i].dry_run);
         route_preflight_eni(&ctx, &disables, FAKE_ENI, cases[i].is_here);
-        assert_int_equal(ctx.worst.exit_code, cases[i].exit_code);
+        assert_int_equal(fake_instance_exit_code(&ctx), cases[i].exit_code);
     }
     for (int exit_code = 0; exit_code <= 2; exit_code += 2) {
         static const struct fake_rule reads[] = {CHECK_IS("false"), CHECK_IS("true")};
@@ -258,7 +258,7 @@ route_preflight_eni_writes_nothing(void **state)
         fake_instance_init(*state, &ctx, NULL);
         FAKE_SCRIPT(*state, reads[exit_code != 0]);
         route_preflight_eni(&ctx, &leaves, FAKE_ENI, false);
-        assert_int_equal(ctx.worst.exit_code, exit_code);
+        assert_int_equal(fake_instance_exit_code(&ctx), exit_code);
     }
 }
 

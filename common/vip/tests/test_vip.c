@@ -5,6 +5,7 @@
 
 #include <net/if.h>
 #include <sys/ioctl.h>
+#include <sys/resource.h>
 
 #define VIP "10.1.0.10"
 #define OWN "127.0.0.1" /* of the loopback, with the prefix of its network */
@@ -187,10 +188,39 @@ vip_preflight_says_where_each_address_lies(void **state)
     fake_instance_stderr_end(&caught, told, sizeof(told));
     assert_string_equal(told, "ok: 10.0.1.100 lies inside " FAKE_SUBNET "\n"
                               "ERROR: ip=\"10.0.2.100\" lies outside " FAKE_SUBNET
-                              ": choose an address of that subnet\n"
+                              "; choose an address of that subnet\n"
                               "ERROR: ip=\"10.0.1.100\" lies inside 10.0.1.0/24 of " FAKE_VPC
-                              ": choose an address outside the VPC\n"
+                              "; choose an address outside the VPC\n"
                               "ok: 10.0.2.100 lies outside " FAKE_VPC "\n");
+}
+
+/* Without a free descriptor, the kernel cannot be asked. */
+static void
+a_failed_lookup_in_the_kernel_is_not_taken_for_no_fault(void **state)
+{
+    const struct vip_params v = vip_of("10.0.1.100", "10.0.2.100");
+    const struct instance_nic nic = {.eni_id = FAKE_ENI};
+    struct ocf_probe monitored = {.state = OCF_ACTIVE};
+    struct fake_instance_stderr caught;
+    struct rlimit before;
+    int rc = 0;
+    FAKE_INSTANCE ctx;
+
+    fake_instance_init(*state, &ctx, NULL);
+    assert_int_equal(getrlimit(RLIMIT_NOFILE, &before), 0);
+    fake_instance_stderr_begin(&caught);
+    rc = setrlimit(RLIMIT_NOFILE, &(struct rlimit){0, before.rlim_max});
+    replies_check(&ctx, &v.addresses, &nic, &monitored);
+    ctx.operation = OCF_OP_VALIDATE;
+    findings_done(ctx.findings);
+    replies_preflight(&ctx, &v.addresses, &nic);
+    rc |= setrlimit(RLIMIT_NOFILE, &before);
+    fake_instance_stderr_end(&caught, told, sizeof(told));
+    assert_int_equal(rc, 0);
+    assert_int_equal(monitored.state, OCF_ACTIVE);
+    assert_non_null(strstr(told, "WARNING: path of replies not checked: "));
+    assert_int_equal(findings_severity(ctx.findings), SEVERITY_UNKNOWN);
+    assert_int_equal(fake_instance_exit_code(&ctx), 0);
 }
 
 int
@@ -202,6 +232,7 @@ main(void)
         FAKE_TEST(vip_assign_refuses_the_address_of_the_node),
         FAKE_TEST(vip_remove_takes_off_what_a_start_has_taken_over),
         FAKE_TEST(vip_preflight_says_where_each_address_lies),
+        FAKE_TEST(a_failed_lookup_in_the_kernel_is_not_taken_for_no_fault),
     };
 
     return cmocka_run_group_tests_name("vip", tests, isolate, NULL);

@@ -9,6 +9,7 @@ in its own region. transit_gateways_api.py has the actions.
 
 from __future__ import annotations
 
+import functools
 import ipaddress
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
@@ -147,6 +148,7 @@ class Route:
         return "active" if alive else "blackhole"
 
 
+@functools.cache
 def sort_key(destination: str) -> tuple[int, Any]:
     """The sort key of destinations: IPv4 first, then by address."""
     network = ipaddress.ip_network(destination)

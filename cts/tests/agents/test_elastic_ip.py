@@ -579,7 +579,7 @@ INVALID_VALUES = [
     InvalidValue({"public_ip": "52.9.0"}, WRONG, ('public_ip="52.9.0"', "IPv4")),
     InvalidValue({"public_ip": "2001:db8::1"}, WRONG, ('public_ip="2001:db8::1"', "IPv4")),
     InvalidValue({"public_ip": f"{WEB} {OTHER}"}, WRONG, (f'public_ip="{WEB} {OTHER}"', "IPv4")),
-    InvalidValue({"public_ip": f"{WEB}/32"}, WRONG, (f'public_ip="{WEB}/32"', "IPv4")),
+    InvalidValue({"public_ip": f"{WEB}/24"}, WRONG, (f'public_ip="{WEB}/24"', "without a prefix")),
     InvalidValue({"public_ip": ""}, WRONG, ("public_ip",)),
     InvalidValue({"public_ip": None}, WRONG, ("allocation_id", "public_ip", "none is set")),
     InvalidValue(

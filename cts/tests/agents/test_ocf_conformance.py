@@ -78,7 +78,7 @@ def lint(text: str, *options: str) -> None:
     assert done.stderr.strip() in ("", "- validates")
 
 
-def test_metadata_is_valid_by_the_dtd(agent: str) -> None:
+def test_metadata_is_valid_by_the_dtd_extended_for_ocf_1_1(agent: str) -> None:
     text = run(agent, "meta-data").stdout
     lint(text.replace(ocf_tester.DOCTYPE, ocf_tester.ATTRIBUTES), "--valid")
 
@@ -116,7 +116,7 @@ def test_every_action_has_a_timeout_in_seconds(agent: str) -> None:
 
 @pytest.mark.parametrize(
     "action",
-    ["promote", "star", "monitorx", "start ", "START", "", "meta-data\n", "--help", "x" * 999],
+    ["promote", "star", "monitorx", "start ", "START", "", "meta-data\n", "--hlep", "x" * 999],
 )
 def test_unknown_action(agent: str, action: str) -> None:
     done = run(agent, action)
@@ -143,6 +143,12 @@ def test_usage_names_every_parameter_and_action(agent: str) -> None:
     words = set(done.stdout.split())
     assert {each.name for each in parameters(agent)} <= words
     assert {action.get("name") for action in metadata(agent).iterfind("actions/action")} <= words
+
+
+@pytest.mark.parametrize("option", ["help", "--help", "-h"])
+def test_help_prints_the_usage(agent: str, option: str) -> None:
+    done = run(agent, option)
+    assert (done.code, done.stdout, done.stderr) == (OK, run(agent, "usage").stdout, "")
 
 
 # --- parameters ----------------------------------------------------------------------------
@@ -339,7 +345,7 @@ def test_crm_describes_every_parameter(lab: Lab, agent: str) -> None:
     assert sorted(said) == sorted(each.name for each in parameters(agent))
 
 
-def test_ocf_tester_reports_no_error(lab: Lab, agent: str) -> None:
+def test_ocf_tester_objects_only_to_the_metadata_of_ocf_1_1(lab: Lab, agent: str) -> None:
     if agent == "ipsec-tunnel":
         pytest.skip("its monitor needs a tunnel, see cluster/test_vpn.py")
     given = REQUIRED[agent].copy()

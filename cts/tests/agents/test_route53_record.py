@@ -610,7 +610,7 @@ def test_preflight_finds_a_hiding_zone_before_the_first_start(
 ) -> None:
     cloud.create_zone(STAGE, cloud.vpc())
     checked = name("n2", "validate-all", depth=10, name=f"db.{STAGE}")
-    assert (checked.code, HIDDEN in checked.reason) == (WRONG_HERE, True)
+    assert (checked.code, HIDDEN.rstrip(".") in checked.reason) == (WRONG_HERE, True)
     assert "is visible in this VPC" not in checked.stderr
     public = name("n2", "validate-all", depth=10, name=f"db.{STAGE}", zone_visibility="public")
     assert public.code == OK
@@ -987,7 +987,7 @@ INVALID_VALUES = [
     InvalidValue({"zone_visibility": "hidden"}, WRONG, ('zone_visibility="hidden"', "public")),
     InvalidValue({"value": "elastic"}, WRONG, ('value="elastic"', "private or public")),
     InvalidValue({"value": "10.0.0.1 10.0.0.1"}, WRONG, ('value="10.0.0.1 10.0.0.1"', "once")),
-    InvalidValue({"value": "10.0.0.0/8"}, WRONG, ('value="10.0.0.0/8"', "addresses")),
+    InvalidValue({"value": "10.0.0.0/8"}, WRONG, ('value="10.0.0.0/8"', "without a prefix")),
     InvalidValue({"ttl": "1500ms"}, WRONG, ('ttl="1500ms"', "whole seconds")),
     InvalidValue({"resolver": "dns.example"}, WRONG, ('resolver="dns.example"', "address")),
     InvalidValue({"interface": "nope"}, WRONG_HERE, ('interface="nope"', "eth0")),

@@ -56,6 +56,8 @@ def machines(agents: Path) -> Iterator[Lab]:
     """Two nodes with two interfaces each and without a cluster."""
     options = {"scenario": "two-interfaces", "with_cluster": False, "agents": agents}
     with Lab.running(LAB_NAME, **options) as lab:
+        for where in lab.topology.nodes:
+            lab.exec(where, "sysctl", "-qw", "net.ipv4.ip_forward=1")
         yield lab
         lab.collect(BUILD / "check" / LAB_NAME)
 

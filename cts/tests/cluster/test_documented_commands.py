@@ -237,6 +237,8 @@ def test_gateway_for_networks(watch: Watch) -> None:
     (create,) = commands("docs/agents/route-table-vip.md", "Example")
     for table in cloud.targets():
         cloud.change_route("Create", table, network, cloud.eni("n1"))
+    for name in ("n1", "n2"):
+        lab.exec(name, "sysctl", "-qw", "net.ipv4.ip_forward=1")
 
     def place() -> str | None:
         name = started_on(lab, "gateway", CLUSTER)

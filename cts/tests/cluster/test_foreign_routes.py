@@ -28,6 +28,8 @@ def lab(agents: Path) -> Iterator[Lab]:
         # The audit learns from this resource which destinations the agents may change.
         create = f"pcs resource create idle ocf:aws:route-table-vip ip={VIP} cidr_routes={DEFAULT}"
         lab.exec("n1", *create.split(), "--disabled", "--wait")
+        for node in lab.topology.nodes:
+            lab.exec(node, "sysctl", "-qw", "net.ipv4.ip_forward=1")
         yield lab
 
 

@@ -13,7 +13,7 @@ from pathlib import Path
 
 import pytest
 from harness import web_group
-from harness.clusters import logged_lab, on_standby, started_on
+from harness.clusters import attribute, logged_lab, on_standby, started_on
 from harness.lab_names import lab_name
 from harness.manual import commands, instance, run
 from harness.service_watch import ADVICE_S, SETTLE_S
@@ -64,8 +64,11 @@ def lab(agents: Path) -> Iterator[Lab]:
     with logged_lab(LAB_NAME, agents=agents) as lab:
         with on_standby(lab, "n2"):
             web_group.create(lab)
+        lab.exec("n1", "pcs", "resource", "defaults", "update", "failure-timeout=60s")
+        lab.exec("n1", "pcs", "property", "set", "node-health-strategy=migrate-on-red")
         health = "health ocf:aws:instance-health op monitor interval=5s timeout=30s"
-        health += " monitor interval=12s timeout=60s OCF_CHECK_LEVEL=10 clone"
+        health += " monitor interval=12s timeout=60s OCF_CHECK_LEVEL=10"
+        health += " clone allow-unhealthy-nodes=true"
         lab.exec("n1", "pcs", "resource", "create", *health.split())
         for node in lab.topology.nodes:
             lab.exec(node, "sh", "-ec", PREPARE)
@@ -153,13 +156,12 @@ def test_only_the_script_sees_a_degraded_resource(lab: Lab) -> None:
 
     healthy = about_vip()
     lab.fault("ec2", "denied", action="DescribeRouteTables", node="n1")
-    wait_for(lab, "^vip.*unknown if clients served, up here", "n2")
+    wait_for(lab, r"vip on n1: .*\[monitor-cannot-tell]$", "n2")
     assert about_vip() == healthy != []
-    wait_for(lab, "^n1: ready-vip : 0: .*IAM denies")
+    wait_for(lab, r"vip on n1: .*\[iam-denied]$")
+    until(lambda: attribute(lab, "n1", "ready-vip") != "1", SETTLE_S, "the attribute")
     check_alerts(lab, {"ClusterProblem", "ClusterFailoverAtRisk"})
-    # The third problem is the degraded monitor of instance-health.
-    wait_for(lab, "^health.*not ready to take over")
-    assert statsd(lab) == "cluster_problems:3|g\n"
+    assert statsd(lab) == "cluster_problems:2|g\n"
     lab.clear_faults()
     wait_for_silence(lab)
 
@@ -174,7 +176,7 @@ def test_script_that_no_longer_runs(written_s: int, expected: set[str], tmp_path
 def test_silent_address(lab: Lab) -> None:
     lab.exec("n1", "nft", DROP_ADDRESS)
     try:
-        wait_for(lab, "^n2: reach-vip : 0: ", timeout_s=2 * SETTLE_S)
+        wait_for(lab, r"n2 .*\[address-silent]$", timeout_s=2 * SETTLE_S)
         check_alerts(lab, {"ClusterProblem", "ClusterAddressSilent"})
     finally:
         lab.exec("n1", "nft", "delete table inet broken")
@@ -183,7 +185,7 @@ def test_silent_address(lab: Lab) -> None:
 def test_announced_event(lab: Lab) -> None:
     lab.control.announce_event("n2", "spot", 240)
     try:
-        wait_for(lab, "^n2: aws-event : spot")
+        wait_for(lab, r"n2: spot.*\[aws-event]$")
         check_alerts(lab, {"ClusterProblem", "ClusterFailoverAtRisk"})
     finally:
         lab.control.withdraw_event("n2")
@@ -191,17 +193,17 @@ def test_announced_event(lab: Lab) -> None:
 
 def test_states_that_an_operator_leaves_behind(lab: Lab) -> None:
     with on_standby(lab, "n2"):
-        wait_for(lab, "n2: standby")
+        wait_for(lab, r"n2 .*\[node-in-standby]$")
     lab.exec("n1", "pcs", "property", "set", "maintenance-mode=true")
-    wait_for(lab, "DISABLED")
+    wait_for(lab, r"\[maintenance-mode]$")
     lab.exec("n1", "pcs", "property", "set", "maintenance-mode=false")
     lab.exec("n1", "pcs", "resource", "disable", "service", "--wait")
     wait_for_silence(lab)
     check_alerts(lab, {"ClusterResourceStopped"})
     lab.exec("n1", "pcs", "resource", "enable", "service", "--wait")
     lab.stop_cluster("n2")
-    wait_for(lab, r"^OFFLINE: \[ n2 \]")
-    wait_for(lab, "^no cluster on n2: ", "n2")
+    wait_for(lab, r"n2 .*\[node-offline]$")
+    wait_for(lab, r"\[no-cluster]$", "n2")
     check_alerts(lab, {"ClusterProblem", "ClusterNotReporting"}, "n2")
     lab.start_cluster("n2")
 
@@ -245,7 +247,6 @@ def test_node_that_cannot_be_fenced(lab: Lab) -> None:
     """This test is the last one, because n2 loses its exporter."""
     lab.control.settings(stopping_without_os_s=None)
     lab.kill("n2")
-    wait_for(lab, "n2: UNCLEAN")
-    wait_for(lab, "^reboot of n2 .*pending")
-    wait_for(lab, "^n1: fencing-n2 : ", timeout_s=ADVICE_S)
+    wait_for(lab, r"n2 .*\[node-unclean]$")
+    wait_for(lab, r"n2 .*\[fencing-needs-help]$", timeout_s=ADVICE_S)
     check_alerts(lab, {"ClusterProblem", "ClusterNodeNotFenced", "ClusterFailoverAtRisk"})

@@ -81,7 +81,7 @@ def test_both_packages_have_the_same_files(root: Path, rpm_root: Path) -> None:
     assert files(rpm_root) == files(root)
     assert {path.name for path in (root / INSTALLED).iterdir()} == {
         path.name for path in (REPOSITORY / "agents").iterdir() if "_" not in path.name
-    }
+    } - {"ocf-aws"}
 
 
 def test_agents_of_the_rpm_fail_over(rpm_root: Path, tmp_path: Path) -> None:
@@ -127,6 +127,16 @@ def test_tools_of_the_distributions_find_nothing(deb: Path, rpm: Path) -> None:
 def test_acceptance_test_runs_where_it_is_installed(root: Path, rpm_root: Path) -> None:
     for installed in (root, rpm_root):
         assert "--disrupt" in run(installed / "usr/bin/ocf-aws-acceptance", "--help")
+
+
+def test_command_is_installed_with_its_pages_and_completion(root: Path, rpm_root: Path) -> None:
+    for installed in (root, rpm_root):
+        assert "no-quorum" in run(installed / "usr/bin/ocf-aws", "explain")
+        assert files(installed) >= {
+            "usr/share/man/man1/ocf-aws.1",
+            "usr/share/man/ja/man1/ocf-aws.1",
+            "usr/share/bash-completion/completions/ocf-aws",
+        }
 
 
 def test_links_between_installed_pages_work(root: Path) -> None:

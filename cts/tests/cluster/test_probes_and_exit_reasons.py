@@ -113,13 +113,13 @@ def test_probe_writes_nothing(lab: Lab, vip: str) -> None:
 def test_typing_error_keeps_the_resource_running(lab: Lab, vip: str) -> None:
     """Also when a node joins and probes, and until somebody corrects the value."""
     before = operations(lab)[vip]
-    lab.exec("n1", "pcs", "resource", "update", vip, "on_unknown=OK", "--force")
+    lab.exec("n1", "pcs", "resource", "update", vip, "on_unknown=okay", "--force")
     until(lambda: results(lab, vip, "monitor_10000") == {"n1": DEGRADED}, IDLE_S, "the warning")
     idle(lab)
     lab.exec("n1", "crm_resource", "--refresh", "-r", vip)
     idle(lab)
     assert results(lab, vip, "monitor_0") == {"n1": OK, "n2": NOT_RUNNING}
-    assert 'on_unknown="OK": allowed is degraded' in lab.exec("n1", "crm_mon", "-1").stdout
+    assert 'on_unknown="okay": allowed is degraded' in lab.exec("n1", "crm_mon", "-1").stdout
     lab.exec("n1", "pcs", "resource", "update", vip, "on_unknown=ok")
     until(lambda: results(lab, vip, "monitor_10000") == {"n1": OK}, IDLE_S, "the end of it")
     done = operations(lab)[vip] - before
@@ -128,7 +128,7 @@ def test_typing_error_keeps_the_resource_running(lab: Lab, vip: str) -> None:
 
 def test_typing_error_does_not_keep_the_service_down(lab: Lab, vip: str) -> None:
     """When its node is lost, the service starts on another one, and the error stays visible."""
-    lab.exec("n1", "pcs", "resource", "update", vip, "on_unknown=OK", "--force")
+    lab.exec("n1", "pcs", "resource", "update", vip, "on_unknown=okay", "--force")
     lab.exec("n1", "pcs", "node", "standby", "n1")
     try:
         until(
@@ -137,7 +137,7 @@ def test_typing_error_does_not_keep_the_service_down(lab: Lab, vip: str) -> None
             "the service on the other node",
         )
         assert results(lab, vip, "start_0")["n2"] == OK
-        assert 'on_unknown="OK": allowed is degraded' in lab.exec("n1", "crm_mon", "-1").stdout
+        assert 'on_unknown="okay": allowed is degraded' in lab.exec("n1", "crm_mon", "-1").stdout
     finally:
         lab.exec("n1", "pcs", "node", "unstandby", "n1")
         idle(lab)
@@ -155,7 +155,7 @@ def test_pcs_refuses_a_wrong_value_that_would_restart_the_resource(lab: Lab, vip
 def test_validate_names_a_wrong_value_in_the_configuration(lab: Lab, vip: str) -> None:
     validate = ["env", "OCF_CHECK_LEVEL=10", "crm_resource", "-r", vip, "--validate"]
     assert "allowed is" not in lab.exec("n1", *validate, check=False).stdout
-    for wrong in ("on_unknown=OK", f"cidr_routes={VIP}/24"):
+    for wrong in ("on_unknown=okay", f"cidr_routes={VIP}/24"):
         lab.exec("n1", "pcs", "resource", "update", vip, wrong, "--force")
         refused = lab.exec("n1", *validate, check=False)
         name, value = wrong.split("=")

@@ -183,7 +183,7 @@ def test_example_of_strongswan_is_what_the_tests_use(lab: Lab) -> None:
     assert settings((SCENARIOS / "vpn-swanctl.conf").read_text()) == settings(used.read_text())
 
 
-def test_ocf_tester_reports_no_error(lab: Lab) -> None:
+def test_ocf_tester_objects_only_to_the_metadata_of_ocf_1_1(lab: Lab) -> None:
     assert ocf_tester.complaints(lab, "tokyo-gw1", AGENT, {"connection": "osaka"}) == []
 
 

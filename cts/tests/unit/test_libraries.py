@@ -14,7 +14,9 @@ PACEMAKER = re.compile(r"lib(crm|cib|lrmd|pacemaker|pe_|stonith)")
 
 @pytest.mark.parametrize("folder", sorted(REPOSITORY.glob("agents/*")), ids=lambda path: path.name)
 def test_program_needs_no_library_of_pacemaker(folder: Path) -> None:
-    (program,) = (path for kind in ("agents", "fence") for path in (BUILD / kind).glob(folder.name))
+    (program,) = (
+        path for kind in ("agents", "fence", "bin") for path in (BUILD / kind).glob(folder.name)
+    )
     dynamic = subprocess.check_output(["readelf", "--dynamic", program], text=True)
     needed = re.findall(r"\(NEEDED\).*\[(.+)\]", dynamic)
     assert any(name.startswith("libc.so") for name in needed)

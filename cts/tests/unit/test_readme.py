@@ -11,12 +11,14 @@ from pathlib import Path
 import pytest
 from harness.agent_metadata import WITHOUT_POLICY, metadata
 from harness.ec2 import actions_of
-from harness.pages import blocks, section, without_blocks
+from harness.pages import anchors, blocks, section
 from lab.state import REPOSITORY
 
-# Fence agents have metadata of another kind, and pages of their own.
+# Fence agents have metadata of another kind, and pages of their own. The command has none.
 AGENTS = sorted(
-    path.name for path in (REPOSITORY / "agents").iterdir() if not path.name.startswith("fence_")
+    path.name
+    for path in (REPOSITORY / "agents").iterdir()
+    if not path.name.startswith("fence_") and path.name != "ocf-aws"
 )
 PARAMETER_ROW = re.compile(r"\| `([a-z0-9_]+)` \|")
 # Where the pages of a language are, and its first page.
@@ -88,12 +90,6 @@ def shared_table(language: str) -> dict[str, str]:
 def commands(page: Path) -> list[str]:
     """The blocks of commands in a page, without what comments say."""
     return blocks(page.read_text())
-
-
-def anchors(page: Path) -> set[str]:
-    """What a link to a heading of a page can name, as GitHub makes it."""
-    headings = re.findall(r"^#+ (.*)$", without_blocks(page.read_text()), re.MULTILINE)
-    return {re.sub(r"[^\w\- ]", "", heading.lower()).replace(" ", "-") for heading in headings}
 
 
 @of_each_agent

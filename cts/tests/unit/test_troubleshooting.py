@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""docs/troubleshooting.md explains every message that the sources can make, and no other."""
+"""docs/troubleshooting.md explains every error of the agents, and no other. Findings have their own page."""
 
 import re
 from collections.abc import Iterator
@@ -19,7 +19,7 @@ SOURCES = {
     str(path.relative_to(REPOSITORY)): code_of(path.read_text(), keep_strings=True)
     for folder in ("agents", "common")
     for path in sorted(REPOSITORY.glob(f"{folder}/*/*.[ch]"))
-    if path.parent.name != "tests"
+    if path.parent.name not in ("tests", "ocf-aws")
 }
 STRING = re.compile(r'"((?:\\.|[^"\\])*)"')
 # Functions whose strings become the cause in a message. Of snprintf(), only calls that write one.
@@ -27,30 +27,31 @@ MAKERS = (
     "err_set",
     "link_add",
     "blame_parameter",
-    "ocf_finding",
     "problem_note",
     "note_problem",
     "fence_print",
     "snprintf",
 )
 OTHER_TEXT = re.compile(r"(?!e->text|problem\.what)")
-# What a call has if its strings need no row: findings that are right, defects of the agents, texts
+# What a call has if its strings need no row: defects of the agents, texts
 # that only introduce another error, and texts that only the log has.
 NEEDS_NO_ROW = re.compile(
-    r"\bctx, 0,|\bERR_BUG\b|\berr_text\(|"
+    r"\bERR_BUG\b|\berr_text\(|"
     r"\bby_id\b|^damage,|more problem|"
-    "crm_resource returned|a monitor does not take over|nothing was written|finds no cluster"
+    "crm_resource returned|a monitor does not take over|nothing was written|finds no cluster|"
+    "<snapshot>"
 )
 
 
 def strings(code: str) -> str:
     """Return all strings in C code. Adjacent ones are one string."""
+    code = re.sub(r"""(?<=[ (])'\\?"'""", "", code)  # the character constant of a quote
     return "\n".join(STRING.findall(re.sub(r'"\s+"', "", code))).replace('\\"', '"')
 
 
 def advice() -> dict[str, str]:
-    """Return the advice that result.c adds to errors, by their codes."""
-    return dict(re.findall(r'\[(ERR_\w+)\] = ("[^"]+")', SOURCES["common/ocf/result.c"]))
+    """Return the advice that message.c adds to errors, by their codes."""
+    return dict(re.findall(r'\[(ERR_\w+)\] = ("[^"]+")', SOURCES["common/base/message.c"]))
 
 
 def causes() -> Iterator[tuple[str, str]]:

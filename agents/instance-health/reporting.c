@@ -1,0 +1,146 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Store the report of this node between monitors, and notice cheaply when it needs work. */
+#include "reporting.h"
+
+#include "base/fields.h"
+#include "base/log.h"
+#include "base/parse.h"
+#include "check/renewal.h"
+#include "cluster/node_attribute.h"
+#include "cluster/resources.h"
+#include "evacuation.h"
+#include "standby_readiness.h"
+
+#include <stdio.h>
+
+#define REPORT_KEY "report"
+
+/*
+ * What the CIB had when the report was last renewed: "ADMIN_EPOCH EPOCH EVENTS REQUEST NEXT_TIME".
+ * The entry exists only while the report, if there is one, is published.
+ */
+#define SEEN_KEY "report-seen"
+
+/*
+ * Time limits for the checks. They must be short: AWS announces a Spot interruption only two
+ * minutes in advance, and meanwhile Pacemaker does not run the monitor that reads these
+ * announcements.
+ */
+#define ALL_MS 40000
+#define DUE_MS 15000
+
+/* What the checks leave of the monitor's time, for the attributes. */
+#define RESERVE_MS 3000
+
+/* Time limit for deleting the attributes. A stop of this resource must never time out. */
+#define WITHDRAW_MS 5000
+
+/* XPath of this node's health, if that is green and nothing has changed. */
+#define QUIET                                                                                      \
+    "/cib[@admin_epoch=%s][@epoch=%s]/status[sum(" RENEWAL_OPERATIONS                              \
+    "/@call-id) + count(" RENEWAL_FAULTS ") = %s]"                                                 \
+    "[not(*/transient_attributes/*/nvpair[@name='" REPORT_REQUEST_ATTRIBUTE "'][@value > %s])]"    \
+    "/node_state[@uname='%s']/transient_attributes/*/nvpair[@name='" HEALTH_ATTRIBUTE              \
+    "'][@value='green']"
+
+static const char *
+own_name(void)
+{
+    const char *node = getenv("OCF_RESKEY_CRM_meta_on_node");
+
+    return node == NULL ? "" : node;
+}
+
+bool
+reporting_is_quiet(const struct ocf_ctx *ctx)
+{
+    enum { ADMIN_EPOCH, EPOCH, EVENTS, REQUEST, NEXT, N_FIELDS };
+    OCF_BUF struct buf seen = BUF_INIT(CACHE_ENTRY_MAX);
+    const char *text = ocf_entry_get(ctx, SEEN_KEY, &seen) ? buf_str(&seen) : "";
+    char f[FIELDS_MAX][FIELD_MAX];
+    char xpath[2048];
+    const char *const argv[] = {"cibadmin", "--query", "--xpath", xpath, NULL};
+    uint64_t next_s = 0;
+
+    if (fields_next_line(&text, f) != N_FIELDS || !parse_number(f[NEXT], &next_s) ||
+        next_s <= (uint64_t)deadline_wall_s(ctx->deadline)) {
+        return false;
+    }
+    (void)snprintf(xpath, sizeof(xpath), QUIET, f[ADMIN_EPOCH], f[EPOCH], f[EVENTS], f[REQUEST],
+                   own_name());
+    return cib_ask(argv, deadline_cap(ctx->deadline, RESERVE_MS), NULL, NULL) == 0;
+}
+
+static void
+note_seen(const struct ocf_ctx *ctx, const struct cib *c, const struct report *r)
+{
+    const struct xml_node *whole = xml_parent(c->root);
+    OCF_BUF struct buf text = BUF_INIT(CACHE_ENTRY_MAX);
+
+    BUF_CAT(&text, NUMBER(cib_number(whole, "admin_epoch")), " ",
+            NUMBER(cib_number(whole, "epoch")), " ", NUMBER(renewal_events(c, "")), " ",
+            NUMBER(r->request), " ", NUMBER(renewal_next_s(r)), "\n");
+    ocf_entry_put(ctx, SEEN_KEY, &text);
+}
+
+/* Returns false if the next monitor must publish the report. */
+static bool
+renew_and_publish(struct ocf_ctx *ctx, const struct cib *c, bool is_for_all, struct report *r)
+{
+    uint64_t left_ms = deadline_left_ms(ctx->deadline);
+    const struct deadline d =
+        deadline_cap(ctx->deadline, left_ms > RESERVE_MS ? left_ms - RESERVE_MS : 0);
+    const struct renewal renewal = {c, own_name(), &ctx->client,
+                                    deadline_cap(d, is_for_all ? ALL_MS : DUE_MS), is_for_all};
+    OCF_BUF struct buf seen = BUF_INIT(CACHE_ENTRY_MAX);
+    OCF_BUF struct buf text = BUF_INIT(CACHE_ENTRY_MAX);
+    bool has_news = renewal_run(&renewal, r) || !ocf_entry_get(ctx, SEEN_KEY, &seen);
+    struct err e = {0};
+
+    report_write(r, &text);
+    ocf_entry_put(ctx, REPORT_KEY, &text);
+    if (has_news && report_publish(r, ctx->deadline, &e) < 0) {
+        log_warning("the report is not published: %s", e.text);
+    }
+    return e.code == 0;
+}
+
+bool
+reporting_renew(struct ocf_ctx *ctx, bool is_for_all, struct err *why)
+{
+    OCF_BUF struct buf text = BUF_INIT(CACHE_ENTRY_MAX);
+    OCF_REPORT struct report r = {0};
+    OCF_CIB struct cib c = {0};
+    bool has_report = ocf_entry_get(ctx, REPORT_KEY, &text) && report_parse(buf_str(&text), &r);
+    bool is_published = true;
+    struct err e = {0};
+
+    if (cib_read_all(ctx->deadline, &c, &e) < 0) {
+        log_info("no resource was checked: %s", e.text);
+        return true;
+    }
+    if (has_report || is_for_all || report_request(&c, REPORT_REQUEST_ATTRIBUTE) > 0) {
+        is_published = renew_and_publish(ctx, &c, is_for_all, &r);
+    }
+    if (is_published) {
+        note_seen(ctx, &c, &r);
+    } else {
+        ocf_entry_drop(ctx, SEEN_KEY);
+    }
+    /* A location rule must not rely on a result that nothing renews. */
+    if (!is_for_all && resource_deep_interval_ms(&c, resource_find(&c, ctx->instance)) == 0) {
+        return true;
+    }
+    return readiness_show(&c, own_name(), &r, ctx->deadline, why);
+}
+
+void
+reporting_withdraw(const struct ocf_ctx *ctx)
+{
+    const struct deadline d = deadline_cap(ctx->deadline, WITHDRAW_MS);
+
+    /* The stored report stays, because it has the failures on this node. */
+    ocf_entry_drop(ctx, SEEN_KEY);
+    node_attribute_try(REPORT_ATTRIBUTE, NULL, d);
+    readiness_forget(own_name(), d);
+}

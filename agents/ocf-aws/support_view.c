@@ -1,0 +1,118 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* The output of `ocf-aws report`. `ocf-aws status --from FILE` reads its snapshot again. */
+#include "base/program.h"
+#include "base/text.h"
+#include "base/version.h"
+#include "views.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <sys/param.h>
+
+#define PACEMAKER_LOG "/var/log/pacemaker/pacemaker.log"
+#define LOG_TAIL      (8 * 1024 * 1024)
+#define LOG_SHOWN     (256 * 1024)
+
+static void
+add_title(struct terminal *t, const char *title)
+{
+    BUF_CAT(&t->text, "\n===== ", title, " =====\n");
+}
+
+static void
+add_output(struct terminal *t, const struct overview *o, const char *const argv[])
+{
+    struct err e = {0};
+
+    add_title(t, argv[0]);
+    if (program_run(argv, NULL, cib_deadline(o->deadline), &t->text, &e) < 0) {
+        BUF_CAT(&t->text, e.text, "\n");
+    }
+}
+
+/* Append the last `max` bytes of a file to `ret`, or else the error to the terminal. */
+static void
+read_tail(struct terminal *t, const char *path, off_t max, struct buf *ret)
+{
+    OCF_CLOSE int fd = open(path, O_RDONLY | O_CLOEXEC);
+
+    add_title(t, path);
+    /* A log that grows meanwhile may overflow the buffer, which then has enough. */
+    if (fd < 0 || lseek(fd, MAX(lseek(fd, 0, SEEK_END) - max, 0), SEEK_SET) < 0 ||
+        buf_read(ret, fd) == -ERR_SYSTEM) {
+        BUF_CAT(&t->text, strerror(errno), "\n");
+    }
+}
+
+static void
+add_corosync(struct terminal *t)
+{
+    OCF_BUF struct buf text = BUF_INIT_SECRET(LOG_TAIL);
+    char *rest = NULL;
+
+    read_tail(t, "/etc/corosync/corosync.conf", LOG_SHOWN, &text);
+    for (rest = text.data; rest != NULL;) {
+        const char *line = strsep(&rest, "\n");
+        /* The settings of Corosync's token are no secrets. */
+        bool is_timing = text_begins_with(line + strspn(line, " \t"), "token");
+
+        BUF_CAT(&t->text, !is_timing && snapshot_is_secret("", line) ? "****" : line, "\n");
+    }
+}
+
+/* The agents of ocf-aws log no secret. Pacemaker and other agents may. */
+static bool
+is_of_own_agent(const char *line)
+{
+    static const char *const agents[] = {
+        " elastic-ip(",     " fence_ec2_instance", " instance-health(",
+        " ipsec-tunnel(",   " nlb-health-probe(",  " route-table-vip(",
+        " route53-record(", " secondary-ip(",      " transit-gateway-vip("};
+    const char *message = strchr(line, '[');
+
+    for (size_t i = 0; message != NULL && i < ARRAY_LEN(agents); i++) {
+        if (memmem(line, (size_t)(message - line), agents[i], strlen(agents[i])) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void
+add_log(struct terminal *t)
+{
+    OCF_BUF struct buf text = BUF_INIT_SECRET(2 * LOG_TAIL);
+    OCF_BUF struct buf own = BUF_INIT(2 * LOG_TAIL);
+    const char *tail = NULL;
+    char *rest = NULL;
+
+    read_tail(t, PACEMAKER_LOG, LOG_TAIL, &text);
+    for (rest = text.data; rest != NULL;) {
+        const char *line = strsep(&rest, "\n");
+
+        if (is_of_own_agent(line)) {
+            BUF_CAT(&own, line, "\n");
+        }
+    }
+    tail = own.len <= LOG_SHOWN ? buf_str(&own) : strchrnul(own.data + own.len - LOG_SHOWN, '\n');
+    buf_adds(&t->text, tail);
+}
+
+void
+view_support(struct terminal *t, const struct overview *o)
+{
+    BUF_CAT(&t->text, "ocf-aws ", version_text, "\n");
+    add_title(t, "ocf-aws status");
+    view_status(t, o, true);
+    add_output(t, o, (const char *const[]){"uname", "-a", NULL});
+    add_output(t, o, (const char *const[]){"grep", "PRETTY_NAME", "/etc/os-release", NULL});
+    add_output(t, o, (const char *const[]){"ip", "-brief", "address", NULL});
+    add_output(t, o, (const char *const[]){"crm_mon", "-1rf", "--fence-history=3", NULL});
+    add_output(t, o, (const char *const[]){"corosync-quorumtool", "-s", NULL});
+    add_corosync(t);
+    add_log(t);
+    if (o->cib->root != NULL) {
+        add_title(t, "snapshot");
+        snapshot_write(o->snapshot, &t->text);
+    }
+}

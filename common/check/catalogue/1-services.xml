@@ -1,0 +1,164 @@
+<!-- SPDX-License-Identifier: GPL-2.0-or-later -->
+<findings title="Services" title-ja="サービス">
+  <finding id="service-down" scope="resource" severity="error" clients="lost">
+    <cause>{resource} does not run, and Pacemaker starts it on no node</cause>
+    <cause-ja>{resource} が停止しており、どのノードでも起動されません</cause-ja>
+    <remedy>remove the causes that the other findings name; then let Pacemaker try again</remedy>
+    <remedy-ja>他の検出項目の原因を取り除いてから、Pacemaker に再試行させる</remedy-ja>
+    <command>crm_resource --cleanup --resource {resource}</command>
+    <details>If there is no other finding, constraints or scores exclude all nodes: crm_simulate -sL shows the scores.</details>
+    <details-ja>他に検出項目がなければ、制約やスコアによって全ノードが除外されています。スコアは crm_simulate -sL で確認できます。</details-ja>
+  </finding>
+  <finding id="none-promoted" scope="resource" severity="error" clients="lost">
+    <cause>{resource} runs only as a standby, and no node is promoted</cause>
+    <cause-ja>{resource} は待機系としてのみ稼働しており、どのノードも昇格されません</cause-ja>
+    <remedy>start the node that has the newest data; the attributes of the nodes say what the agent waits for</remedy>
+    <remedy-ja>最新のデータを持つノードを起動する。エージェントが何を待っているかは、ノード属性で確認する</remedy-ja>
+    <command>crm_mon -1A</command>
+    <page>replication.md</page>
+  </finding>
+  <finding id="service-recovering" scope="resource" severity="error" clients="lost">
+    <cause>{resource} has failed or its node is lost; Pacemaker is about to recover it on {destination}</cause>
+    <cause-ja>{resource} またはそのノードに障害が発生しました。Pacemaker が {destination} で復旧させます</cause-ja>
+    <remedy>wait; a lost node must be fenced first</remedy>
+    <remedy-ja>待つ。応答のないノードは、先にフェンシングされる必要がある</remedy-ja>
+  </finding>
+  <finding id="service-moving" scope="resource" severity="warning">
+    <cause>{resource} is moving to {destination}, or starting there</cause>
+    <cause-ja>{resource} は {destination} へ移動中、またはそこで起動中です</cause-ja>
+    <remedy>wait until it has ended</remedy>
+    <remedy-ja>完了を待つ</remedy-ja>
+    <command>crm_resource --wait</command>
+  </finding>
+  <finding id="service-disabled" scope="resource" severity="warning">
+    <cause>{resource} is stopped, because its target-role is Stopped</cause>
+    <cause-ja>target-role が Stopped のため、{resource} は停止しています</cause-ja>
+    <remedy>enable it when the work on it has ended</remedy>
+    <remedy-ja>作業が終わったら有効にする</remedy-ja>
+    <command>pcs resource enable {resource}</command>
+    <crmsh>crm resource start {resource}</crmsh>
+  </finding>
+  <finding id="service-awaits-ticket" scope="resource" severity="note">
+    <cause>{resource} waits for the ticket {ticket}, which this site does not have</cause>
+    <cause-ja>{resource} はチケット {ticket} を待っています。このサイトはチケットを持っていません</cause-ja>
+    <remedy>none is needed if the other site has it</remedy>
+    <remedy-ja>もう一方のサイトがチケットを持っていれば、対処は不要</remedy-ja>
+    <command>booth list</command>
+    <details>This cluster cannot know whether the other site serves the clients. Run ocf-aws status there too.</details>
+    <details-ja>もう一方のサイトがサービス中かどうかは、このクラスターからは分かりません。そちらでも ocf-aws status を実行してください。</details-ja>
+    <page>regions.md</page>
+  </finding>
+  <finding id="clients-lost" scope="resource" severity="error" clients="lost">
+    <cause>no client gets an answer: {error}</cause>
+    <cause-ja>どのクライアントも応答を得られません: {error}</cause-ja>
+    <remedy>{advice}</remedy>
+    <remedy-ja>{advice}</remedy-ja>
+    <command>{command}</command>
+    <details>The monitor has found this. Search the troubleshooting page for words of the message.</details>
+    <details-ja>監視が検出した障害です。メッセージの語句でトラブルシューティングのページを検索してください。</details-ja>
+    <page>troubleshooting.md</page>
+  </finding>
+  <finding id="some-clients-lost" scope="resource" severity="error" clients="some-lost">
+    <cause>some clients get no answer: {error}</cause>
+    <cause-ja>一部のクライアントが応答を得られません: {error}</cause-ja>
+    <remedy>{advice}</remedy>
+    <remedy-ja>{advice}</remedy-ja>
+    <command>{command}</command>
+    <page>troubleshooting.md</page>
+  </finding>
+  <finding id="monitor-cannot-tell" scope="resource" severity="warning" clients="unknown">
+    <cause>the monitor cannot tell whether clients are served: {error}</cause>
+    <cause-ja>クライアントが利用できるかどうかを監視で確認できません: {error}</cause-ja>
+    <remedy>{advice}</remedy>
+    <remedy-ja>{advice}</remedy-ja>
+    <command>{command}</command>
+    <details>While AWS does not answer, the service runs on, and clients normally notice nothing. Do not move it: a start needs the same API.</details>
+    <details-ja>AWS が応答しない間もサービスは稼働し続け、通常はクライアントに影響しません。起動には同じ API が必要なため、サービスを移動しないでください。</details-ja>
+    <page>outages.md</page>
+  </finding>
+  <finding id="degraded" scope="resource" severity="warning">
+    <cause>the monitor reports a fault: {error}</cause>
+    <cause-ja>監視が障害を報告しています: {error}</cause-ja>
+    <remedy>{advice}</remedy>
+    <remedy-ja>{advice}</remedy-ja>
+    <command>{command}</command>
+    <page>troubleshooting.md</page>
+  </finding>
+  <finding id="repaired" scope="resource" severity="note">
+    <cause>the monitor has repaired a fault at {at:time}: {error}</cause>
+    <cause-ja>{at:time} に監視が障害を修復しました: {error}</cause-ja>
+    <remedy>find out in CloudTrail who made the change, or it may happen again</remedy>
+    <remedy-ja>再発を防ぐため、誰が変更したかを CloudTrail で調べる</remedy-ja>
+    <details>This is shown for 24 hours.</details>
+    <details-ja>24 時間表示されます。</details-ja>
+  </finding>
+  <finding id="address-silent" scope="resource" severity="error" clients="some-lost">
+    <cause>packets from the subnet of {from} are lost on their way, so clients there get no answer: {text}</cause>
+    <cause-ja>{from} のサブネットからのパケットが途中で失われるため、そこのクライアントは応答を得られません: {text}</cause-ja>
+    <remedy>if no other finding names the cause, list the firewall rules of the active node (nft list ruleset); then look at the network ACLs</remedy>
+    <remedy-ja>他の検出項目に原因がなければ、稼働系のファイアウォールのルールを確認する (nft list ruleset)。次にネットワーク ACL を確認する</remedy-ja>
+    <page>agents/instance-health.md#does-the-address-answer</page>
+  </finding>
+  <finding id="address-untested" scope="resource" severity="note">
+    <cause>a ping cannot show whether the address answers: {text}</cause>
+    <cause-ja>アドレスが応答するかどうかを ping で確認できません: {text}</cause-ja>
+    <remedy>test from a client</remedy>
+    <remedy-ja>クライアントから確認する</remedy-ja>
+    <page>agents/instance-health.md#does-the-address-answer</page>
+  </finding>
+  <finding id="address-apart" scope="resource" severity="error" clients="lost" failover="impossible">
+    <cause>{resource} leads clients to {holder}, but {service} is active on {active}</cause>
+    <cause-ja>{resource} はクライアントを {holder} に導いていますが、{service} の稼働系は {active} です</cause-ja>
+    <remedy>tie the address to the service by a colocation with the score INFINITY; if it has one, remove what keeps the address from {active}</remedy>
+    <remedy-ja>スコア INFINITY の同居制約でアドレスをサービスに結び付ける。既にある場合は、アドレスが {active} で起動できない原因を取り除く</remedy-ja>
+    <page>cluster.md#groups</page>
+  </finding>
+  <finding id="address-not-with-promoted" scope="resource" severity="warning">
+    <cause>{resource} does not follow the promoted instance of {clone}, so clients may be led to a standby</cause>
+    <cause-ja>{resource} が {clone} の稼働系に追従しないため、クライアントが待機系に接続するおそれがあります</cause-ja>
+    <remedy>add a colocation</remedy>
+    <remedy-ja>同居制約を追加する</remedy-ja>
+    <command>pcs constraint colocation add {resource} with Promoted {clone} INFINITY</command>
+    <crmsh>crm configure colocation {resource}-with-promoted inf: {resource} {clone}:Promoted</crmsh>
+    <page>replication.md</page>
+  </finding>
+  <finding id="colocation-without-role" scope="resource" severity="warning">
+    <cause>{constraint} lets {resource} run with any instance of {clone}, even with a standby</cause>
+    <cause-ja>{constraint} では、{resource} が {clone} の待機系と同居することもあります</cause-ja>
+    <remedy>name the role in the constraint</remedy>
+    <remedy-ja>制約にロールを指定する</remedy-ja>
+    <command>cibadmin --modify --xml-text '&lt;rsc_colocation id="{constraint}" with-rsc-role="Promoted"/&gt;'</command>
+    <page>replication.md</page>
+  </finding>
+  <finding id="address-alone" scope="resource" severity="warning">
+    <cause>{resource} is tied to no service, so it would not follow {other} to another node</cause>
+    <cause-ja>{resource} はどのサービスにも結び付いていないため、{other} が移動しても追従しません</cause-ja>
+    <remedy>if it is the address of {other}, add a colocation</remedy>
+    <remedy-ja>{other} のアドレスであれば、同居制約を追加する</remedy-ja>
+    <command>pcs constraint colocation add {resource} with {other} INFINITY</command>
+    <crmsh>crm configure colocation {resource}-with-{other} inf: {resource} {other}</crmsh>
+    <page>cluster.md#groups</page>
+  </finding>
+  <finding id="commits-wait" scope="resource" severity="error" clients="lost">
+    <cause>commits wait for a standby that does not confirm them</cause>
+    <cause-ja>待機系からの応答がなく、コミットが完了しません</cause-ja>
+    <remedy>bring a standby back: check that TCP {port} is open between the nodes, and read the log of PostgreSQL on the standby</remedy>
+    <remedy-ja>待機系を復旧する。ノード間で TCP {port} が通るかと、待機系の PostgreSQL のログを確認する</remedy-ja>
+    <details>Clients can still connect and read. Do not turn synchronous replication off by hand: a failover would then lose commits.</details>
+    <details-ja>接続と参照は可能です。同期レプリケーションを手動で無効にしないでください。フェイルオーバーでコミットが失われます。</details-ja>
+    <page>replication.md</page>
+  </finding>
+  <finding id="database-not-asked" scope="resource" severity="unknown" clients="unknown">
+    <cause>it is not known whether commits wait: {error}</cause>
+    <cause-ja>コミットが待たされているかどうかを確認できません: {error}</cause-ja>
+    <remedy>the user of the resource must be able to run psql on the active node without a password</remedy>
+    <remedy-ja>リソースのユーザーが、稼働系でパスワードなしに psql を実行できるようにする</remedy-ja>
+  </finding>
+  <finding id="database-waits" scope="node" severity="warning">
+    <cause>the database of {node} is not promoted or not started: {text}</cause>
+    <cause-ja>{node} のデータベースは昇格または起動されません: {text}</cause-ja>
+    <remedy>do what the text says; the manual explains each case</remedy>
+    <remedy-ja>表示された内容に従う。各ケースの説明はマニュアルにある</remedy-ja>
+    <page>postgresql.md#no-database-is-promoted</page>
+  </finding>
+</findings>

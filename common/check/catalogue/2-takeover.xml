@@ -1,0 +1,114 @@
+<!-- SPDX-License-Identifier: GPL-2.0-or-later -->
+<findings title="Standbys" title-ja="待機系">
+  <finding id="no-failover" scope="resource" severity="error">
+    <cause>no node could take over {resource} if {active} failed now</cause>
+    <cause-ja>今 {active} に障害が起きると、{resource} を引き継げるノードがありません</cause-ja>
+    <remedy>repair a standby, as its finding says; until then, do not stop or patch {active}</remedy>
+    <remedy-ja>各待機系の検出項目に従って修復する。それまでは {active} の停止やパッチ適用をしない</remedy-ja>
+  </finding>
+  <finding id="no-standby" scope="resource" severity="warning">
+    <cause>constraints keep {resource} from all nodes but {active}</cause>
+    <cause-ja>制約により、{resource} は {active} 以外のノードで稼働できません</cause-ja>
+    <remedy>remove the location constraint that excludes the standby</remedy>
+    <remedy-ja>待機系を除外している配置制約を削除する</remedy-ja>
+    <command>pcs constraint --full</command>
+    <crmsh>crm configure show type:location</crmsh>
+  </finding>
+  <finding id="standby-not-replicating" scope="resource" severity="warning" failover="impossible">
+    <cause>the database of {node} runs, but does not replicate</cause>
+    <cause-ja>{node} のデータベースは稼働していますが、レプリケーションしていません</cause-ja>
+    <remedy>check that TCP {port} is open between the nodes, and read the log of PostgreSQL on {node}; a standby that has missed too much needs a new copy</remedy>
+    <remedy-ja>ノード間で TCP {port} が通るかと、{node} の PostgreSQL のログを確認する。遅れすぎた待機系は再同期する</remedy-ja>
+    <page>postgresql.md#a-fenced-node-comes-back</page>
+  </finding>
+  <finding id="standby-not-promotable" scope="resource" severity="warning" failover="impossible">
+    <cause>the data of {resource} on {node} is not in sync, so Pacemaker would not promote it (score {score})</cause>
+    <cause-ja>{node} の {resource} はデータが同期していないため、昇格されません (スコア {score})</cause-ja>
+    <remedy>wait if it is catching up; otherwise repair the replication to {node}</remedy>
+    <remedy-ja>同期中であれば待つ。そうでなければ {node} へのレプリケーションを修復する</remedy-ja>
+    <page>replication.md</page>
+  </finding>
+  <finding id="action-failed" scope="resource" severity="warning">
+    <cause>the {action} of {resource} has failed on {node} at {at:time}: {reason}</cause>
+    <cause-ja>{at:time} に {node} で {resource} の {action} が失敗しました: {reason}</cause-ja>
+    <remedy>remove the cause; Pacemaker uses the node again after failure-timeout, or at once after this command</remedy>
+    <remedy-ja>原因を取り除く。failure-timeout の経過後、または次のコマンドの実行後に、このノードが再び使われる</remedy-ja>
+    <command>crm_resource --cleanup --resource {resource} --node {node}</command>
+    <page>troubleshooting.md</page>
+  </finding>
+  <finding id="not-installed" scope="resource" severity="warning">
+    <cause>{node} lacks the agent or the software of {resource}: {reason}</cause>
+    <cause-ja>{node} に {resource} のエージェントまたはソフトウェアがありません: {reason}</cause-ja>
+    <remedy>install it there, and let Pacemaker look again</remedy>
+    <remedy-ja>インストールしてから、Pacemaker に再確認させる</remedy-ja>
+    <command>crm_resource --refresh --resource {resource} --node {node}</command>
+  </finding>
+  <finding id="start-failed" scope="resource" severity="warning">
+    <cause>its last start here has failed at {at:time}, and nothing shows a repair: {reason}</cause>
+    <cause-ja>{at:time} にこのノードでの起動が失敗し、その後の修復を確認できていません: {reason}</cause-ja>
+    <remedy>remove the cause; then move the service to this node as a test, or say that it is repaired</remedy>
+    <remedy-ja>原因を取り除く。その後、試しにサービスをこのノードへ移動するか、修復済みであることを伝える</remedy-ja>
+    <command>ocf-aws check --repaired</command>
+    <details>Pacemaker forgets a failure after failure-timeout. This finding stays until the resource has run on the node, its parameters have changed, or its validate-all has turned from failure to success.</details>
+    <details-ja>Pacemaker は failure-timeout の経過後に失敗を忘れます。この項目は、リソースがそのノードで稼働するか、パラメーターが変更されるか、validate-all が失敗から成功に変わるまで残ります。</details-ja>
+  </finding>
+  <finding id="failed-earlier" scope="resource" severity="note">
+    <cause>past event, for information: its {action} failed at {at:time}: {reason}</cause>
+    <cause-ja>過去の記録 (参考): {at:time} に {action} が失敗しました: {reason}</cause-ja>
+    <remedy>nothing, because a cause that lasts has a finding of its own; /var/log/pacemaker/pacemaker.log of that node has the details</remedy>
+    <remedy-ja>不要 (原因が続いていれば、別の検出項目として表示される)。詳細は、そのノードの /var/log/pacemaker/pacemaker.log にある</remedy-ja>
+    <details>This is shown for 24 hours, or until the node reboots.</details>
+    <details-ja>24 時間、またはノードの再起動まで表示されます。</details-ja>
+  </finding>
+  <finding id="not-ready" scope="resource" severity="error" failover="impossible">
+    <cause>a start would fail: {text}</cause>
+    <cause-ja>起動は失敗します: {text}</cause-ja>
+    <remedy>run this command on that node to see all problems</remedy>
+    <remedy-ja>そのノードで次のコマンドを実行し、すべての問題を確認する</remedy-ja>
+    <command>OCF_CHECK_LEVEL=10 crm_resource --validate --resource {resource}</command>
+    <details>The node has an older version of ocf-aws, which reports only this text.</details>
+    <details-ja>このノードの ocf-aws は古いバージョンで、このテキストだけを報告します。</details-ja>
+  </finding>
+  <finding id="resource-unmanaged" scope="resource" severity="warning" failover="suspended">
+    <cause>Pacemaker does not manage {resource}, so it would not recover it</cause>
+    <cause-ja>{resource} は管理対象外のため、障害時に復旧されません</cause-ja>
+    <remedy>manage it again when the work on it has ended</remedy>
+    <remedy-ja>作業が終わったら管理対象に戻す</remedy-ja>
+    <command>pcs resource manage {resource}</command>
+    <crmsh>crm resource manage {resource}</crmsh>
+  </finding>
+  <finding id="resource-in-maintenance" scope="resource" severity="warning" failover="suspended">
+    <cause>{resource} is in maintenance mode, so Pacemaker neither monitors nor recovers it</cause>
+    <cause-ja>{resource} はメンテナンスモードのため、監視も復旧もされません</cause-ja>
+    <remedy>end that when the work on it has ended</remedy>
+    <remedy-ja>作業が終わったら解除する</remedy-ja>
+    <command>crm_resource --resource {resource} --meta --delete-parameter maintenance</command>
+  </finding>
+  <finding id="version-differs" scope="cluster" severity="warning">
+    <cause>the nodes have different versions of {name} ({values})</cause>
+    <cause-ja>ノード間で {name} のバージョンが異なります ({values})</cause-ja>
+    <remedy>finish the upgrade on all nodes</remedy>
+    <remedy-ja>すべてのノードでアップグレードを完了する</remedy-ja>
+    <page>operations.md#patching-and-upgrading-a-node</page>
+  </finding>
+  <finding id="file-missing" scope="resource" severity="warning">
+    <cause>{name} is missing on {lacking}</cause>
+    <cause-ja>{lacking} に {name} がありません</cause-ja>
+    <remedy>install or copy it there, with the same owner and mode</remedy>
+    <remedy-ja>同じ所有者とモードでインストールまたはコピーする</remedy-ja>
+  </finding>
+  <finding id="file-differs" scope="resource" severity="warning">
+    <cause>{name} differs between the nodes ({values})</cause>
+    <cause-ja>ノード間で {name} の内容が異なります ({values})</cause-ja>
+    <remedy>compare the files, and copy the right one to the other nodes</remedy>
+    <remedy-ja>ファイルを比較し、正しいものを他のノードにコピーする</remedy-ja>
+    <details>The values are the beginnings of SHA-256 digests. Compared are corosync.conf, the resource agents, and the files below /etc, /opt, /srv and /usr that a parameter names.</details>
+    <details-ja>値は SHA-256 ダイジェストの先頭部分です。比較の対象は、corosync.conf、リソースエージェント、パラメーターで指定された /etc、/opt、/srv、/usr 以下のファイルです。</details-ja>
+  </finding>
+  <finding id="user-differs" scope="resource" severity="warning">
+    <cause>the user {name} differs between the nodes ({values}), so the service could not read its files after a failover</cause>
+    <cause-ja>ノード間でユーザー {name} が異なるため ({values})、フェイルオーバー後にサービスがファイルを読めません</cause-ja>
+    <remedy>give the user the same ids on the standby with usermod -u and groupmod -g</remedy>
+    <remedy-ja>待機系で usermod -u と groupmod -g を実行し、ID をそろえる</remedy-ja>
+  </finding>
+</findings>

@@ -1,0 +1,176 @@
+<!-- SPDX-License-Identifier: GPL-2.0-or-later -->
+<findings title="Settings of resources" title-ja="リソースの設定">
+  <finding id="no-stickiness" scope="cluster" severity="warning">
+    <cause>a healthy service may move when another resource fails</cause>
+    <cause-ja>他のリソースの障害で、正常なサービスが移動することがあります</cause-ja>
+    <remedy>run this command</remedy>
+    <remedy-ja>次のコマンドを実行する</remedy-ja>
+    <command>pcs resource defaults update resource-stickiness=100</command>
+    <page>cluster.md#resource-defaults</page>
+  </finding>
+  <finding id="stickiness-overridden" scope="resource" severity="warning">
+    <cause>{resource} has no stickiness, so a healthy service may move when another resource fails</cause>
+    <cause-ja>{resource} の stickiness が 0 のため、他のリソースの障害で正常なサービスが移動することがあります</cause-ja>
+    <remedy>run this command</remedy>
+    <remedy-ja>次のコマンドを実行する</remedy-ja>
+    <command>pcs resource meta {resource} resource-stickiness=100</command>
+    <page>cluster.md#resource-defaults</page>
+  </finding>
+  <finding id="no-failure-timeout" scope="cluster" severity="warning">
+    <cause>a node on which a start failed is not used again</cause>
+    <cause-ja>起動に一度失敗したノードは、その後使われません</cause-ja>
+    <remedy>run this command</remedy>
+    <remedy-ja>次のコマンドを実行する</remedy-ja>
+    <command>pcs resource defaults update failure-timeout=60s</command>
+    <page>cluster.md#resource-defaults</page>
+  </finding>
+  <finding id="start-repeated-for-ever" scope="cluster" severity="warning">
+    <cause>a start that fails is repeated on the same node for ever</cause>
+    <cause-ja>起動に失敗しても、同じノードで再試行し続けます</cause-ja>
+    <remedy>let Pacemaker try another node, or set migration-threshold</remedy>
+    <remedy-ja>他のノードを試すようにするか、migration-threshold を設定する</remedy-ja>
+    <command>pcs property set start-failure-is-fatal=true</command>
+    <page>cluster.md#a-service-that-keeps-failing</page>
+  </finding>
+  <finding id="default-timeout-short" scope="cluster" severity="warning">
+    <cause>a start may take only {timeout}, but AWS can need longer</cause>
+    <cause-ja>起動のタイムアウトが {timeout} ですが、AWS はそれ以上かかることがあります</cause-ja>
+    <remedy>run this command</remedy>
+    <remedy-ja>次のコマンドを実行する</remedy-ja>
+    <command>pcs resource op defaults update timeout=180s</command>
+    <crmsh>crm configure op_defaults timeout=180s</crmsh>
+  </finding>
+  <finding id="start-timeout-short" scope="resource" severity="warning">
+    <cause>the start of {resource} may take only {timeout}, but AWS can need longer</cause>
+    <cause-ja>{resource} の起動のタイムアウトが {timeout} ですが、AWS はそれ以上かかることがあります</cause-ja>
+    <remedy>run this command</remedy>
+    <remedy-ja>次のコマンドを実行する</remedy-ja>
+    <command>cibadmin --modify --xml-text '&lt;op id="{operation}" timeout="180s"/&gt;'</command>
+    <details>An operation without a timeout of its own gets that of the defaults, or else 20 s.</details>
+    <details-ja>タイムアウトを指定していないオペレーションには、既定値、それもなければ 20 秒が適用されます。</details-ja>
+  </finding>
+  <finding id="monitor-missing" scope="resource" severity="warning">
+    <cause>without a monitor, nobody notices when this resource fails</cause>
+    <cause-ja>監視がないため、このリソースの障害を検出できません</cause-ja>
+    <remedy>run this command</remedy>
+    <remedy-ja>次のコマンドを実行する</remedy-ja>
+    <command>pcs resource op add {resource} monitor interval=10s timeout=30s</command>
+    <crmsh>crm configure monitor {resource} 10s:30s</crmsh>
+  </finding>
+  <finding id="promoted-monitor-missing" scope="resource" severity="warning">
+    <cause>{resource} has no monitor for the role Promoted, so nobody notices when the active instance fails</cause>
+    <cause-ja>{resource} に Promoted ロールの監視がないため、稼働系の障害を検出できません</cause-ja>
+    <remedy>run this command</remedy>
+    <remedy-ja>次のコマンドを実行する</remedy-ja>
+    <command>pcs resource op add {resource} monitor interval=9s timeout=60s role=Promoted</command>
+    <crmsh>crm configure monitor {resource}:Promoted 9s:60s</crmsh>
+  </finding>
+  <finding id="monitor-disabled" scope="resource" severity="warning">
+    <cause>the monitor of {resource} is disabled, so nobody notices when it fails</cause>
+    <cause-ja>{resource} の監視が無効のため、障害を検出できません</cause-ja>
+    <remedy>run this command</remedy>
+    <remedy-ja>次のコマンドを実行する</remedy-ja>
+    <command>cibadmin --modify --xml-text '&lt;op id="{operation}" enabled="true"/&gt;'</command>
+  </finding>
+  <finding id="monitor-ignored" scope="resource" severity="warning">
+    <cause>the monitor of {resource} has on-fail=ignore, so its own failure is not recovered; the loss of a node still is</cause>
+    <cause-ja>{resource} の監視は on-fail=ignore のため、このリソースの障害は復旧されません (ノードの障害ではフェイルオーバーします)</cause-ja>
+    <remedy>run this command</remedy>
+    <remedy-ja>次のコマンドを実行する</remedy-ja>
+    <command>cibadmin --modify --xml-text '&lt;op id="{operation}" on-fail="restart"/&gt;'</command>
+  </finding>
+  <finding id="ban-left" scope="resource" severity="warning">
+    <cause>{node} cannot take over {resource} because of {constraint}</cause>
+    <cause-ja>{constraint} があるため、{node} は {resource} を引き継げません</cause-ja>
+    <remedy>remove the constraint that a move or ban has left</remedy>
+    <remedy-ja>move または ban で残った制約を削除する</remedy-ja>
+    <command>pcs resource clear {resource}</command>
+  </finding>
+  <finding id="move-left" scope="resource" severity="warning">
+    <cause>{constraint} is stronger than the stickiness: a healthy service stops whenever the preferred node is tried again</cause>
+    <cause-ja>{constraint} が stickiness より強いため、優先ノードを試すたびに正常なサービスが停止します</cause-ja>
+    <remedy>remove the constraint that a move has left</remedy>
+    <remedy-ja>move で残った制約を削除する</remedy-ja>
+    <command>pcs resource clear {resource}</command>
+  </finding>
+  <finding id="preference-too-strong" scope="resource" severity="warning">
+    <cause>{constraint} is stronger than the stickiness: a healthy service stops whenever the preferred node is tried again</cause>
+    <cause-ja>{constraint} が stickiness より強いため、優先ノードを試すたびに正常なサービスが停止します</cause-ja>
+    <remedy>prefer the node only while it is ready</remedy>
+    <remedy-ja>引き継ぎが可能な間だけ、そのノードを優先する</remedy-ja>
+    <command>pcs constraint delete {constraint}; pcs constraint location {part} rule score={score} '#uname' eq {preferred} and ready-{resource} eq 1</command>
+    <page>agents/instance-health.md#is-the-standby-ready</page>
+  </finding>
+  <finding id="rule-too-strong" scope="resource" severity="warning">
+    <cause>{constraint} is stronger than the stickiness: a healthy service stops whenever the preferred node is tried again</cause>
+    <cause-ja>{constraint} が stickiness より強いため、優先ノードを試すたびに正常なサービスが停止します</cause-ja>
+    <remedy>add "and ready-{resource} eq 1" to its rule</remedy>
+    <remedy-ja>ルールに "and ready-{resource} eq 1" を追加する</remedy-ja>
+    <page>agents/instance-health.md#is-the-standby-ready</page>
+  </finding>
+  <finding id="deep-monitor-missing" scope="resource" severity="warning">
+    <cause>nothing checks whether the nodes are ready</cause>
+    <cause-ja>各ノードが引き継げる状態かどうかが確認されていません</cause-ja>
+    <remedy>run this command</remedy>
+    <remedy-ja>次のコマンドを実行する</remedy-ja>
+    <command>pcs resource op add {resource} monitor interval=600s timeout=120s OCF_CHECK_LEVEL=10</command>
+    <page>agents/instance-health.md#is-the-standby-ready</page>
+  </finding>
+  <finding id="health-not-cloned" scope="resource" severity="warning">
+    <cause>{resource} is no clone, so it watches only one node</cause>
+    <cause-ja>{resource} がクローンでないため、1 台のノードしか監視していません</cause-ja>
+    <remedy>run this command</remedy>
+    <remedy-ja>次のコマンドを実行する</remedy-ja>
+    <command>pcs resource clone {resource} allow-unhealthy-nodes=true</command>
+    <crmsh>crm configure clone {resource}-clone {resource} meta allow-unhealthy-nodes=true</crmsh>
+    <page>agents/instance-health.md#example</page>
+  </finding>
+  <finding id="health-strategy-missing" scope="cluster" severity="warning">
+    <cause>services do not leave a node that AWS is about to stop</cause>
+    <cause-ja>AWS が停止を予告しても、サービスはそのノードから移動しません</cause-ja>
+    <remedy>run this command</remedy>
+    <remedy-ja>次のコマンドを実行する</remedy-ja>
+    <command>pcs property set node-health-strategy=migrate-on-red</command>
+    <page>agents/instance-health.md#example</page>
+  </finding>
+  <finding id="health-stops-itself" scope="resource" severity="warning">
+    <cause>{resource} stops on an unhealthy node, which then stays unhealthy when AWS withdraws its event</cause>
+    <cause-ja>{resource} は異常なノードで停止するため、AWS がイベントを取り消してもノードが異常のままになります</cause-ja>
+    <remedy>run this command</remedy>
+    <remedy-ja>次のコマンドを実行する</remedy-ja>
+    <command>pcs resource meta {resource} allow-unhealthy-nodes=true</command>
+    <page>agents/instance-health.md#example</page>
+  </finding>
+  <finding id="filesystem-unchecked" scope="resource" severity="warning">
+    <cause>a hanging volume is not noticed at {directory} of {resource}</cause>
+    <cause-ja>{resource} の {directory} では、ボリュームのハングを検出できません</cause-ja>
+    <remedy>let the monitor write to the volume</remedy>
+    <remedy-ja>ボリュームに書き込む監視を設定する</remedy-ja>
+    <command>pcs resource update {resource} op monitor interval=5s timeout=40s OCF_CHECK_LEVEL=20 on-fail=fence</command>
+    <page>volumes.md</page>
+  </finding>
+  <finding id="volume-unchecked" scope="resource" severity="warning">
+    <cause>a hanging volume is not noticed at {directory} of {resource}</cause>
+    <cause-ja>{resource} の {directory} では、ボリュームのハングを検出できません</cause-ja>
+    <remedy>add a resource that writes to the volume</remedy>
+    <remedy-ja>ボリュームに書き込むリソースを追加する</remedy-ja>
+    <command>pcs resource create {name}-check ocf:heartbeat:Filesystem device={mount} directory=/run/{name}-check fstype=none options=bind force_unmount=safe op monitor interval=5s timeout=40s OCF_CHECK_LEVEL=20 on-fail=fence clone</command>
+    <page>volumes.md</page>
+  </finding>
+  <finding id="drbd-volume-unchecked" scope="resource" severity="warning">
+    <cause>a hanging volume is not noticed below {resource}</cause>
+    <cause-ja>{resource} の下位ボリュームのハングを検出できません</cause-ja>
+    <remedy>check a second partition of that volume by a clone of ocf:heartbeat:Filesystem with force_clones=true op monitor interval=5s timeout=40s OCF_CHECK_LEVEL=20 on-fail=fence</remedy>
+    <remedy-ja>そのボリュームの別パーティションを、ocf:heartbeat:Filesystem のクローン (force_clones=true op monitor interval=5s timeout=40s OCF_CHECK_LEVEL=20 on-fail=fence) で監視する</remedy-ja>
+    <page>volumes.md</page>
+  </finding>
+  <finding id="check-in-data-directory" scope="resource" severity="warning">
+    <cause>{check} writes into the data directory of {resource}, so pg_rewind fails</cause>
+    <cause-ja>{check} が {resource} のデータディレクトリに書き込むため、pg_rewind が失敗します</cause-ja>
+    <remedy>check another directory of the volume, or move the data to a subdirectory</remedy>
+    <remedy-ja>ボリュームの別のディレクトリを監視するか、データをサブディレクトリに移す</remedy-ja>
+    <details>Remove .Filesystem_status from the data directory afterwards.</details>
+    <details-ja>その後、データディレクトリから .Filesystem_status を削除してください。</details-ja>
+    <page>volumes.md#a-volume-on-each-node</page>
+  </finding>
+</findings>

@@ -1,0 +1,127 @@
+<!-- SPDX-License-Identifier: GPL-2.0-or-later -->
+<findings title="Parameters and AWS" title-ja="パラメーターと AWS">
+  <finding id="iam-denied" scope="resource" severity="error" exit="4">
+    <cause>{error}</cause>
+    <cause-ja>{error}</cause-ja>
+    <short>{short}</short>
+    <remedy>{advice}</remedy>
+    <remedy-ja>{advice}</remedy-ja>
+    <command>{command}</command>
+    <details>IAM does not allow a call that a start needs, so no failover to this node can succeed. Attach the policy of the agent, or add the object to its Resource.</details>
+    <details-ja>起動に必要な呼び出しが IAM で許可されていないため、このノードへのフェイルオーバーは失敗します。エージェントのポリシーをアタッチするか、その Resource に対象を追加してください。</details-ja>
+    <page>security.md#iam-policies</page>
+  </finding>
+  <finding id="credentials" scope="resource" severity="error" exit="1">
+    <cause>{error}</cause>
+    <cause-ja>{error}</cause-ja>
+    <short>{short}</short>
+    <remedy>{advice}</remedy>
+    <remedy-ja>{advice}</remedy-ja>
+    <command>{command}</command>
+    <details>The node has no credentials, or AWS rejects them. Attach an instance profile, or correct the keys or the clock.</details>
+    <details-ja>ノードに認証情報がないか、AWS に拒否されています。インスタンスプロファイルをアタッチするか、アクセスキーや時刻を修正してください。</details-ja>
+    <page>troubleshooting.md</page>
+  </finding>
+  <finding id="no-answer" scope="resource" severity="error" exit="1">
+    <cause>{error}</cause>
+    <cause-ja>{error}</cause-ja>
+    <short>{short}</short>
+    <remedy>{advice}</remedy>
+    <remedy-ja>{advice}</remedy-ja>
+    <command>{command}</command>
+    <details>AWS does not answer this node, or throttles it. Running services go on, but cannot fail over meanwhile.</details>
+    <details-ja>AWS がこのノードに応答しないか、スロットリングしています。稼働中のサービスは動き続けますが、その間はフェイルオーバーできません。</details-ja>
+    <page>outages.md</page>
+  </finding>
+  <finding id="wrong-parameter" scope="resource" severity="error" exit="6">
+    <cause>{error}</cause>
+    <cause-ja>{error}</cause-ja>
+    <short>{short}</short>
+    <remedy>{advice}</remedy>
+    <remedy-ja>{advice}</remedy-ja>
+    <command>{command}</command>
+    <details>A parameter is wrong for all nodes. The resource runs on, but its next start would fail, and Pacemaker would try no other node.</details>
+    <details-ja>全ノードで誤りとなるパラメーターがあります。リソースは稼働し続けますが、次の起動は失敗し、他のノードも試されません。</details-ja>
+    <page>parameters.md</page>
+  </finding>
+  <finding id="wrong-on-node" scope="resource" severity="error" exit="2">
+    <cause>{error}</cause>
+    <cause-ja>{error}</cause-ja>
+    <short>{short}</short>
+    <remedy>{advice}</remedy>
+    <remedy-ja>{advice}</remedy-ja>
+    <command>{command}</command>
+    <details>A parameter does not suit this node, for example the name of its interface.</details>
+    <details-ja>インターフェイス名など、このノードに合わないパラメーターがあります。</details-ja>
+    <page>parameters.md</page>
+  </finding>
+  <finding id="start-would-fail" scope="resource" severity="error" exit="1">
+    <cause>{error}</cause>
+    <cause-ja>{error}</cause-ja>
+    <short>{short}</short>
+    <remedy>{advice}</remedy>
+    <remedy-ja>{advice}</remedy-ja>
+    <command>{command}</command>
+    <details>An object at AWS, or this node, is not as a start needs it. Search the troubleshooting page for words of the message.</details>
+    <details-ja>AWS のオブジェクトまたはこのノードが、起動に必要な状態ではありません。メッセージの語句でトラブルシューティングのページを検索してください。</details-ja>
+    <page>troubleshooting.md</page>
+  </finding>
+  <finding id="agent-warning" scope="resource" severity="warning">
+    <cause>{error}</cause>
+    <cause-ja>{error}</cause-ja>
+    <short>{short}</short>
+    <remedy>{advice}</remedy>
+    <remedy-ja>{advice}</remedy-ja>
+    <command>{command}</command>
+    <details>The agent has found a problem that does not make a start fail.</details>
+    <details-ja>起動の失敗には至らない問題を、エージェントが検出しました。</details-ja>
+    <page>troubleshooting.md</page>
+  </finding>
+  <finding id="address-inside-vpc" scope="resource" severity="error" exit="6">
+    <cause>ip="{address}" lies inside {network} of {vpc}</cause>
+    <cause-ja>ip="{address}" は {vpc} の {network} の範囲内です</cause-ja>
+    <remedy>choose an address outside the VPC</remedy>
+    <remedy-ja>VPC の範囲外のアドレスを選ぶ</remedy-ja>
+    <page>choosing.md</page>
+  </finding>
+  <finding id="address-outside-subnet" scope="resource" severity="error" exit="2">
+    <cause>ip="{address}" lies outside {subnet}</cause>
+    <cause-ja>ip="{address}" は {subnet} の範囲外です</cause-ja>
+    <remedy>choose an address of that subnet</remedy>
+    <remedy-ja>そのサブネットのアドレスを選ぶ</remedy-ja>
+    <page>choosing.md</page>
+  </finding>
+  <finding id="unknown-parameter" scope="resource" severity="warning">
+    <cause>{parameter}: {agent} has no such parameter</cause>
+    <cause-ja>{parameter}: {agent} にこのパラメーターはありません</cause-ja>
+    <remedy>remove it</remedy>
+    <remedy-ja>削除する</remedy-ja>
+  </finding>
+  <finding id="misspelt-parameter" scope="resource" severity="warning">
+    <cause>{parameter}="{value}": {agent} has no such parameter</cause>
+    <cause-ja>{parameter}="{value}": {agent} にこのパラメーターはありません</cause-ja>
+    <remedy>did you mean {near}?</remedy>
+    <remedy-ja>{near} の誤りではないか確認する</remedy-ja>
+  </finding>
+  <finding id="unencrypted-endpoint" scope="resource" severity="warning">
+    <cause>{parameter}="{url}": requests go there unencrypted, with the session token</cause>
+    <cause-ja>{parameter}="{url}": セッショントークンを含むリクエストが暗号化されずに送信されます</cause-ja>
+    <remedy>use https://</remedy>
+    <remedy-ja>https:// を使う</remedy-ja>
+  </finding>
+  <finding id="other-environment" scope="resource" severity="note">
+    <cause>Pacemaker has other values of {variables} than this shell, and the check has used those of Pacemaker</cause>
+    <cause-ja>{variables} の値がこのシェルと Pacemaker で異なるため、Pacemaker の値で確認しました</cause-ja>
+    <remedy>if the agents need them, set them in /etc/default/pacemaker or /etc/sysconfig/pacemaker, and restart Pacemaker</remedy>
+    <remedy-ja>エージェントに必要なら /etc/default/pacemaker または /etc/sysconfig/pacemaker に設定し、Pacemaker を再起動する</remedy-ja>
+    <page>parameters.md#settings-of-the-aws-cli-and-sdks</page>
+  </finding>
+  <finding id="validation-failed" scope="resource" severity="error" exit="1">
+    <cause>validate-all returned {code}: {reason}</cause>
+    <cause-ja>validate-all が {code} を返しました: {reason}</cause-ja>
+    <short>{reason}</short>
+    <remedy>run it on that node to see all its messages</remedy>
+    <remedy-ja>そのノードで実行し、すべてのメッセージを確認する</remedy-ja>
+    <command>OCF_CHECK_LEVEL=10 crm_resource --validate --resource {resource}</command>
+  </finding>
+</findings>

@@ -1,0 +1,61 @@
+<!-- SPDX-License-Identifier: GPL-2.0-or-later -->
+<findings title="Routes and forwarding" title-ja="ルートと転送">
+  <finding id="forwarding-off" scope="resource" severity="error" clients="some-lost" failover="impossible">
+    <cause>this node does not forward packets to {network}, because {setting} is 0</cause>
+    <cause-ja>{setting} が 0 のため、このノードは {network} 宛のパケットを転送しません</cause-ja>
+    <remedy>turn IP forwarding on, now and for each boot</remedy>
+    <remedy-ja>IP 転送を有効にし、再起動後も有効になるようにする</remedy-ja>
+    <command>{command}</command>
+    <details>The routes of cidr_routes lead to the active node, whose kernel drops the packets. A start succeeds all the same, because a later resource may turn forwarding on.</details>
+    <details-ja>cidr_routes のルートは稼働系ノードに向きますが、そのカーネルがパケットを破棄します。後続のリソースが転送を有効にする場合があるため、起動は成功します。</details-ja>
+    <page>agents/route-table-vip.md#ip-forwarding</page>
+  </finding>
+  <finding id="route-lost" scope="resource" severity="error" clients="some-lost">
+    <cause>{table} has lost its route to {address} ({region}); a failover moves the other routes, but does not bring this one back</cause>
+    <cause-ja>{table} から {address} へのルートがなくなりました ({region})。フェイルオーバーで他のルートは切り替わりますが、このルートは戻りません</cause-ja>
+    <remedy>create it, or accept this by crm_resource --force-start</remedy>
+    <remedy-ja>ルートを作成する。意図した削除なら crm_resource --force-start で確定する</remedy-ja>
+    <command>{command}</command>
+    <details>The subnets of this table no longer reach the service.</details>
+    <details-ja>このテーブルを使うサブネットからは、サービスに到達できません。</details-ja>
+    <page>agents/route-table-vip.md#removing-a-route-table</page>
+  </finding>
+  <finding id="attachment-cuts-off-clients" scope="resource" severity="error" clients="some-lost" failover="impossible">
+    <cause>packets from the Transit Gateway stop in {subnet}, because {table} has no route to {address}</cause>
+    <cause-ja>{table} に {address} へのルートがないため、Transit Gateway からのパケットが {subnet} で破棄されます</cause-ja>
+    <remedy>create the route</remedy>
+    <remedy-ja>ルートを作成する</remedy-ja>
+    <command>{command}</command>
+    <details>Packets enter the VPC in a subnet of the attachment, and follow the route table of that subnet.</details>
+    <details-ja>パケットはアタッチメントのサブネットから VPC に入り、そのサブネットのルートテーブルに従います。</details-ja>
+    <page>agents/route-table-vip.md#clients-behind-a-transit-gateway</page>
+  </finding>
+  <finding id="attachment-lacks-route" scope="resource" severity="warning">
+    <cause>only clients inside the VPC reach {address}; any behind a Transit Gateway would not, because {table} of the attachment's {subnet} has no route to it</cause>
+    <cause-ja>{address} に到達できるのは VPC 内のクライアントだけです。アタッチメントの {subnet} が使う {table} にルートがないため、Transit Gateway 経由では到達できません</cause-ja>
+    <remedy>create the route; if the resource has route_tables, add the table there</remedy>
+    <remedy-ja>ルートを作成する。リソースに route_tables があれば、このテーブルを追加する</remedy-ja>
+    <command>{command}</command>
+    <details>The agent does not know whether any client comes this way. The route alone lets no client in: the Transit Gateway needs a route to the address too.</details>
+    <details-ja>この経路を使うクライアントがあるかどうかは、エージェントにはわかりません。Transit Gateway にもこのアドレスへのルートがなければ、クライアントは到達できません。</details-ja>
+    <page>agents/route-table-vip.md#clients-behind-a-transit-gateway</page>
+  </finding>
+  <finding id="route-table-denied" scope="resource" severity="warning">
+    <cause>this node may not change {table}</cause>
+    <cause-ja>このノードには {table} を変更する権限がありません</cause-ja>
+    <remedy>in the IAM policy, add arn:*:ec2:{region}:*:route-table/{table} to the Resource of ec2:{action}</remedy>
+    <remedy-ja>IAM ポリシーで、ec2:{action} の Resource に arn:*:ec2:{region}:*:route-table/{table} を追加する</remedy-ja>
+    <details>A table belongs to the resource as soon as it has the route, and a start fails unless it can change all tables. The validation names up to 10 tables.</details>
+    <details-ja>ルートを持つテーブルはその時点でリソースの対象になり、すべてのテーブルを変更できなければ起動は失敗します。検証で表示されるテーブルは 10 個までです。</details-ja>
+    <page>security.md#iam-policies</page>
+  </finding>
+  <finding id="lookup-failed" scope="resource" severity="unknown">
+    <cause>{what} not checked: {error}</cause>
+    <cause-ja>確認できませんでした ({what}): {error}</cause-ja>
+    <remedy>check again; if the error stays, search the troubleshooting page for its words</remedy>
+    <remedy-ja>再度確認する。エラーが続く場合は、その語句をトラブルシューティングのページで探す</remedy-ja>
+    <command>ocf-aws check</command>
+    <details>A lookup in the kernel or at AWS has failed, so there may be a fault that nothing shows.</details>
+    <details-ja>カーネルまたは AWS への問い合わせに失敗したため、検出されていない障害がある可能性があります。</details-ja>
+  </finding>
+</findings>

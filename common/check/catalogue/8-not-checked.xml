@@ -1,0 +1,99 @@
+<!-- SPDX-License-Identifier: GPL-2.0-or-later -->
+<findings title="Checks that could not run" title-ja="実行できなかった確認">
+  <finding id="no-cluster" scope="cluster" severity="unknown">
+    <cause>this node cannot ask the cluster: {error}</cause>
+    <cause-ja>このノードからクラスターに問い合わせできません: {error}</cause-ja>
+    <remedy>run the command as root, or on another node; if the cluster is stopped here, start it</remedy>
+    <remedy-ja>root で実行するか、他のノードで実行する。このノードのクラスターが停止していれば起動する</remedy-ja>
+    <command>pcs cluster start</command>
+    <crmsh>crm cluster start</crmsh>
+  </finding>
+  <finding id="scheduler-not-asked" scope="cluster" severity="unknown">
+    <cause>it is not known what Pacemaker would do: {error}</cause>
+    <cause-ja>Pacemaker の動作を予測できません: {error}</cause-ja>
+    <remedy>check the configuration; Pacemaker 2.1 or later is needed</remedy>
+    <remedy-ja>設定を検証する。Pacemaker 2.1 以降が必要</remedy-ja>
+    <command>crm_verify --live-check --verbose</command>
+  </finding>
+  <finding id="no-instance-health" scope="cluster" severity="unknown">
+    <cause>no node checks its permissions, routes and fencing, because the cluster has no clone of instance-health</cause>
+    <cause-ja>instance-health のクローンがないため、各ノードの権限、ルート、フェンシングが確認されていません</cause-ja>
+    <remedy>create the clone, or run ocf-aws check on each node</remedy>
+    <remedy-ja>クローンを作成するか、各ノードで ocf-aws check を実行する</remedy-ja>
+    <command>pcs property set node-health-strategy=migrate-on-red; pcs resource create health ocf:aws:instance-health clone; pcs resource meta health-clone allow-unhealthy-nodes=true</command>
+    <crmsh>crm configure property node-health-strategy=migrate-on-red; crm configure primitive health ocf:aws:instance-health op start timeout=60s op monitor interval=10s timeout=30s op monitor interval=600s timeout=120s OCF_CHECK_LEVEL=10; crm configure clone health-clone health meta allow-unhealthy-nodes=true</crmsh>
+    <page>agents/instance-health.md#example</page>
+  </finding>
+  <finding id="no-report" scope="node" severity="unknown">
+    <cause>{node} has not reported whether it could start the services</cause>
+    <cause-ja>{node} は、サービスを起動できるかどうかを報告していません</cause-ja>
+    <remedy>wait a minute after a start; then make sure that instance-health runs there, in the same version</remedy>
+    <remedy-ja>起動直後なら 1 分待つ。その後、同じバージョンの instance-health がそのノードで稼働していることを確認する</remedy-ja>
+    <command>ocf-aws check</command>
+    <page>agents/instance-health.md#is-the-standby-ready</page>
+  </finding>
+  <finding id="report-pending" scope="node" severity="unknown">
+    <cause>{node} has not checked the present configuration yet</cause>
+    <cause-ja>{node} は、現在の設定をまだ確認していません</cause-ja>
+    <remedy>wait for its next monitor, or ask for the check</remedy>
+    <remedy-ja>次の監視を待つか、確認を要求する</remedy-ja>
+    <command>ocf-aws check</command>
+    <page>agents/instance-health.md#is-the-standby-ready</page>
+  </finding>
+  <finding id="report-old" scope="node" severity="unknown">
+    <cause>the results of {node} are older than the interval of the deep monitor</cause>
+    <cause-ja>{node} の確認結果が、詳細監視の間隔より古くなっています</cause-ja>
+    <remedy>ask for new ones, and make sure that instance-health runs there with its monitor of OCF_CHECK_LEVEL=10</remedy>
+    <remedy-ja>確認を要求する。また、そのノードで instance-health が OCF_CHECK_LEVEL=10 の監視付きで稼働していることを確認する</remedy-ja>
+    <command>ocf-aws check</command>
+    <page>agents/instance-health.md#is-the-standby-ready</page>
+  </finding>
+  <finding id="check-not-answered" scope="node" severity="unknown">
+    <cause>{node} has not finished its checks in time, so its results are older ones</cause>
+    <cause-ja>{node} の確認が時間内に終わらなかったため、以前の結果を表示しています</cause-ja>
+    <remedy>try again; instance-health needs a monitor every 10 s, and the same version of ocf-aws</remedy>
+    <remedy-ja>再実行する。instance-health には、10 秒間隔の監視と同じバージョンの ocf-aws が必要</remedy-ja>
+    <page>agents/instance-health.md#is-the-standby-ready</page>
+  </finding>
+  <finding id="validation-not-run" scope="resource" severity="unknown">
+    <cause>{resource} was not checked: {error}</cause>
+    <cause-ja>{resource} を確認できませんでした: {error}</cause-ja>
+    <remedy>run the check on that node to see why</remedy>
+    <remedy-ja>そのノードで確認を実行し、原因を調べる</remedy-ja>
+    <command>OCF_CHECK_LEVEL=10 crm_resource --validate --resource {resource}</command>
+  </finding>
+  <finding id="fencing-not-checked" scope="fencing" severity="unknown">
+    <cause>whether {device} could fence {node} was not checked: {error}</cause>
+    <cause-ja>{device} で {node} をフェンシングできるかを確認できませんでした: {error}</cause-ja>
+    <remedy>{advice}</remedy>
+    <remedy-ja>{advice}</remedy-ja>
+    <command>{command}</command>
+    <details>EC2 has not answered the trial. While that lasts, this device cannot fence either.</details>
+    <details-ja>EC2 が試行に応答しませんでした。この状態が続く間は、このデバイスでのフェンシングもできません。</details-ja>
+    <page>agents/fence_ec2_instance.md#tried-before-it-is-needed</page>
+  </finding>
+  <finding id="nodes-not-listed" scope="fencing" severity="unknown">
+    <cause>fencing was not tried: {error}</cause>
+    <cause-ja>フェンシングを試行できませんでした: {error}</cause-ja>
+    <remedy>try again; Corosync and Pacemaker must answer on that node</remedy>
+    <remedy-ja>再実行する。そのノードで Corosync と Pacemaker が応答する必要がある</remedy-ja>
+  </finding>
+  <finding id="newer-finding" scope="node" severity="unknown">
+    <cause>a newer version of ocf-aws has found "{finding}"</cause>
+    <cause-ja>新しいバージョンの ocf-aws が "{finding}" を検出しました</cause-ja>
+    <remedy>run ocf-aws status on that node, and upgrade this one</remedy>
+    <remedy-ja>そのノードで ocf-aws status を実行し、このノードをアップグレードする</remedy-ja>
+  </finding>
+  <finding id="passed" scope="resource" severity="ok">
+    <cause>{what}</cause>
+    <cause-ja>{what}</cause-ja>
+  </finding>
+  <finding id="link" scope="resource" severity="ok">
+    <cause>{action} leads {address} in {container} to {target}</cause>
+    <cause-ja>{action} で {container} の {address} を {target} に向けます</cause-ja>
+  </finding>
+  <finding id="fact" scope="node" severity="ok">
+    <cause>{name}: {value}</cause>
+    <cause-ja>{name}: {value}</cause-ja>
+  </finding>
+</findings>

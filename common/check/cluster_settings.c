@@ -1,0 +1,166 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Check the fencing and quorum settings of the cluster. */
+#include "check/check.h"
+#include "check/watchdog.h"
+#include "cluster/fence_devices.h"
+#include "cluster/resources.h"
+
+#include <stdio.h>
+#include <strings.h>
+
+/* Recommended fencing timeout. EC2 stops most instances in seconds, but some take minutes. */
+#define FENCING_S 180
+
+static void
+check_time(const struct cib *c, const struct xml_node *device, struct findings *ret)
+{
+    const char *usual =
+        cib_property(c, cib_property_name(c, "fencing-timeout", "stonith-timeout"), "60s");
+    const char *name = cib_fences_by_off(c) ? "pcmk_off_timeout" : "pcmk_reboot_timeout";
+    const char *value = cib_setting(device, "instance_attributes", name, usual);
+    uint64_t ms = cib_duration_ms(value);
+
+    if (ms > 0 && ms < FENCING_S * MS_PER_S) {
+        FINDING(ret, "fencing-timeout-short", "device", resource_id(device), "parameter", name,
+                "value", value);
+    }
+}
+
+/* Return the first enabled device that fences a node, or NULL. Pacemaker tries that one first. */
+static const struct xml_node *
+device_for(const struct cib *c, const struct xml_node *const *devices, const char *node)
+{
+    char plug[AWS_ID_MAX];
+
+    for (size_t i = 0; devices[i] != NULL; i++) {
+        if (fence_device_is_for(devices[i], node, plug) && !resource_is_disabled(c, devices[i])) {
+            return devices[i];
+        }
+    }
+    return NULL;
+}
+
+static uint64_t
+fixed_delay_ms(const struct xml_node *device, const char *node)
+{
+    return fence_device_delay_ms(device, node) + cib_duration_ms(cib_parameter(device, "delay"));
+}
+
+static bool
+has_random_delay(const struct xml_node *device, const char *node)
+{
+    return cib_duration_ms(cib_parameter(device, "pcmk_delay_max")) >
+           fence_device_delay_ms(device, node);
+}
+
+/* priority-fencing-delay has an effect only if a resource has a priority. */
+static bool
+has_priority_delay(const struct cib *c)
+{
+    OCF_FREE const struct xml_node **all = resource_primitives(c->resources);
+
+    for (size_t i = 0; all[i] != NULL; i++) {
+        if (cib_score(resource_meta(c, all[i], "priority")) > 0) {
+            return cib_duration_ms(cib_property(c, "priority-fencing-delay", NULL)) > 0;
+        }
+    }
+    return false;
+}
+
+/* Unless their delays differ, two nodes that lose contact may fence each other at the same time. */
+static void
+check_delay(const struct cib *c, const struct xml_node *const *devices, struct findings *ret)
+{
+    const char *one = cib_attribute(xml_select(c->nodes, "node[not(@type='remote')][1]"), "uname");
+    const char *other =
+        cib_attribute(xml_select(c->nodes, "node[not(@type='remote')][2]"), "uname");
+    const struct xml_node *of_one = device_for(c, devices, one);
+    const struct xml_node *of_other = device_for(c, devices, other);
+    bool is_prefix = strncasecmp(one, other, strlen(one)) == 0;
+    char delay[2 * CLUSTER_NODE_NAME_MAX + 16];
+
+    if (other[0] == '\0' || of_one == NULL || of_other == NULL || has_priority_delay(c) ||
+        fixed_delay_ms(of_one, one) != fixed_delay_ms(of_other, other) ||
+        has_random_delay(of_one, one) || has_random_delay(of_other, other)) {
+        return;
+    }
+    if (of_one != of_other) {
+        (void)snprintf(delay, sizeof(delay), "%llus",
+                       fence_device_delay_ms(of_other, other) / MS_PER_S + 5);
+    } else if (is_prefix) { /* see fence_device_delay_ms() */
+        (void)snprintf(delay, sizeof(delay), "%s:0s;%s:5s", other, one);
+    } else {
+        (void)snprintf(delay, sizeof(delay), "%s:5s;%s:0s", one, other);
+    }
+    FINDING(ret, "fencing-delay-missing", "device", resource_id(of_other), "delay", delay);
+}
+
+/* Pacemaker does not use a disabled device. */
+static void
+check_disabled(const struct cib *c, const struct xml_node *const *devices,
+               const struct xml_node *device, struct findings *ret)
+{
+    char plug[AWS_ID_MAX];
+
+    for (const struct xml_node *n = xml_first(c->nodes); n != NULL; n = xml_next(n)) {
+        const char *node = cib_attribute(n, "uname");
+
+        if (fence_device_is_for(device, node, plug) && device_for(c, devices, node) == NULL) {
+            FINDING(ret, "fence-device-disabled", "device", resource_id(device), "node", node);
+        }
+    }
+}
+
+static void
+check_fencing(const struct cib *c, const struct quorum *quorum, struct findings *ret)
+{
+    OCF_FREE const struct xml_node **devices = xml_select_all(c->resources, FENCE_DEVICES_THAT_ACT);
+    const char *enabled = cib_property_name(c, "fencing-enabled", "stonith-enabled");
+    const char *attempts = cib_property_name(c, "fencing-max-attempts", "stonith-max-attempts");
+
+    if (!cib_boolean(cib_property(c, enabled, NULL), true)) {
+        FINDING(ret, "fencing-disabled", "property", enabled);
+    }
+    if (devices[0] == NULL) {
+        if (!watchdog_is_used(c)) {
+            FINDING(ret, "no-fence-device");
+        }
+        return;
+    }
+    for (size_t i = 0; devices[i] != NULL; i++) {
+        if (cib_is_for_ec2(devices[i]) && !watchdog_has_next_level(c, devices[i])) {
+            check_time(c, devices[i], ret);
+        }
+        if (!watchdog_is_used(c)) {
+            check_disabled(c, devices, devices[i], ret);
+        }
+    }
+    if (cib_score(cib_property(c, attempts, NULL)) != CIB_INFINITY) {
+        FINDING(ret, "fencing-gives-up", "property", attempts);
+    }
+    if (quorum->has_two_nodes) {
+        check_delay(c, devices, ret);
+    }
+}
+
+static void
+check_quorum(const struct cib *c, const struct quorum *quorum, struct findings *ret)
+{
+    if (strcmp(cib_property(c, "no-quorum-policy", "stop"), "ignore") == 0) {
+        FINDING(ret, "quorum-ignored");
+    }
+    if (xml_select(c->root, "nodes[count(node) = 2]") != NULL && quorum->is_known &&
+        !watchdog_is_used(c) && !quorum->has_two_nodes && !quorum->has_device) {
+        FINDING(ret, "two-node-missing");
+    }
+    if (quorum->is_blocked && quorum->has_two_nodes) {
+        FINDING(ret, "waits-for-other-node");
+    }
+}
+
+void
+cluster_settings_check(const struct cib *c, const struct quorum *quorum, struct findings *ret)
+{
+    check_fencing(c, quorum, ret);
+    check_quorum(c, quorum, ret);
+}

@@ -1,0 +1,241 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Report what the status section of the CIB says about nodes, quorum, failures and faults. */
+#include "base/text.h"
+#include "check/faults.h"
+#include "check/fencing_trial.h"
+#include "check/node_checks.h"
+#include "check/overview_steps.h"
+#include "cluster/resources.h"
+
+#define REPAIR_SHOWN_S (DAY_MS / MS_PER_S)
+
+#define NOT_INSTALLED 5
+#define OPERATIONS    "node_state[@uname='%s']/lrm/*/*/lrm_rsc_op"
+
+/* --- nodes --- */
+
+/* Returns whether the node is online. */
+static bool
+check_membership(struct overview *o, const struct xml_node *n)
+{
+    const char *node = cib_attribute(n, "name");
+    bool is_online = cib_is(n, "online", "true");
+
+    if (cib_is(n, "unclean", "true")) {
+        FINDING(&o->findings, "node-unclean", "node", node);
+    } else if (cib_is(n, "pending", "true")) {
+        FINDING(&o->findings, "node-joining", "node", node);
+    } else if (cib_is(n, "standby", "true") || cib_is(n, "standby_onfail", "true")) {
+        FINDING(&o->findings, "node-in-standby", "node", node);
+    } else if (!is_online) {
+        FINDING(&o->findings, "node-offline", "node", node);
+    } else if (cib_is(n, "shutdown", "true")) {
+        FINDING(&o->findings, "node-leaving", "node", node);
+    } else if (cib_is(n, "maintenance", "true") &&
+               !cib_boolean(cib_property(o->cib, "maintenance-mode", NULL), false)) {
+        FINDING(&o->findings, "node-in-maintenance", "node", node);
+    }
+    return is_online;
+}
+
+static void
+check_quorum(struct overview *o, size_t n_online)
+{
+    const struct quorum *q = &o->snapshot->quorum;
+    const struct xml_node *whole = xml_parent(o->cib->root);
+
+    if (xml_attribute(whole, "dc-uuid") == NULL) {
+        FINDING(&o->findings, "no-coordinator");
+    }
+    if (strcmp(cib_property(o->cib, "no-quorum-policy", "stop"), "ignore") == 0) {
+        return;
+    }
+    if (q->is_known ? q->is_blocked : !cib_boolean(xml_attribute(whole, "have-quorum"), true)) {
+        FINDING(&o->findings, "no-quorum");
+    } else if (q->votes > 0 && q->votes <= q->needed && n_online > 1 && !q->has_tie_breaker &&
+               (q->has_device || xml_select(o->cib->nodes, "node[3]") != NULL)) {
+        FINDING(&o->findings, "last-vote", "votes", NUMBER(q->votes));
+    }
+}
+
+/* --- attributes --- */
+
+/* Return what follows a prefix, or NULL if the text does not begin with it. */
+static const char *
+after(const char *text, const char *prefix)
+{
+    return strncmp(text, prefix, strlen(prefix)) == 0 ? text + strlen(prefix) : NULL;
+}
+
+/* The attribute of a monitor that no longer runs is left over. `monitor` is "RESOURCE#INTERVAL". */
+static void
+take_fault(struct overview *o, const char *node, const char *monitor, const char *value)
+{
+    OCF_FREE char *resource = must_have(strndup(monitor, strcspn(monitor, "#")));
+    OCF_FREE const struct xml_node **ops =
+        resource_operations(resource_find(o->cib, resource), "monitor");
+    const char *interval = monitor[strlen(resource)] == '\0' ? "" : monitor + strlen(resource) + 1;
+    struct finding *f = NULL;
+
+    for (size_t i = 0; f == NULL && ops[i] != NULL && placement_is_on(o, resource, node); i++) {
+        if (strcmp(NUMBER(resource_op_interval_ms(o->cib, ops[i])), interval) == 0) {
+            f = faults_parse(&o->findings, value);
+        }
+    }
+    if (f != NULL) {
+        finding_set(f, "resource", resource);
+        finding_set(f, "on", node);
+    }
+}
+
+static void
+take_repair(struct overview *o, const char *node, const char *resource, const char *value)
+{
+    OCF_FINDINGS struct findings list = {0};
+    struct finding *f = faults_parse(&list, value);
+
+    if (f != NULL && finding_get_number(f, "at") + REPAIR_SHOWN_S > o->snapshot->at_s) {
+        finding_set(f, "resource", resource);
+        finding_set(f, "on", node);
+        findings_merge(&o->findings, &list);
+    }
+}
+
+/* These attributes have texts for crm_mon, which are passed on as they are. */
+static void
+take_text(struct overview *o, const char *node, const char *name, const char *value)
+{
+    struct findings *list = &o->findings;
+    const char *fault = after(value, "0: ");
+    const char *doubt = after(value, "unknown: ");
+    const char *rest = NULL;
+
+    if ((rest = after(name, "reach-")) != NULL && fault != NULL) {
+        FINDING(list, "address-silent", "resource", rest, "from", node, "text", fault);
+    } else if (rest != NULL && doubt != NULL) {
+        FINDING(list, "address-untested", "resource", rest, "on", node, "text", doubt);
+    } else if ((rest = after(name, "ready-")) != NULL && fault != NULL &&
+               snapshot_report(o->snapshot, node) == NULL) {
+        FINDING(list, "not-ready", "resource", rest, "on", node, "text", fault);
+    } else if (((rest = after(name, "fencing-")) != NULL ||
+                (rest = after(name, "restart-")) != NULL) &&
+               placement_node(o, rest) != NULL) {
+        FINDING(list, "fencing-needs-help", "node", rest, "text", value);
+    } else if (strcmp(name, "aws-event") == 0) {
+        FINDING(list, "aws-event", "node", node, "text", value);
+    } else if (strcmp(name, "db-waiting") == 0) {
+        FINDING(list, "database-waits", "node", node, "text", value);
+    } else if (text_begins_with(name, "#health") && strcmp(value, "red") == 0) {
+        FINDING(list, "node-unhealthy", "node", node, "attribute", name);
+    }
+}
+
+static void
+check_attributes(struct overview *o, const char *node)
+{
+    OCF_FREE const struct xml_node **pairs = xml_select_all(
+        o->cib->status, "node_state[@uname='%s']/transient_attributes/*/nvpair", node);
+
+    for (size_t i = 0; pairs[i] != NULL; i++) {
+        const char *name = cib_attribute(pairs[i], "name");
+        const char *value = cib_attribute(pairs[i], "value");
+        const char *monitor = after(name, FAULT_ATTRIBUTE_PREFIX);
+        const char *repaired = after(name, REPAIRED_ATTRIBUTE_PREFIX);
+
+        if (monitor != NULL) {
+            take_fault(o, node, monitor, value);
+        } else if (repaired != NULL) {
+            take_repair(o, node, repaired, value);
+        } else if (value[0] != '\0') {
+            take_text(o, node, name, value);
+        }
+    }
+}
+
+/* --- failed actions --- */
+
+static bool
+has_attribute(const struct overview *o, const char *node, const char *prefix, const char *resource)
+{
+    return xml_select(o->cib->status,
+                      "node_state[@uname='%s']/transient_attributes/*/nvpair[@value != '0']"
+                      "[starts-with(@name, '%s%s#') or starts-with(@name, '%s%s:')]",
+                      node, prefix, resource, prefix, resource) != NULL;
+}
+
+static void
+check_failures(struct overview *o, const char *node)
+{
+    OCF_FREE const struct xml_node **ops =
+        xml_select_all(o->cib->status, OPERATIONS "[" HISTORY_IS_FAILURE "]", node);
+
+    for (size_t i = 0; ops[i] != NULL; i++) {
+        const struct xml_node *resource = resource_find(o->cib, resource_id(xml_parent(ops[i])));
+        const char *id = resource_id(resource);
+        struct finding *f = NULL;
+
+        if (resource != NULL && has_attribute(o, node, "fail-count-", id)) {
+            f = FINDING(&o->findings, "action-failed", "action",
+                        cib_attribute(ops[i], "operation"));
+        } else if (resource != NULL && cib_number(ops[i], "rc-code") == NOT_INSTALLED) {
+            f = FINDING(&o->findings, "not-installed");
+        } else {
+            continue;
+        }
+        finding_set(f, "resource", id);
+        finding_set(f, "node", node);
+        finding_set(f, "at", cib_attribute(ops[i], "last-rc-change"));
+        finding_set(f, "reason", history_reason(ops[i]));
+    }
+}
+
+/* Agents of other providers and of older versions have only their exit reason. */
+static void
+check_degraded(struct overview *o, const char *node)
+{
+    OCF_FREE const struct xml_node **ops = xml_select_all(
+        o->cib->status,
+        OPERATIONS "[@rc-code=190 or @rc-code=191][@op-digest != '0']"
+                   "[not(../*/@last-rc-change > @last-rc-change)][../@type != 'instance-health']",
+        node);
+
+    for (size_t i = 0; ops[i] != NULL; i++) {
+        const char *id = resource_id(xml_parent(ops[i]));
+        bool is_new_agent = cib_is(xml_parent(ops[i]), "provider", "aws") &&
+                            snapshot_report(o->snapshot, node) != NULL;
+
+        if (!is_new_agent && placement_is_on(o, id, node) &&
+            !has_attribute(o, node, FAULT_ATTRIBUTE_PREFIX, id)) {
+            FINDING(&o->findings, "degraded", "resource", id, "on", node, "error",
+                    history_reason(ops[i]), "advice",
+                    "search the troubleshooting page, or that of the agent, for these words",
+                    "command", "", "since", cib_attribute(ops[i], "last-rc-change"));
+        }
+    }
+}
+
+void
+cluster_state_check(struct overview *o)
+{
+    OCF_FREE const struct xml_node **nodes = xml_select_all(o->plan.before, "nodes/node");
+    size_t n_online = 0;
+
+    if (cib_boolean(cib_property(o->cib, "maintenance-mode", NULL), false)) {
+        FINDING(&o->findings, "maintenance-mode");
+    }
+    for (size_t i = 0; nodes[i] != NULL; i++) {
+        const char *node = cib_attribute(nodes[i], "name");
+        const char *problem = cib_node_attribute(o->cib, node, FENCING_PROBLEM_ATTRIBUTE);
+
+        if (problem != NULL && o->snapshot->n_reports == 0) {
+            FINDING(&o->findings, "fencing-problem", "node", node, "text", problem);
+        }
+        if (check_membership(o, nodes[i])) {
+            n_online += cib_is(nodes[i], "type", "member") ? 1 : 0;
+            check_attributes(o, node);
+            check_failures(o, node);
+            check_degraded(o, node);
+        }
+    }
+    check_quorum(o, n_online);
+}

@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#ifndef OCF_AWS_FAULTS_H
+#define OCF_AWS_FAULTS_H
+
+#include "check/finding.h"
+
+/*
+ * Pacemaker keeps only the first exit reason of a degraded monitor, and forgets it after
+ * failure-timeout. So each monitor also keeps its fault, as the XML of a finding, in a transient
+ * attribute for as long as the fault lasts. crm_mon does not show these attributes.
+ */
+
+#define FAULT_ATTRIBUTE_PREFIX    "#aws-fault-"    /* followed by RESOURCE#INTERVAL, in ms */
+#define REPAIRED_ATTRIBUTE_PREFIX "#aws-repaired-" /* followed by RESOURCE; the last repair */
+
+/*! \brief Add the finding for the fault of a monitor. */
+void faults_add(struct findings *list, enum clients clients, const struct err *e);
+
+/*! \brief Add the finding in the value of such an attribute. Returns NULL if it has none. */
+struct finding *faults_parse(struct findings *list, const char *value);
+
+#endif

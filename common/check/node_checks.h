@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#ifndef OCF_AWS_NODE_CHECKS_H
+#define OCF_AWS_NODE_CHECKS_H
+
+#include "check/report.h"
+
+/* The checks behind the parts of a report. Each appends its findings to `ret`. */
+
+/*! \brief Check the watchdog and the volumes of this node, and list its facts. */
+void node_check(const struct cib *c, struct deadline d, struct findings *ret);
+
+/*! \brief Whether database_check() knows the database of a primitive. */
+bool database_is_known(const struct cib *c, const struct xml_node *resource);
+
+/*! \brief Ask the database of this node whether commits wait, and which standbys replicate. */
+void database_check(const struct cib *c, const struct xml_node *resource, const char *node,
+                    struct deadline d, struct findings *ret);
+
+/*
+ * XPath condition for the <lrm_rsc_op> of the last failure of a resource. Pacemaker also keeps a
+ * probe that has found the resource there, and a degraded result.
+ */
+#define HISTORY_IS_FAILURE                                                                         \
+    "(@id = concat(../@id, '_last_failure_0') and @rc-code != 190 and @rc-code != 191 and "        \
+    "(@operation != 'monitor' or @interval != 0 or (@rc-code != 0 and @rc-code != 7 and @rc-code " \
+    "!= 8)))"
+
+/*!
+ * \brief List the failures on this node that the CIB shows or \p before has, while they matter
+ *
+ * \param[in] is_repaired  an operator says that failed starts would succeed now
+ */
+void history_check(const struct cib *c, const char *node, const struct findings *before,
+                   bool is_repaired, struct deadline d, struct findings *ret);
+
+/*! \brief Return the exit reason of a failed <lrm_rsc_op>, or else the meaning of its result. */
+const char *history_reason(const struct xml_node *op);
+
+#endif

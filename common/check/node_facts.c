@@ -1,0 +1,177 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * List what should be alike on all nodes, as findings with the id "fact". differences.c compares
+ * them. The value "kind" is "version", "file" or "user", and "value" is "" if a file or user is
+ * missing.
+ */
+#include "base/sha256.h"
+#include "base/text.h"
+#include "base/version.h"
+#include "check/check.h"
+#include "check/node_checks.h"
+#include "check/watchdog.h"
+#include "cluster/resources.h"
+
+#include <ctype.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <pwd.h>
+#include <stdio.h>
+#include <sys/stat.h>
+
+#define CONTENT_MAX   (1024 * 1024)
+#define DIGEST_SHOWN  12
+#define COROSYNC_CONF "/etc/corosync/corosync.conf"
+
+static void
+add_fact(const char *kind, const char *name, const char *value, const char *resource,
+         struct findings *ret)
+{
+    FINDING(ret, "fact", "kind", kind, "name", name, "value", value, "resource", resource);
+}
+
+/* Of a directory or a large file, only the existence counts. */
+static void
+add_file(const char *path, const char *resource, struct findings *ret)
+{
+    OCF_BUF struct buf content = BUF_INIT_SECRET(CONTENT_MAX);
+    char digest[SHA256_HEX_SIZE] = "exists";
+    struct stat status;
+
+    if (stat(path, &status) < 0) {
+        (void)snprintf(digest, sizeof(digest), "%s",
+                       errno == ENOENT || errno == ENOTDIR ? "" : "unreadable");
+    } else if (S_ISREG(status.st_mode) && status.st_size <= CONTENT_MAX) {
+        OCF_CLOSE int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+
+        if (fd < 0 || buf_read(&content, fd) < 0 ||
+            sha256_hex(buf_str(&content), content.len, digest) < 0) {
+            (void)snprintf(digest, sizeof(digest), "unreadable");
+        }
+    }
+    digest[DIGEST_SHOWN] = '\0';
+    add_fact("file", path, digest, resource, ret);
+}
+
+/* Whether a path names a program or a configuration that each node has on its own disks. */
+static bool
+is_installed(const struct cib *c, const char *name, const char *path)
+{
+    static const char *const places[] = {"/etc/", "/opt/", "/srv/", "/usr/"};
+    static const char *const written[] = {"pid", "log", "lock", "state", "socket", "tmp"};
+    bool is_in_place = false;
+
+    for (size_t i = 0; i < ARRAY_LEN(places); i++) {
+        is_in_place = is_in_place || text_begins_with(path, places[i]);
+    }
+    for (size_t i = 0; i < ARRAY_LEN(written); i++) {
+        is_in_place = is_in_place && strcasestr(name, written[i]) == NULL;
+    }
+    /* SAP keeps its files on NFS, which may hang. */
+    return is_in_place && !text_begins_with(path, "/usr/sap/") && strpbrk(path, " '") == NULL &&
+           xml_select(c->resources,
+                      ".//*[@type='Filesystem']/instance_attributes/*[@name='directory']"
+                      "[starts-with('%s/', concat(@value, '/')) or starts-with('%s/', @value)]",
+                      path, path) == NULL;
+}
+
+static void
+add_user(const char *name, const char *resource, struct findings *ret)
+{
+    const struct passwd *user = getpwnam(name);
+    char ids[64] = "";
+
+    if (user != NULL) {
+        (void)snprintf(ids, sizeof(ids), "uid=%u gid=%u", (unsigned)user->pw_uid,
+                       (unsigned)user->pw_gid);
+    }
+    add_fact("user", name, ids, resource, ret);
+}
+
+/* The files of a service that moves with its volume must have the same owner on the next node. */
+static void
+add_owner(const struct cib *c, const struct xml_node *resource, struct findings *ret)
+{
+    static const char *const owners[][3] = {
+        /* the agent, its parameter, and the default of that */
+        {"pgsql", "pgdba", "postgres"}, {"mysql", "user", "mysql"}, {"mariadb", "user", "mysql"},
+        {"oracle", "user", NULL},       {"db2", "instance", NULL},  {"tomcat", "tomcat_user", NULL},
+        {"anything", "user", NULL},
+    };
+    const char *instance = resource_parameter(c, resource, "InstanceName", "");
+
+    for (size_t i = 0; i < ARRAY_LEN(owners); i++) {
+        const char *name = resource_parameter(c, resource, owners[i][1], owners[i][2]);
+
+        if (name != NULL && resource_has_type(c, resource, owners[i][0])) {
+            add_user(name, resource_id(resource), ret);
+        }
+    }
+    if (resource_has_type(c, resource, "SAPInstance") && strcspn(instance, "_") == strlen("SID")) {
+        const char name[] = {(char)tolower(instance[0]),
+                             (char)tolower(instance[1]),
+                             (char)tolower(instance[2]),
+                             'a',
+                             'd',
+                             'm',
+                             '\0'};
+
+        add_user(name, resource_id(resource), ret);
+    }
+}
+
+/* The agents of ocf-aws check their own files, some of which have secrets. */
+static void
+add_resource(const struct cib *c, const struct xml_node *resource, struct findings *ret)
+{
+    OCF_FREE const struct xml_node **pairs = xml_select_all(resource, "instance_attributes/nvpair");
+    const char *root = getenv("OCF_ROOT");
+    char agent[PATH_MAX];
+
+    if (resource_is_own(c, resource) || strcmp(resource_agent(c, resource, "class"), "ocf") != 0) {
+        return;
+    }
+    (void)snprintf(agent, sizeof(agent), "%s/resource.d/%s/%s",
+                   root == NULL ? "/usr/lib/ocf" : root, resource_agent(c, resource, "provider"),
+                   resource_agent(c, resource, "type"));
+    add_file(agent, resource_id(resource), ret);
+    for (size_t i = 0; pairs[i] != NULL; i++) {
+        if (is_installed(c, cib_attribute(pairs[i], "name"), cib_attribute(pairs[i], "value"))) {
+            add_file(cib_attribute(pairs[i], "value"), resource_id(resource), ret);
+        }
+    }
+    if (!resource_is_promotable(resource)) {
+        add_owner(c, resource, ret);
+    }
+}
+
+static void
+add_pacemaker(struct deadline d, struct findings *ret)
+{
+    static const char *const argv[] = {"crm_node", "--version", NULL};
+    OCF_BUF struct buf output = BUF_INIT(CIB_OUTPUT_MAX);
+
+    if (cib_ask(argv, d, &output, NULL) == 0 && output.len > 0) {
+        output.data[strcspn(output.data, "\n")] = '\0';
+        add_fact("version", "Pacemaker", output.data + strcspn(output.data, "0123456789"), "", ret);
+    }
+}
+
+void
+node_check(const struct cib *c, struct deadline d, struct findings *ret)
+{
+    const struct watchdog_node node = watchdog_node_read("/etc");
+    OCF_FREE const struct xml_node **all = resource_primitives(c->resources);
+
+    watchdog_check(c, &node, ret);
+    volume_settings_check(c, ret);
+    add_fact("version", "ocf-aws", version_text, "", ret);
+    add_pacemaker(d, ret);
+    if (access(COROSYNC_CONF, F_OK) == 0) { /* a Pacemaker Remote node has none */
+        add_file(COROSYNC_CONF, "", ret);
+    }
+    for (size_t i = 0; all[i] != NULL; i++) {
+        add_resource(c, all[i], ret);
+    }
+}

@@ -1,0 +1,150 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Apply all rules to a snapshot of the cluster. */
+#include "check/overview.h"
+
+#include "base/array.h"
+#include "check/check.h"
+#include "check/overview_steps.h"
+#include "cluster/resources.h"
+
+#include <sys/param.h>
+
+#define IGNORE_ATTRIBUTE "aws-ignore-findings"
+
+/* Check the settings of each member of a service, and of the other resources of ocf-aws. */
+static void
+check_settings(struct overview *o)
+{
+    OCF_FREE const struct xml_node **all = resource_primitives(o->cib->resources);
+    size_t n_before = o->findings.n;
+
+    cluster_settings_check(o->cib, &o->snapshot->quorum, &o->findings);
+    for (size_t i = 0; all[i] != NULL; i++) {
+        OCF_FINDINGS struct findings more = {0};
+
+        if (resource_is_own(o->cib, all[i]) ||
+            services_containing(o->cib, &o->services, resource_id(all[i])) != NULL) {
+            resource_settings_check(o->cib, all[i], &more);
+            findings_merge(&o->findings, &more);
+        }
+    }
+    if (o->findings.n == n_before) {
+        FINDING(&o->findings, "passed", "what", "settings of the cluster");
+    }
+}
+
+/* A finding of a standby tells what would happen there, not what clients get now. */
+static void
+judge_clients(const struct overview *o, struct service *s)
+{
+    s->clients = s->state == SERVICE_RUNNING ? CLIENTS_SERVED : CLIENTS_LOST;
+    for (const struct finding *f = o->findings.items; f < o->findings.items + o->findings.n; f++) {
+        const char *on = finding_get(f, "on");
+
+        if (service_is_subject(o->cib, s, f) && (on[0] == '\0' || strcmp(on, s->active) == 0)) {
+            s->clients = MAX(s->clients, f->kind->clients);
+        }
+    }
+}
+
+/* An operator may accept a risk, but not hide that clients are lost or that a failover would fail.
+ */
+static bool
+is_ignored(const struct overview *o, const struct finding *f)
+{
+    const char *list =
+        resource_meta(o->cib, resource_find(o->cib, finding_get(f, "resource")), IGNORE_ATTRIBUTE);
+    OCF_FREE char *copy = must_have(strdup(list == NULL ? "" : list));
+    char *rest =
+        f->kind->severity == SEVERITY_OK || f->kind->severity == SEVERITY_ERROR ? NULL : copy;
+
+    for (const char *id = NULL; (id = strsep(&rest, " ,")) != NULL;) {
+        if (finding_is(f, id)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Remove the ignored findings, and put the worst first. */
+static void
+sort_findings(struct overview *o)
+{
+    struct findings sorted = {0};
+
+    for (int severity = SEVERITY_ERROR; severity >= SEVERITY_OK; severity--) {
+        for (const struct finding *f = o->findings.items; f < o->findings.items + o->findings.n;
+             f++) {
+            if ((int)f->kind->severity != severity) {
+                continue;
+            }
+            if (is_ignored(o, f)) {
+                o->n_ignored++;
+            } else {
+                (void)findings_add_copy(&sorted, f);
+            }
+        }
+    }
+    findings_done(&o->findings);
+    o->findings = sorted;
+}
+
+void
+overview_make(const struct snapshot *s, struct deadline d, struct overview *ret)
+{
+    struct err e = {0};
+
+    *ret = (struct overview){.snapshot = s, .cib = &s->cib, .deadline = d};
+    if (simulation_run(&s->cib, d, &ret->plan, &e) < 0) {
+        FINDING(&ret->findings, "scheduler-not-asked", "error", e.text);
+        return;
+    }
+    services_find(&s->cib, &ret->services, &ret->findings);
+    cluster_state_check(ret);
+    for (size_t i = 0; i < ret->services.n; i++) {
+        placement_check(ret, &ret->services.items[i]);
+    }
+    reported_take(ret);
+    check_settings(ret);
+    takeover_check(ret);
+    differences_check(ret);
+    for (size_t i = 0; i < ret->services.n; i++) {
+        judge_clients(ret, &ret->services.items[i]);
+    }
+    sort_findings(ret);
+}
+
+bool
+overview_select(struct overview *o, const char *name)
+{
+    struct service *wanted = services_containing(o->cib, &o->services, name);
+    struct findings kept = {0};
+    struct services one = {0};
+
+    if (wanted == NULL) {
+        return false;
+    }
+    for (const struct finding *f = o->findings.items; f < o->findings.items + o->findings.n; f++) {
+        const struct service *s =
+            services_containing(o->cib, &o->services, finding_get(f, "resource"));
+
+        if (s == NULL || s == wanted) {
+            (void)findings_add_copy(&kept, f);
+        }
+    }
+    findings_done(&o->findings);
+    o->findings = kept;
+    ARRAY_PUSH(&one.items, &one.n, wanted);
+    *wanted = (struct service){0};
+    services_done(&o->services);
+    o->services = one;
+    return true;
+}
+
+void
+overview_done(struct overview *o)
+{
+    services_done(&o->services);
+    findings_done(&o->findings);
+    simulation_done(&o->plan);
+}

@@ -1,0 +1,46 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#ifndef OCF_AWS_OVERVIEW_STEPS_H
+#define OCF_AWS_OVERVIEW_STEPS_H
+
+#include "check/overview.h"
+
+/* For overview.c only: the steps that fill an overview, in their order. */
+
+/*
+ * After a start or promotion, standbys need some time to follow. Until then, it is no error that
+ * none could take over.
+ */
+#define OVERVIEW_SETTLE_S 60
+
+/*! \brief Report nodes, quorum, failures and attributes that are not as usual. */
+void cluster_state_check(struct overview *o);
+
+/*! \brief Find out where a service runs, and report why if it does not. */
+void placement_check(struct overview *o, struct service *s);
+
+/*! \brief Add the findings of the nodes' reports that still apply. */
+void reported_take(struct overview *o);
+
+/*! \brief Find out which nodes could take over each service. */
+void takeover_check(struct overview *o);
+
+/*! \brief Report what differs between nodes that may run the same service. */
+void differences_check(struct overview *o);
+
+/*! \brief Whether an instance of a primitive works on a node, in any role. */
+bool placement_is_on(const struct overview *o, const char *resource, const char *node);
+
+/*! \brief Return the <node> of the scheduler's output, or NULL. */
+const struct xml_node *placement_node(const struct overview *o, const char *node);
+
+/*!
+ * \brief Report it if a node has no current results for a service
+ *
+ * \param[out] ret_checked_s  the time of its oldest result; 0 if it has none
+ *
+ * \return the kind of that finding, or NULL
+ */
+const struct finding_kind *reported_check_age(struct overview *o, const struct service *s,
+                                              const char *node, uint64_t *ret_checked_s);
+
+#endif

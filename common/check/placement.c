@@ -1,0 +1,190 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Find out from the scheduler's output where a service runs, and whether it is moving. */
+#include "check/overview_steps.h"
+#include "cluster/resources.h"
+
+#include <sys/param.h>
+
+/* XPath condition for an instance whose start, stop, promotion or demotion has begun. */
+#define IS_BUSY                                                                                    \
+    "(@role='Starting' or @role='Stopping' or @role='Promoting' or @role='Demoting' or (@pending " \
+    "and @pending != 'Monitoring'))"
+
+const struct xml_node *
+placement_node(const struct overview *o, const char *node)
+{
+    return strchr(node, '\'') != NULL ? NULL
+                                      : xml_select(o->plan.before, "nodes/node[@name='%s']", node);
+}
+
+/* Pacemaker takes the resources of a lost node as active until the node is fenced. */
+static bool
+works(const struct overview *o, const struct xml_node *instance)
+{
+    const struct xml_node *node = placement_node(o, simulation_node_of(instance));
+
+    return xml_select(instance, "self::*[@failed='false'][not(" IS_BUSY ")]") != NULL &&
+           cib_is(node, "online", "true") && !cib_is(node, "unclean", "true");
+}
+
+bool
+placement_is_on(const struct overview *o, const char *resource, const char *node)
+{
+    return works(o, simulation_instance(o->plan.before, resource, false, node));
+}
+
+static const struct xml_node *
+instance_of(const struct xml_node *state, const struct xml_node *member)
+{
+    return simulation_instance(state, resource_id(member), resource_is_promotable(member), NULL);
+}
+
+static bool
+awaits_ticket(const struct overview *o, const struct xml_node *member, const char **ret_ticket)
+{
+    const struct xml_node *constraint = xml_select(
+        o->cib->root,
+        "constraints/rsc_ticket[(@rsc | .//@id) = //resources/*[@id='%s']//@id][not(@ticket = "
+        "//status/tickets/*[@granted='true']/@id)]",
+        resource_id(resource_top(member)));
+
+    *ret_ticket = cib_attribute(constraint, "ticket");
+    return constraint != NULL;
+}
+
+/* Report why a member does not run, and will not. */
+static enum service_state
+explain_stop(struct overview *o, const struct service *s, const struct xml_node *member)
+{
+    const char *ticket = NULL;
+
+    for (size_t i = 0; i < s->n_members; i++) {
+        if (resource_is_disabled(o->cib, s->members[i])) {
+            const struct xml_node *setter = xml_select(
+                s->members[i], "ancestor-or-self::*[meta_attributes/*/@name='target-role'][1]");
+
+            FINDING(&o->findings, "service-disabled", "resource",
+                    resource_id(setter == NULL ? s->members[i] : setter));
+            return SERVICE_DISABLED;
+        }
+        if (awaits_ticket(o, s->members[i], &ticket)) {
+            FINDING(&o->findings, "service-awaits-ticket", "resource", s->name, "ticket", ticket);
+            return SERVICE_ELSEWHERE;
+        }
+    }
+    if (resource_is_promotable(member) &&
+        simulation_instance(o->plan.before, resource_id(member), false, NULL) != NULL) {
+        FINDING(&o->findings, "none-promoted", "resource", resource_id(member));
+    } else {
+        FINDING(&o->findings, "service-down", "resource", resource_id(member));
+    }
+    return SERVICE_DOWN;
+}
+
+/* Whether a member is interrupted by a failure, and not by an operator. */
+static bool
+has_failed(const struct overview *o, const struct xml_node *member)
+{
+    const struct xml_node *instance = instance_of(o->plan.before, member);
+
+    return cib_is(instance, "failed", "true") ||
+           cib_is(placement_node(o, simulation_node_of(instance)), "unclean", "true");
+}
+
+static void
+check_addresses(struct overview *o, const struct service *s)
+{
+    for (size_t i = 0; i < s->n_members; i++) {
+        const char *node = simulation_node_of(instance_of(o->plan.before, s->members[i]));
+
+        if (resource_is_address(o->cib, s->members[i]) && strcmp(node, s->active) != 0) {
+            FINDING(&o->findings, "address-apart", "resource", resource_id(s->members[i]), "holder",
+                    node, "service", s->name, "active", s->active);
+        }
+    }
+}
+
+static void
+check_managed(struct overview *o, const struct service *s)
+{
+    for (size_t i = 0; i < s->n_members; i++) {
+        const struct xml_node *member = s->members[i];
+        const struct xml_node *setter =
+            xml_select(member, "ancestor-or-self::*[meta_attributes/*[@name='maintenance']][1]");
+        OCF_FINDINGS struct findings more = {0};
+        const char *id = resource_id(setter == NULL ? member : setter);
+
+        if (cib_boolean(resource_meta(o->cib, member, "maintenance"), false)) {
+            FINDING(&more, "resource-in-maintenance", "resource", id);
+        } else if (!cib_boolean(resource_meta(o->cib, member, "is-managed"), true)) {
+            FINDING(&more, "resource-unmanaged", "resource", resource_id(resource_top(member)));
+        }
+        findings_merge(&o->findings, &more);
+    }
+}
+
+static uint64_t
+last_change_s(const struct overview *o, const struct xml_node *member)
+{
+    OCF_FREE const struct xml_node **ops =
+        xml_select_all(o->cib->status,
+                       "*/lrm/*/*[@id='%s']/*[@operation='start' or @operation='promote' or "
+                       "@operation='demote'][@rc-code=0]",
+                       resource_id(member));
+    uint64_t last_s = 0;
+
+    for (size_t i = 0; ops[i] != NULL; i++) {
+        last_s = MAX(last_s, cib_number(ops[i], "last-rc-change") +
+                                 cib_number(ops[i], "exec-time") / MS_PER_S);
+    }
+    return last_s;
+}
+
+void
+placement_check(struct overview *o, struct service *s)
+{
+    const struct xml_node *lost = NULL; /* a member that does not work, and will not */
+    const struct xml_node *failed = NULL;
+    bool is_moving = false;
+
+    s->active = simulation_node_of(instance_of(o->plan.before, s->main));
+    for (size_t i = 0; i < s->n_members; i++) {
+        const struct xml_node *now = instance_of(o->plan.before, s->members[i]);
+        const struct xml_node *next = instance_of(o->plan.after, s->members[i]);
+
+        s->changed_s = MAX(s->changed_s, last_change_s(o, s->members[i]));
+        failed = failed == NULL && has_failed(o, s->members[i]) ? s->members[i] : failed;
+        if (next == NULL) {
+            lost = lost == NULL || resource_is_promotable(s->members[i]) ? s->members[i] : lost;
+        } else if (!works(o, now) ||
+                   strcmp(simulation_node_of(now), simulation_node_of(next)) != 0) {
+            is_moving = true;
+        }
+    }
+    check_managed(o, s);
+    if (lost != NULL) {
+        s->state = explain_stop(o, s, lost);
+    } else if (failed != NULL) {
+        s->state = SERVICE_DOWN;
+        s->destination = simulation_node_of(instance_of(o->plan.after, failed));
+        FINDING(&o->findings, "service-recovering", "resource", resource_id(failed), "destination",
+                s->destination);
+    } else if (is_moving) {
+        s->state = SERVICE_MOVING;
+        s->destination = simulation_node_of(instance_of(o->plan.after, s->main));
+        FINDING(&o->findings, "service-moving", "resource", s->name, "destination", s->destination);
+    } else {
+        check_addresses(o, s);
+    }
+}
+
+bool
+overview_has_reporter(const struct overview *o, const char *node)
+{
+    return xml_select(o->plan.before,
+                      "resources//resource[contains(@resource_agent, ':aws:instance-health')]"
+                      "[@active='true'][node/@name='%s']",
+                      node) != NULL &&
+           !cib_is(placement_node(o, node), "maintenance", "true") &&
+           !cib_boolean(cib_property(o->cib, "maintenance-mode", NULL), false);
+}

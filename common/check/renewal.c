@@ -1,0 +1,234 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Decide which parts of this node's report are due, and run their checks. */
+#include "check/renewal.h"
+
+#include "check/fencing_trial.h"
+#include "check/validation.h"
+#include "cluster/resources.h"
+
+#include <sys/param.h>
+
+#define REPEAT_S 30
+
+/* Refused calls fill audit logs, so the pause grows to this with a tenth of a problem's age. */
+#define REPEAT_MAX_S 300
+#define AGE_DIVISOR  10
+
+/* A check is not begun with less time, because the end of the time would look like a fault. */
+#define CHECK_MS 11000
+
+uint64_t
+renewal_events(const struct cib *c, const char *resource)
+{
+    OCF_FREE const struct xml_node **operations = xml_select_all(
+        c->status, RENEWAL_OPERATIONS "[../@id='%s' or '%s'='']", resource, resource);
+    OCF_FREE const struct xml_node **faults = xml_select_all(
+        c->status, RENEWAL_FAULTS "[contains(@name, '-%s#') or '%s'='']", resource, resource);
+    uint64_t sum = 0;
+
+    for (size_t i = 0; operations[i] != NULL; i++) {
+        sum += cib_number(operations[i], "call-id");
+    }
+    for (size_t i = 0; faults[i] != NULL; i++) {
+        sum++;
+    }
+    return sum;
+}
+
+/* Add a part to `now`, with the result that `before` has for it. */
+static void
+carry_over(struct report *before, enum part_kind kind, const char *resource, struct report *now)
+{
+    struct report_part *old = report_find(before, kind, resource);
+    struct report_part *new = report_add(now, kind, resource);
+
+    if (old != NULL) {
+        const struct report_part empty = *new;
+
+        *new = *old;
+        *old = empty;
+    }
+}
+
+/* Give the report the parts that the configuration calls for. */
+static void
+arrange(const struct cib *c, struct report *r)
+{
+    OCF_FREE const struct xml_node **all = resource_primitives(c->resources);
+    struct report now = {.request = r->request};
+
+    carry_over(r, PART_NODE, "", &now);
+    carry_over(r, PART_HISTORY, "", &now);
+    for (size_t i = 0; all[i] != NULL; i++) {
+        if (database_is_known(c, all[i])) {
+            carry_over(r, PART_DATABASE, resource_id(all[i]), &now);
+        } else if (resource_is_address(c, all[i])) {
+            carry_over(r, PART_RESOURCE, resource_id(all[i]), &now);
+        }
+    }
+    carry_over(r, PART_FENCING, "", &now);
+    report_done(r);
+    *r = now;
+}
+
+/* A device may fail for the same reason as a resource, so a fault counts for fencing too. */
+static uint64_t
+events_of(const struct cib *c, const struct report_part *p)
+{
+    if (p->kind == PART_FENCING) {
+        return xml_select(c->status, RENEWAL_FAULTS " | " RENEWAL_OPERATIONS "[@rc-code != 0]") !=
+                       NULL
+                   ? 2
+                   : 1;
+    }
+    return p->kind == PART_NODE ? 0 : renewal_events(c, p->resource);
+}
+
+static bool
+is_outdated(const struct cib *c, const struct report_part *p)
+{
+    uint64_t events = events_of(c, p);
+    char digest[REPORT_DIGEST_SIZE];
+
+    report_digest(c, p->kind, p->resource, digest);
+    /* Between the stop and the start of a move, a resource has no events. */
+    return strcmp(digest, p->digest) != 0 || (events != p->events && events != 0);
+}
+
+/* Return when a part is due. */
+static uint64_t
+repeat_s(const struct report_part *p)
+{
+    bool calls_aws = p->kind == PART_RESOURCE || p->kind == PART_FENCING;
+    uint64_t pause_s = p->kind == PART_DATABASE ? REPEAT_S : UINT32_MAX;
+
+    for (const struct finding *f = p->findings.items; f < p->findings.items + p->findings.n; f++) {
+        uint64_t age_s = calls_aws ? p->at_s - MIN(p->at_s, finding_get_number(f, "since")) : 0;
+
+        if (f->kind->severity >= SEVERITY_UNKNOWN) {
+            pause_s = MIN(pause_s, MAX(REPEAT_S, MIN(age_s / AGE_DIVISOR, REPEAT_MAX_S)));
+        }
+    }
+    return p->is_due ? 0 : p->at_s + pause_s;
+}
+
+uint64_t
+renewal_next_s(const struct report *r)
+{
+    uint64_t next_s = UINT64_MAX;
+
+    for (size_t i = 0; i < r->n; i++) {
+        next_s = MIN(next_s, repeat_s(&r->parts[i]));
+    }
+    return next_s;
+}
+
+static void
+check(const struct renewal *n, const struct report_part *p, bool is_repaired, struct findings *ret)
+{
+    switch (p->kind) {
+    case PART_NODE:
+        node_check(n->cib, n->deadline, ret);
+        break;
+    case PART_DATABASE:
+        database_check(n->cib, resource_find(n->cib, p->resource), n->node, n->deadline, ret);
+        break;
+    case PART_RESOURCE:
+        validation_run(n->cib, resource_find(n->cib, p->resource), n->node, n->deadline, ret);
+        break;
+    case PART_FENCING:
+        fencing_trial(n->client, n->cib, n->deadline, ret);
+        if (ret->n == 0 && xml_select(n->cib->resources, ".//*[@class='stonith']") != NULL) {
+            FINDING(ret, "passed", "what", "fencing of all nodes");
+        }
+        break;
+    case PART_HISTORY:
+        history_check(n->cib, n->node, &p->findings, is_repaired, n->deadline, ret);
+        break;
+    }
+}
+
+/* Give each problem the time at which it was first found. Returns whether the findings differ. */
+static bool
+compare(const struct findings *before, struct findings *now, uint64_t now_s)
+{
+    /* The text of an error may have a request id or a duration. */
+    static const char *const varying[] = {"since", "error", "short", NULL};
+    bool has_changed = before->n != now->n;
+
+    for (struct finding *f = now->items; f < now->items + now->n; f++) {
+        const struct finding *old = before->items;
+
+        while (old < before->items + before->n && !finding_equals(old, f, varying)) {
+            old++;
+        }
+        old = old < before->items + before->n ? old : NULL;
+        has_changed = has_changed || old == NULL;
+        if (f->kind->severity >= SEVERITY_UNKNOWN) {
+            finding_set(f, "since", old == NULL ? NUMBER(now_s) : finding_get(old, "since"));
+        }
+    }
+    return has_changed;
+}
+
+/* Returns whether the part has news. A repetition with the same result is none. */
+static bool
+renew(const struct renewal *n, struct report_part *p, bool is_repaired)
+{
+    struct findings findings = {0};
+    bool has_news = p->is_due;
+
+    check(n, p, is_repaired, &findings);
+    p->at_s = (uint64_t)deadline_wall_s(n->deadline);
+    has_news = compare(&p->findings, &findings, p->at_s) || has_news;
+    findings_done(&p->findings);
+    p->findings = findings;
+    p->events = events_of(n->cib, p);
+    p->is_due = false;
+    report_digest(n->cib, p->kind, p->resource, p->digest);
+    return has_news;
+}
+
+/* Return the part that has waited longest, so that one slow check does not keep the others waiting.
+ */
+static struct report_part *
+next_due(const struct report *r, uint64_t now_s)
+{
+    struct report_part *oldest = NULL;
+
+    for (struct report_part *p = r->parts; p < r->parts + r->n; p++) {
+        if (repeat_s(p) <= now_s && (oldest == NULL || p->at_s < oldest->at_s)) {
+            oldest = p;
+        }
+    }
+    return oldest;
+}
+
+bool
+renewal_run(const struct renewal *n, struct report *r)
+{
+    uint64_t request = report_request(n->cib, REPORT_REQUEST_ATTRIBUTE);
+    uint64_t now_s = (uint64_t)deadline_wall_s(n->deadline);
+    bool is_requested = request > r->request;
+    bool is_repaired = is_requested && report_request(n->cib, REPORT_REPAIRED_ATTRIBUTE) == request;
+    size_t n_before = r->n;
+    bool has_news = false;
+
+    arrange(n->cib, r);
+    r->request = MAX(r->request, request);
+    has_news = is_requested || r->n != n_before;
+    for (struct report_part *p = r->parts; p < r->parts + r->n; p++) {
+        /* A time in the future means that the clock was set back. */
+        p->is_due =
+            p->is_due || n->is_for_all || is_requested || p->at_s > now_s || is_outdated(n->cib, p);
+    }
+    if (is_repaired) {
+        (void)renew(n, report_find(r, PART_HISTORY, ""), true);
+    }
+    for (struct report_part *p = NULL;
+         deadline_left_ms(n->deadline) >= CHECK_MS && (p = next_due(r, now_s)) != NULL;) {
+        has_news = renew(n, p, false) || has_news;
+        now_s = MIN(now_s, p->at_s); /* each part has one turn, whatever the clock does */
+    }
+    return has_news;
+}

@@ -1,0 +1,47 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#ifndef OCF_AWS_RENEWAL_H
+#define OCF_AWS_RENEWAL_H
+
+#include "aws/client.h"
+#include "check/faults.h"
+#include "check/node_checks.h"
+
+/*
+ * Keeps the report of this node current. A part is checked again when its settings have changed,
+ * when its resource has started or failed anywhere, when all parts are asked for, and every 30 s
+ * while it has a new problem. A database is always asked that often.
+ */
+
+/*
+ * XPaths, below the status section, of the events that make a result doubtful. Each new one changes
+ * the sum of the call ids and the number of faults.
+ */
+#define RENEWAL_OPERATIONS                                                                         \
+    "*/lrm/*/*/lrm_rsc_op[@op-status != -1][@call-id > 0][@operation='start' or "                  \
+    "@operation='promote' or "                                                                     \
+    "@id=concat(../@id, '_last_failure_0')]"
+#define RENEWAL_FAULTS                                                                             \
+    "*/transient_attributes/*/nvpair[starts-with(@name, '" FAULT_ATTRIBUTE_PREFIX "')]"
+
+/*! \brief Return that sum for a resource, or for all if \p resource is "". */
+uint64_t renewal_events(const struct cib *c, const char *resource);
+
+struct renewal {
+    const struct cib *cib; /* with the status section */
+    const char *node;      /* the name of this node */
+    struct aws_client *client;
+    struct deadline deadline;
+    bool is_for_all; /* check all parts; a request of `ocf-aws check` has the same effect */
+};
+
+/*!
+ * \brief Check the parts that are due, as far as the time allows
+ *
+ * \return whether the other nodes need the report again
+ */
+bool renewal_run(const struct renewal *n, struct report *r);
+
+/*! \brief Return when the next part is due if nothing happens, in seconds since 1970. */
+uint64_t renewal_next_s(const struct report *r);
+
+#endif

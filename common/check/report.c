@@ -1,0 +1,219 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Keep the report of a node, and pass it on as XML. */
+#include "check/report.h"
+
+#include "base/array.h"
+#include "base/sha256.h"
+#include "check/fencing_trial.h"
+#include "cluster/node_attribute.h"
+#include "cluster/resources.h"
+
+#include <stdio.h>
+#include <sys/param.h>
+
+static const char *const kinds[] = {[PART_NODE] = "node",
+                                    [PART_DATABASE] = "database",
+                                    [PART_RESOURCE] = "resource",
+                                    [PART_FENCING] = "fencing",
+                                    [PART_HISTORY] = "history"};
+
+void
+report_done(struct report *r)
+{
+    for (size_t i = 0; i < r->n; i++) {
+        free(r->parts[i].resource);
+        findings_done(&r->parts[i].findings);
+    }
+    free(r->parts);
+    free(r->node);
+    *r = (struct report){0};
+}
+
+struct report_part *
+report_find(const struct report *r, enum part_kind kind, const char *resource)
+{
+    for (size_t i = 0; r != NULL && i < r->n; i++) {
+        if (r->parts[i].kind == kind && strcmp(r->parts[i].resource, resource) == 0) {
+            return &r->parts[i];
+        }
+    }
+    return NULL;
+}
+
+struct report_part *
+report_add(struct report *r, enum part_kind kind, const char *resource)
+{
+    const struct report_part new = {.kind = kind, .resource = must_have(strdup(resource))};
+
+    ARRAY_PUSH(&r->parts, &r->n, &new);
+    return &r->parts[r->n - 1];
+}
+
+bool
+report_is_complete(const struct report *r)
+{
+    for (size_t i = 0; i < r->n; i++) {
+        if (r->parts[i].is_due) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* --- digests --- */
+
+/* Append the elements at an XPath below `n`. */
+static void
+add_elements(const struct xml_node *n, const char *path, struct buf *ret)
+{
+    OCF_FREE const struct xml_node **all = xml_select_all(n, "%s", path);
+
+    for (size_t i = 0; all[i] != NULL; i++) {
+        (void)xml_write(all[i], ret);
+    }
+}
+
+static void
+add_resource(const struct cib *c, const struct xml_node *resource, struct buf *ret)
+{
+    BUF_CAT(ret, resource_id(resource), " ", resource_agent(c, resource, "type"));
+    add_elements(resource, "ancestor-or-self::*/instance_attributes", ret);
+    add_elements(cib_template(c, resource), "instance_attributes", ret);
+}
+
+void
+report_digest(const struct cib *c, enum part_kind kind, const char *resource,
+              char ret[REPORT_DIGEST_SIZE])
+{
+    OCF_BUF struct buf text = BUF_INIT_SECRET(CIB_OUTPUT_MAX);
+    OCF_FREE const struct xml_node **all = resource_primitives(c->resources);
+    char digest[SHA256_HEX_SIZE] = "";
+
+    for (size_t i = 0; kind != PART_FENCING && all[i] != NULL; i++) {
+        if (resource[0] == '\0' || cib_is(all[i], "id", resource)) {
+            add_resource(c, all[i], &text);
+        }
+    }
+    if (kind == PART_FENCING) {
+        fencing_trial_settings(c, &text);
+    } else if (kind == PART_NODE) {
+        add_elements(
+            c->root,
+            "crm_config//nvpair[contains(@name, 'timeout') or contains(@name, 'quorum')] | "
+            "fencing-topology | op_defaults | resources//operations | constraints/rsc_order",
+            &text);
+    }
+    (void)!sha256_hex(buf_str(&text), text.len, digest);
+    (void)snprintf(ret, REPORT_DIGEST_SIZE, "%.*s", REPORT_DIGEST_SIZE - 1, digest);
+}
+
+/* --- XML --- */
+
+static void
+add_attribute(const char *name, const char *value, struct buf *ret)
+{
+    BUF_CAT(ret, " ", name, "=\"");
+    buf_add_xml(ret, value);
+    buf_adds(ret, "\"");
+}
+
+static void
+write_report(const struct report *r, enum finding_severity least, struct buf *ret)
+{
+    buf_adds(ret, "<report");
+    add_attribute("request", NUMBER(r->request), ret);
+    if (r->node != NULL) {
+        add_attribute("node", r->node, ret);
+    }
+    buf_adds(ret, ">");
+    for (const struct report_part *p = r->parts; p < r->parts + r->n; p++) {
+        buf_adds(ret, "<part");
+        add_attribute("kind", kinds[p->kind], ret);
+        add_attribute("resource", p->resource, ret);
+        add_attribute("digest", p->digest, ret);
+        add_attribute("events", NUMBER(p->events), ret);
+        add_attribute("at", NUMBER(p->at_s), ret);
+        buf_adds(ret, p->is_due ? " due=\"1\">" : ">");
+        for (size_t i = 0; i < p->findings.n; i++) {
+            if (p->findings.items[i].kind->severity >= least) {
+                finding_write(&p->findings.items[i], ret);
+            }
+        }
+        buf_adds(ret, "</part>");
+    }
+    buf_adds(ret, "</report>");
+}
+
+void
+report_write(const struct report *r, struct buf *ret)
+{
+    OCF_BUF struct buf whole = BUF_INIT(NODE_DATA_MAX);
+
+    write_report(r, SEVERITY_OK, &whole);
+    write_report(r, whole.overflowed ? SEVERITY_NOTE : SEVERITY_OK, ret);
+}
+
+static void
+read_part(const struct xml_node *element, struct report_part *ret)
+{
+    (void)snprintf(ret->digest, sizeof(ret->digest), "%s", cib_attribute(element, "digest"));
+    ret->events = cib_number(element, "events");
+    ret->at_s = cib_number(element, "at");
+    ret->is_due = cib_number(element, "due") != 0;
+    for (const struct xml_node *n = xml_first(element); n != NULL; n = xml_next(n)) {
+        (void)findings_read(&ret->findings, n);
+    }
+}
+
+void
+report_read(const struct xml_node *element, struct report *ret)
+{
+    const char *node = xml_attribute(element, "node");
+
+    *ret = (struct report){.node = node == NULL ? NULL : must_have(strdup(node)),
+                           .request = cib_number(element, "request")};
+    for (const struct xml_node *n = xml_first(element); n != NULL; n = xml_next(n)) {
+        for (size_t kind = 0; kind < ARRAY_LEN(kinds); kind++) {
+            if (cib_is(n, "kind", kinds[kind])) {
+                read_part(n, report_add(ret, (enum part_kind)kind, cib_attribute(n, "resource")));
+            }
+        }
+    }
+}
+
+bool
+report_parse(const char *text, struct report *ret)
+{
+    OCF_XML struct xml_document *x = NULL;
+
+    if (xml_parse(text, strlen(text), &x, NULL) < 0 || xml_root(x, "report") == NULL) {
+        return false;
+    }
+    report_read(xml_root(x, NULL), ret);
+    return true;
+}
+
+int
+report_publish(const struct report *r, struct deadline d, struct err *e)
+{
+    OCF_BUF struct buf text = BUF_INIT(NODE_DATA_MAX);
+
+    report_write(r, &text);
+    if (text.overflowed) {
+        return err_set(e, ERR_TOO_BIG, "the report of this node is too long");
+    }
+    return node_attribute_set_data(REPORT_ATTRIBUTE, buf_str(&text), true, d, e);
+}
+
+uint64_t
+report_request(const struct cib *c, const char *attribute)
+{
+    OCF_FREE const struct xml_node **pairs =
+        xml_select_all(c->status, "*/transient_attributes/*/nvpair[@name='%s']", attribute);
+    uint64_t highest = 0;
+
+    for (size_t i = 0; pairs[i] != NULL; i++) {
+        highest = MAX(highest, cib_number(pairs[i], "value"));
+    }
+    return highest;
+}

@@ -1,0 +1,88 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#ifndef OCF_AWS_REPORT_H
+#define OCF_AWS_REPORT_H
+
+#include "check/finding.h"
+#include "cluster/cib.h"
+
+/*
+ * What a node has found out about itself. Only a standby can tell whether it could take over, and
+ * the nodes may have no ssh between them. So instance-health publishes each node's report as a
+ * private attribute, which reaches all nodes and stays out of the CIB.
+ *
+ * Nodes of different versions read each other's reports: add attributes and kinds, but change none.
+ *
+ *   <report request="N"><part kind="..." resource="..." digest="..." at="TIME"> FINDINGS </part>...
+ */
+
+#define REPORT_ATTRIBUTE "aws-report"
+
+/*
+ * `ocf-aws check` asks for new reports by setting a transient attribute to a higher number than any
+ * before. If the second attribute has that number too, the nodes forget their failed starts.
+ */
+#define REPORT_REQUEST_ATTRIBUTE  "#aws-check"
+#define REPORT_REPAIRED_ATTRIBUTE "#aws-check-repaired"
+
+#define REPORT_DIGEST_SIZE 17
+
+enum part_kind {
+    PART_NODE,     /* watchdog, volumes, and the facts that should be alike on all nodes */
+    PART_DATABASE, /* the replication of a database */
+    PART_RESOURCE, /* validate-all of an address */
+    PART_FENCING,
+    PART_HISTORY, /* failures that Pacemaker may have forgotten */
+};
+
+struct report_part {
+    enum part_kind kind;
+    char *resource;                  /* "" unless the part is about one resource */
+    char digest[REPORT_DIGEST_SIZE]; /* of the settings that were checked */
+    uint64_t events;                 /* renewal_events() at that time */
+    uint64_t at_s;                   /* when, in seconds since 1970; 0 if never */
+    bool is_due;                     /* a new result is wanted */
+    struct findings findings;
+};
+
+/* A zeroed struct is an empty report. */
+struct report {
+    char *node;       /* NULL in a node's own copy */
+    uint64_t request; /* the last request of `ocf-aws check` that it has begun to answer */
+    struct report_part *parts;
+    size_t n;
+};
+
+void report_done(struct report *r);
+
+#define OCF_REPORT OCF_CLEANUP(report_done)
+
+/*! \brief Find a part. Returns NULL if there is none, or if \p r is NULL. */
+struct report_part *report_find(const struct report *r, enum part_kind kind, const char *resource);
+
+/*! \brief Append a part without a result. It is valid until the report changes. */
+struct report_part *report_add(struct report *r, enum part_kind kind, const char *resource)
+    __attribute__((returns_nonnull));
+
+/*! \brief Whether no part is due. */
+bool report_is_complete(const struct report *r);
+
+/*! \brief Compute the digest of the settings on which the result of a part depends. */
+void report_digest(const struct cib *c, enum part_kind kind, const char *resource,
+                   char ret[REPORT_DIGEST_SIZE]);
+
+/*! \brief Append a report as one line of XML. A long one loses the checks that have passed. */
+void report_write(const struct report *r, struct buf *ret);
+
+/*! \brief Read the element <report>. Parts of a later version are left out. */
+void report_read(const struct xml_node *element, struct report *ret);
+
+/*! \brief The same from a text. Returns false if that is no report. */
+bool report_parse(const char *text, struct report *ret);
+
+/*! \brief Publish the report of this node. */
+int report_publish(const struct report *r, struct deadline d, struct err *e) OCF_MUST_CHECK;
+
+/*! \brief Return the highest value that any node has in one of the two attributes for requests. */
+uint64_t report_request(const struct cib *c, const char *attribute);
+
+#endif

@@ -1,0 +1,77 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#ifndef OCF_AWS_SERVICES_H
+#define OCF_AWS_SERVICES_H
+
+#include "check/finding.h"
+#include "cluster/cib.h"
+
+/*
+ * Pacemaker knows only resources. A service is what groups and colocations keep together on one
+ * active node. Fence devices, and clones that are alike on all nodes, belong to none.
+ */
+
+enum service_state {
+    SERVICE_RUNNING,
+    SERVICE_MOVING, /* Pacemaker is starting it, or is about to move it */
+    SERVICE_DOWN,
+    SERVICE_DISABLED,
+    SERVICE_ELSEWHERE, /* it waits for a ticket that another site may have */
+};
+
+enum takeover {
+    TAKEOVER_YES,
+    TAKEOVER_UNKNOWN,
+    TAKEOVER_NO,
+    TAKEOVER_NEVER, /* constraints keep the service from the node */
+};
+
+struct standby {
+    const char *node;
+    enum takeover takeover;
+    const struct finding_kind *why; /* NULL for YES and NEVER */
+    uint64_t checked_s;             /* the time of the node's oldest result, or 0 */
+};
+
+/* The strings and elements are those of the CIB and of the scheduler's output. */
+struct service {
+    const char *name;
+    const struct xml_node **members; /* the primitives */
+    size_t n_members;
+    const struct xml_node *main; /* the member whose node is the active one */
+    /* overview_make() sets the following members. */
+    enum service_state state;
+    const char *active;      /* "" if there is no active node */
+    const char *destination; /* of a move or a recovery, else "" */
+    enum clients clients;    /* SERVED, UNKNOWN, SOME_LOST or LOST */
+    uint64_t changed_s;      /* when a member was last started or promoted */
+    /* What keeps the destination from taking the service, or NULL. */
+    const struct finding_kind *obstacle;
+    bool awaits_fencing; /* of the active node */
+    struct standby *standbys;
+    size_t n_standbys;
+};
+
+struct services {
+    struct service *items;
+    size_t n;
+};
+
+/*! \brief Find the services of a configuration, and report addresses that are tied to none. */
+void services_find(const struct cib *c, struct services *ret, struct findings *findings);
+
+void services_done(struct services *list);
+
+/*! \brief Return the service that has a primitive, group or clone, or NULL. */
+struct service *services_containing(const struct cib *c, const struct services *list,
+                                    const char *resource);
+
+/*! \brief Whether a finding is about a service or one of its resources. */
+bool service_is_subject(const struct cib *c, const struct service *s, const struct finding *f);
+
+/*! \brief Return the best answer of a service's standbys; TAKEOVER_NEVER if it has none. */
+enum takeover service_takeover(const struct service *s);
+
+/*! \brief Append the addresses and names by which clients reach a service, with spaces between. */
+void service_addresses(const struct cib *c, const struct service *s, struct buf *ret);
+
+#endif

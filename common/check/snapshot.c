@@ -1,0 +1,194 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Collect the state of the cluster, save it for a supporter, and read it again. */
+#include "check/snapshot.h"
+
+#include "base/array.h"
+#include "base/text.h"
+#include "cluster/node_attribute.h"
+
+#define BEGIN "<snapshot "
+#define END   "</snapshot>"
+
+struct report *
+snapshot_report(const struct snapshot *s, const char *node)
+{
+    for (size_t i = 0; i < s->n_reports; i++) {
+        if (strcmp(s->reports[i].node, node) == 0) {
+            return &s->reports[i];
+        }
+    }
+    return NULL;
+}
+
+void
+snapshot_set_report(struct snapshot *s, const char *node, struct report *r)
+{
+    struct report *old = snapshot_report(s, node);
+    char *name = must_have(strdup(node));
+
+    free(r->node);
+    r->node = name;
+    if (old == NULL) {
+        ARRAY_PUSH(&s->reports, &s->n_reports, r);
+    } else {
+        report_done(old);
+        *old = *r;
+    }
+    *r = (struct report){0};
+}
+
+static void
+take_report(void *arg, const char *node, const char *value)
+{
+    struct report r = {0};
+
+    if (report_parse(value, &r)) {
+        snapshot_set_report(arg, node, &r);
+    }
+}
+
+int
+snapshot_take(struct deadline d, struct snapshot *ret, struct err *e)
+{
+    *ret = (struct snapshot){0};
+    TRY(cib_read_all(d, &ret->cib, e));
+    ret->quorum = quorum_read(d);
+    node_attribute_each(REPORT_ATTRIBUTE, d, take_report, ret);
+    ret->at_s = (uint64_t)deadline_wall_s(d);
+    return 0;
+}
+
+void
+snapshot_done(struct snapshot *s)
+{
+    for (size_t i = 0; i < s->n_reports; i++) {
+        report_done(&s->reports[i]);
+    }
+    free(s->reports);
+    cib_done(&s->cib);
+    *s = (struct snapshot){0};
+}
+
+/* --- saving --- */
+
+bool
+snapshot_is_secret(const char *name, const char *value)
+{
+    static const char *const words[] = {"pass", "pwd",       "secret",      "token",   "key",
+                                        "auth", "community", "external_id", "conninfo"};
+    /* The command line of a program may have a password after any option. */
+    static const char *const free_text[] = {"opt", "arg", "param", "cmd", "command"};
+    const char *host = strstr(value, "://");
+
+    for (size_t i = 0; i < ARRAY_LEN(words); i++) {
+        if (strcasestr(name, words[i]) != NULL || strcasestr(value, words[i]) != NULL) {
+            return true;
+        }
+    }
+    for (size_t i = 0; i < ARRAY_LEN(free_text); i++) {
+        if (strcasestr(name, free_text[i]) != NULL && strpbrk(value, " /") != NULL) {
+            return true;
+        }
+    }
+    return host != NULL && strpbrk(host, "@?") != NULL;
+}
+
+static void
+mask(const struct cib *copy)
+{
+    static const char *const digests[] = {"op-digest", "op-restart-digest", "op-secure-digest"};
+    OCF_FREE const struct xml_node **pairs = xml_select_all(
+        copy->root, ".//nvpair | .//recipient | ../status//nvpair[starts-with(@name, '#digests')]");
+    OCF_FREE const struct xml_node **operations = xml_select_all(copy->status, ".//lrm_rsc_op");
+
+    for (size_t i = 0; pairs[i] != NULL; i++) {
+        const char *name = cib_attribute(pairs[i], "name");
+
+        /* The address of a web hook is its password. */
+        if (name[0] == '\0' || text_begins_with(name, "#digests") ||
+            snapshot_is_secret(name, cib_attribute(pairs[i], "value"))) {
+            xml_set_attribute(pairs[i], "value", "****");
+        }
+    }
+    for (size_t i = 0; operations[i] != NULL; i++) {
+        for (size_t k = 0; k < ARRAY_LEN(digests); k++) {
+            xml_set_attribute(xml_attribute(operations[i], digests[k]) == NULL ? NULL
+                                                                               : operations[i],
+                              digests[k], "****");
+        }
+    }
+}
+
+/* A short password can be guessed from a digest of the parameters. */
+static void
+write_masked_report(const struct report *r, struct buf *ret)
+{
+    OCF_BUF struct buf text = BUF_INIT(CIB_OUTPUT_MAX);
+    OCF_XML struct xml_document *x = NULL;
+    OCF_FREE const struct xml_node **all = NULL;
+
+    report_write(r, &text);
+    if (xml_parse(buf_str(&text), text.len, &x, NULL) < 0) {
+        return;
+    }
+    all = xml_select_all(xml_root(x, NULL), ".//*[@digest]");
+    for (size_t i = 0; all[i] != NULL; i++) {
+        xml_set_attribute(all[i], "digest", "");
+    }
+    (void)xml_write(xml_root(x, NULL), ret);
+    buf_adds(ret, "\n");
+}
+
+void
+snapshot_write(const struct snapshot *s, struct buf *ret)
+{
+    const struct quorum *q = &s->quorum;
+    OCF_CIB struct cib copy = {0};
+
+    BUF_CAT(ret, BEGIN "at=\"", NUMBER(s->at_s), "\">\n");
+    buf_addf(ret,
+             "<quorum known=\"%d\" two-nodes=\"%d\" device=\"%d\" tie-breaker=\"%d\" "
+             "blocked=\"%d\" votes=\"%s\" needed=\"%s\"/>\n",
+             q->is_known, q->has_two_nodes, q->has_device, q->has_tie_breaker, q->is_blocked,
+             NUMBER(q->votes), NUMBER(q->needed));
+    for (size_t i = 0; i < s->n_reports; i++) {
+        write_masked_report(&s->reports[i], ret);
+    }
+    cib_copy(&s->cib, &copy);
+    mask(&copy);
+    (void)xml_write(xml_parent(copy.root), ret);
+    buf_adds(ret, "\n" END "\n");
+}
+
+int
+snapshot_parse(const char *text, struct snapshot *ret, struct err *e)
+{
+    const char *begin = strstr(text, BEGIN);
+    const char *end = begin == NULL ? NULL : strstr(begin, END);
+    const struct xml_node *root = NULL;
+    const struct xml_node *q = NULL;
+
+    *ret = (struct snapshot){.is_masked = true};
+    if (end == NULL) {
+        return err_set(e, ERR_MALFORMED, "it has no complete <snapshot>");
+    }
+    TRY(cib_parse(begin, (size_t)(end - begin) + strlen(END), &ret->cib, e));
+    root = xml_root(ret->cib.document, NULL);
+    q = xml_find(root, "quorum");
+    ret->at_s = cib_number(root, "at");
+    ret->quorum = (struct quorum){.is_known = cib_is(q, "known", "1"),
+                                  .has_two_nodes = cib_is(q, "two-nodes", "1"),
+                                  .has_device = cib_is(q, "device", "1"),
+                                  .has_tie_breaker = cib_is(q, "tie-breaker", "1"),
+                                  .is_blocked = cib_is(q, "blocked", "1"),
+                                  .votes = cib_number(q, "votes"),
+                                  .needed = cib_number(q, "needed")};
+    for (const struct xml_node *n = xml_find(root, "report");
+         n != NULL && strcmp(xml_name(n), "report") == 0; n = xml_next(n)) {
+        struct report r = {0};
+
+        report_read(n, &r);
+        snapshot_set_report(ret, cib_attribute(n, "node"), &r);
+    }
+    return 0;
+}

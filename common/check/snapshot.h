@@ -1,0 +1,45 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#ifndef OCF_AWS_SNAPSHOT_H
+#define OCF_AWS_SNAPSHOT_H
+
+#include "check/report.h"
+#include "cluster/quorum.h"
+
+/* All that the cluster knows about itself at one moment. Taking it calls no AWS service. */
+struct snapshot {
+    uint64_t at_s;
+    struct cib cib;
+    struct quorum quorum;
+    struct report *reports;
+    size_t n_reports;
+    bool is_masked; /* it was saved without secrets, so no digest can be compared */
+};
+
+/*!
+ * \brief Ask Pacemaker and Corosync
+ *
+ * \param[out] ret  free with snapshot_done(), even after a failure
+ */
+int snapshot_take(struct deadline d, struct snapshot *ret, struct err *e) OCF_MUST_CHECK;
+
+void snapshot_done(struct snapshot *s);
+
+#define OCF_SNAPSHOT OCF_CLEANUP(snapshot_done)
+
+/*! \brief Return the report of a node, or NULL if it has none. */
+struct report *snapshot_report(const struct snapshot *s, const char *node);
+
+/*! \brief Take over \p r as the report of a node, and empty \p r. */
+void snapshot_set_report(struct snapshot *s, const char *node, struct report *r);
+
+/*! \brief Append the element <snapshot>. Secrets, and digests of them, are left out. */
+void snapshot_write(const struct snapshot *s, struct buf *ret);
+
+/*! \brief Read that element from a text, which may have more around it. Frees as snapshot_take().
+ */
+int snapshot_parse(const char *text, struct snapshot *ret, struct err *e) OCF_MUST_CHECK;
+
+/*! \brief Whether a setting, or a line of a file with the name "", may have a secret. */
+bool snapshot_is_secret(const char *name, const char *value);
+
+#endif

@@ -1,0 +1,285 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * Find out whether each node could take over a service. Pacemaker's scheduler says whether it would
+ * try, so the answer holds for any constraints. The findings say whether the attempt would succeed.
+ */
+#include "base/array.h"
+#include "check/overview_steps.h"
+#include "cluster/fence_devices.h"
+#include "cluster/node_attribute.h"
+#include "cluster/resources.h"
+
+#include <stdio.h>
+
+static bool
+is_any_or(const char *value, const char *wanted)
+{
+    return value[0] == '\0' || strcmp(value, wanted) == 0;
+}
+
+/* Whether a finding is about the move of a service from its active node to a standby. */
+static bool
+concerns(const struct overview *o, const struct finding *f, const struct service *s,
+         const char *standby)
+{
+    const char *node = finding_get(f, "node");
+    const char *on = finding_get(f, "on");
+
+    if (f->kind->scope == SCOPE_FENCING) {
+        return is_any_or(node, s->active) && is_any_or(on, standby);
+    }
+    return (finding_get(f, "resource")[0] == '\0' || service_is_subject(o->cib, s, f)) &&
+           is_any_or(node[0] != '\0' ? node : on, standby);
+}
+
+/* Return the worst finding that concerns a takeover and fulfils `wanted`, or NULL. */
+static const struct finding_kind *
+find(const struct overview *o, const struct service *s, const char *standby,
+     bool (*wanted)(const struct finding *))
+{
+    const struct finding_kind *worst = NULL;
+
+    for (const struct finding *f = o->findings.items; f < o->findings.items + o->findings.n; f++) {
+        if (wanted(f) && concerns(o, f, s, standby) &&
+            (worst == NULL || f->kind->severity > worst->severity)) {
+            worst = f->kind;
+        }
+    }
+    return worst;
+}
+
+static bool
+blocks(const struct finding *f)
+{
+    return f->kind->blocks;
+}
+
+/* The scheduler decides whether such a finding keeps the service from the node. */
+static bool
+may_explain(const struct finding *f)
+{
+    return finding_is(f, "action-failed") || finding_is(f, "not-installed") ||
+           finding_is(f, "node-unhealthy") || finding_is(f, "ban-left") ||
+           finding_is(f, "database-waits");
+}
+
+static bool
+raises_doubt(const struct finding *f)
+{
+    return f->kind->severity == SEVERITY_UNKNOWN || finding_is(f, "start-failed") ||
+           finding_is(f, "address-not-with-promoted") || finding_is(f, "colocation-without-role") ||
+           finding_is(f, "address-silent");
+}
+
+/* --- the scheduler --- */
+
+/* Simulate that all services of an active node must go to one standby. */
+static int
+simulate(const struct overview *o, const char *active, const char *standby, struct simulation *ret,
+         struct err *e)
+{
+    OCF_FREE const struct xml_node **others =
+        xml_select_all(o->plan.before, "nodes/node[@name != '%s']", standby);
+    OCF_CIB struct cib copy = {0};
+
+    cib_copy(o->cib, &copy);
+    for (const struct service *s = o->services.items; s < o->services.items + o->services.n; s++) {
+        for (size_t i = 0; strcmp(s->active, active) == 0 && i < s->n_members; i++) {
+            for (size_t k = 0; others[k] != NULL; k++) {
+                simulation_ban(&copy, resource_id(resource_top(s->members[i])),
+                               cib_attribute(others[k], "name"));
+            }
+        }
+    }
+    return simulation_run(&copy, o->deadline, ret, e);
+}
+
+static bool
+would_run(const struct simulation *result, const struct service *s, const char *node)
+{
+    for (size_t i = 0; i < s->n_members; i++) {
+        if (simulation_instance(result->after, resource_id(s->members[i]),
+                                resource_is_promotable(s->members[i]), node) == NULL) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Report a replica that runs, but that its agent does not offer for a promotion. */
+static const struct finding_kind *
+check_replica(struct overview *o, const struct xml_node *member, const char *node)
+{
+    const char *id = resource_id(member);
+    const char *score = NULL;
+    char name[NODE_ATTRIBUTE_MAX];
+
+    if (!resource_is_promotable(member) || !placement_is_on(o, id, node)) {
+        return NULL;
+    }
+    (void)snprintf(name, sizeof(name), "master-%s", id);
+    score = cib_node_attribute(o->cib, node, name);
+    /* DRBD bans a replica with old data by a constraint. */
+    if (cib_score(score) > 0 &&
+        xml_select(o->cib->root,
+                   "constraints/*[starts-with(@id, 'drbd-fence-by-handler')][@rsc='%s']",
+                   resource_id(resource_top(member))) == NULL) {
+        return NULL;
+    }
+    return FINDING(&o->findings, "standby-not-promotable", "resource", id, "node", node, "score",
+                   score == NULL ? "-" : score)
+        ->kind;
+}
+
+/* Find out why the scheduler would not use a node. NULL means that the configuration says so. */
+static const struct finding_kind *
+explain_refusal(struct overview *o, const struct service *s, const char *node)
+{
+    const struct finding_kind *why = find(o, s, node, may_explain);
+
+    for (size_t i = 0; why == NULL && i < s->n_members; i++) {
+        why = check_replica(o, s->members[i], node);
+    }
+    if (why == NULL && xml_select(o->cib->root,
+                                  "constraints/*[starts-with(@id, '" FENCE_BAN_PREFIX
+                                  "')][@node='%s' or .//@value='%s']",
+                                  node, node) != NULL) {
+        why = FINDING(&o->findings, "node-may-be-stopped", "node", node)->kind;
+    }
+    return why;
+}
+
+/* Whether the scheduler refuses a node for a reason of its own, and not for a finding. */
+static bool
+is_excluded(const struct overview *o, const struct service *s, const char *node)
+{
+    for (const struct finding *f = o->findings.items; f < o->findings.items + o->findings.n; f++) {
+        /* Findings of the node's own checks do not reach the scheduler. */
+        bool is_known_to_scheduler =
+            finding_get(f, "on")[0] == '\0' || finding_get(f, "node")[0] != '\0';
+
+        if (f->kind->blocks && f->kind->scope != SCOPE_FENCING && is_known_to_scheduler &&
+            concerns(o, f, s, node)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* `result` is NULL if the scheduler could not be asked. */
+static struct standby
+judge(struct overview *o, const struct service *s, const char *node,
+      const struct simulation *result)
+{
+    struct standby b = {.node = node, .takeover = TAKEOVER_NO, .why = find(o, s, node, blocks)};
+    const struct finding_kind *too_old = NULL;
+
+    if (result != NULL && !would_run(result, s, node) && is_excluded(o, s, node)) {
+        b.why = explain_refusal(o, s, node);
+        b.takeover = b.why == NULL ? TAKEOVER_NEVER : TAKEOVER_NO;
+        return b;
+    }
+    if (b.why != NULL) {
+        return b;
+    }
+    too_old = reported_check_age(o, s, node, &b.checked_s);
+    b.why = too_old != NULL ? too_old : find(o, s, node, raises_doubt);
+    b.takeover = b.why == NULL ? TAKEOVER_YES : TAKEOVER_UNKNOWN;
+    return b;
+}
+
+static void
+try_standby(struct overview *o, const char *active, const char *node)
+{
+    OCF_SIMULATION struct simulation result = {0};
+    struct err e = {0};
+
+    if (simulate(o, active, node, &result, &e) < 0) {
+        FINDING(&o->findings, "scheduler-not-asked", "node", node, "error", e.text);
+    }
+    for (struct service *s = o->services.items; s < o->services.items + o->services.n; s++) {
+        if (s->state == SERVICE_RUNNING && strcmp(s->active, active) == 0) {
+            const struct standby b = judge(o, s, node, e.code < 0 ? NULL : &result);
+
+            ARRAY_PUSH(&s->standbys, &s->n_standbys, &b);
+        }
+    }
+}
+
+/* --- the conclusion --- */
+
+static void
+conclude(struct overview *o, const struct service *s)
+{
+    enum takeover best = service_takeover(s);
+    bool is_planned = true;
+    bool has_error = false;
+    bool has_address = false;
+    uint64_t ignored = 0;
+
+    for (const struct standby *b = s->standbys; b < s->standbys + s->n_standbys; b++) {
+        is_planned = is_planned && (b->takeover != TAKEOVER_NO || b->why->is_planned);
+        has_error = has_error || (b->why != NULL && b->why->severity == SEVERITY_ERROR);
+    }
+    for (size_t i = 0; i < s->n_members; i++) {
+        has_address = has_address || resource_is_address(o->cib, s->members[i]);
+    }
+    if (best == TAKEOVER_NO && !is_planned && !has_error &&
+        o->snapshot->at_s >= s->changed_s + OVERVIEW_SETTLE_S) {
+        FINDING(&o->findings, "no-failover", "resource", s->name, "active", s->active);
+    } else if (best == TAKEOVER_NEVER && s->n_standbys > 0 && has_address) {
+        FINDING(&o->findings, "no-standby", "resource", s->name, "active", s->active);
+    }
+    /* The active node has the findings about its clients. */
+    if (overview_has_reporter(o, s->active) || best == TAKEOVER_YES || s->n_standbys == 0) {
+        (void)reported_check_age(o, s, s->active, &ignored);
+    }
+}
+
+/* A gateway, or a node that is there for the quorum, need not be able to take an address. */
+static void
+drop_irrelevant(struct overview *o, const struct service *s, const char *node)
+{
+    struct findings kept = {0};
+
+    for (const struct finding *f = o->findings.items; f < o->findings.items + o->findings.n; f++) {
+        bool is_there =
+            strcmp(finding_get(f, "on"), node) == 0 && finding_get(f, "node")[0] == '\0';
+
+        if (!is_there || !service_is_subject(o->cib, s, f)) {
+            (void)findings_add_copy(&kept, f);
+        }
+    }
+    findings_done(&o->findings);
+    o->findings = kept;
+}
+
+void
+takeover_check(struct overview *o)
+{
+    OCF_FREE const struct xml_node **nodes = xml_select_all(o->plan.before, "nodes/node");
+
+    for (struct service *s = o->services.items; s < o->services.items + o->services.n; s++) {
+        /* An earlier service of the same node has had the standbys tried for both. */
+        bool is_tried = s->n_standbys > 0;
+
+        if (s->destination[0] != '\0') {
+            s->obstacle = find(o, s, s->destination, blocks);
+            s->awaits_fencing = cib_is(placement_node(o, s->active), "unclean", "true");
+        }
+        if (s->state != SERVICE_RUNNING) {
+            continue;
+        }
+        for (size_t i = 0; !is_tried && nodes[i] != NULL; i++) {
+            if (!cib_is(nodes[i], "name", s->active)) {
+                try_standby(o, s->active, cib_attribute(nodes[i], "name"));
+            }
+        }
+        for (size_t i = 0; i < s->n_standbys; i++) {
+            if (s->standbys[i].takeover == TAKEOVER_NEVER) {
+                drop_irrelevant(o, s, s->standbys[i].node);
+            }
+        }
+        conclude(o, s);
+    }
+}

@@ -1,0 +1,163 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Both ends of the way by which the findings of validate-all reach the program that has asked. */
+#include "check/validation.h"
+
+#include "base/array.h"
+#include "base/program.h"
+#include "base/text.h"
+#include "cluster/resources.h"
+#include "cluster/rules.h"
+
+#include <stdio.h>
+
+#define VARIABLE "OCF_AWS_FINDINGS"
+#define RULED    "OCF_AWS_RULED"
+#define BEGIN    "<ocf-aws-findings>"
+#define END      "</ocf-aws-findings>"
+
+/* The prefix of the line in which any OCF agent gives its exit reason. */
+#define REASON "ocf-exit-reason:"
+
+/* A node that gets no answer from AWS in this time is not ready. */
+#define TIMEOUT "--timeout=10s"
+
+/* crm_resource uses exit codes from 64 up for its own errors. Lower codes come from the agent. */
+#define OWN_EXIT_CODES 64
+#define UNIMPLEMENTED  3
+
+bool
+validation_is_asked(void)
+{
+    return getenv(VARIABLE) != NULL;
+}
+
+void
+validation_adopt_parameters(void)
+{
+    const char *given = getenv(RULED);
+    OCF_FREE char *lines = must_have(strdup(given == NULL ? "" : given));
+
+    for (char *rest = lines, *value = NULL; (value = strsep(&rest, "\n")) != NULL;) {
+        const char *name = strsep(&value, "=");
+
+        if (value != NULL) {
+            (void)(value[0] == '\0' ? unsetenv(name) : setenv(name, value, 1));
+        }
+    }
+}
+
+/* Write the variable that has a line "OCF_RESKEY_name=value" for each parameter with a rule. */
+static int
+list_ruled(const struct cib *c, const struct xml_node *resource, const char *node, struct buf *ret,
+           struct err *e)
+{
+    OCF_FREE const struct xml_node **pairs = rules_ruled_parameters(resource);
+
+    buf_adds(ret, RULED "=");
+    for (size_t i = 0; pairs[i] != NULL; i++) {
+        const char *name = cib_attribute(pairs[i], "name");
+        const char *value = rules_parameter(c, resource, node, name);
+
+        if (value == NULL || strchr(value, '\n') != NULL) {
+            return err_set(e, ERR_SYSTEM, "ocf-aws cannot evaluate the rule of %s", name);
+        }
+        BUF_CAT(ret, "OCF_RESKEY_", name, "=", value, "\n");
+    }
+    return 0;
+}
+
+void
+validation_print(const struct findings *list)
+{
+    OCF_BUF struct buf text = BUF_INIT(CIB_OUTPUT_MAX);
+
+    for (size_t i = 0; i < list->n; i++) {
+        finding_write(&list->items[i], &text);
+    }
+    (void)printf(BEGIN "%s" END "\n", buf_str(&text));
+}
+
+/*
+ * Returns the agent's exit code, or -ERR_x if crm_resource itself fails. `ruled` is NULL for an
+ * agent of another provider.
+ */
+static int
+run(const char *resource, const char *ruled, struct deadline d, struct buf *output, struct err *e)
+{
+    const char *const added[] = {VARIABLE "=1", ruled, "OCF_CHECK_LEVEL=10", NULL};
+    const char *const argv[] = {"crm_resource", "--validate", TIMEOUT,
+                                "--resource",   resource,     NULL};
+    OCF_FREE const char **environment = NULL;
+    size_t n = 0;
+    int rc = 0;
+
+    /* Remove our own OCF_* variables, or crm_resource would pass them to the validated agent. */
+    for (char **entry = environ; *entry != NULL; entry++) {
+        if (!text_begins_with(*entry, "OCF_")) {
+            ARRAY_PUSH(&environment, &n, (const char **)entry);
+        }
+    }
+    for (size_t i = ruled != NULL ? 0 : 2; i < ARRAY_LEN(added); i++) {
+        ARRAY_PUSH(&environment, &n, &added[i]);
+    }
+    rc = program_run(argv, environment,
+                     deadline_in(&clock_system, NULL, deadline_left_ms(d), d.cancel_fd), output, e);
+    return rc >= OWN_EXIT_CODES ? err_set(e, ERR_SYSTEM, "crm_resource returned %d", rc) : rc;
+}
+
+/* Returns false if the output has no findings. crm_resource prints text of its own around them. */
+static bool
+read_findings(const char *output, struct findings *ret)
+{
+    const char *begin = strstr(output, BEGIN);
+    const char *end = begin == NULL ? NULL : strstr(begin, END);
+    OCF_XML struct xml_document *x = NULL;
+
+    if (end == NULL || xml_parse(begin, (size_t)(end - begin) + strlen(END), &x, NULL) < 0) {
+        return false;
+    }
+    for (const struct xml_node *n = xml_first(xml_root(x, NULL)); n != NULL; n = xml_next(n)) {
+        (void)findings_read(ret, n);
+    }
+    return true;
+}
+
+static void
+add_exit_code(int exit_code, const char *output, struct findings *ret)
+{
+    const char *line = strstr(output, REASON);
+    const char *start = line == NULL ? "no exit reason" : line + strlen(REASON);
+    OCF_FREE char *reason = must_have(strndup(start, strcspn(start, "\n")));
+
+    if (exit_code == 0 || exit_code == UNIMPLEMENTED) {
+        FINDING(ret, "passed", "what", "validate-all");
+    } else {
+        FINDING(ret, "validation-failed", "resource", "", "code", NUMBER((uint64_t)exit_code),
+                "reason", reason);
+    }
+}
+
+void
+validation_run(const struct cib *c, const struct xml_node *primitive, const char *node,
+               struct deadline d, struct findings *ret)
+{
+    const char *resource = resource_id(primitive);
+    bool is_own = resource_is_own(c, primitive);
+    OCF_BUF struct buf ruled = BUF_INIT_SECRET(CIB_OUTPUT_MAX);
+    OCF_BUF struct buf output = BUF_INIT(CIB_OUTPUT_MAX);
+    struct err e = {0};
+    size_t first = ret->n;
+    int exit_code = is_own ? list_ruled(c, primitive, node, &ruled, &e) : 0;
+
+    if (exit_code == 0) {
+        exit_code = run(resource, is_own ? buf_str(&ruled) : NULL, d, &output, &e);
+    }
+    if (exit_code < 0) {
+        FINDING(ret, "validation-not-run", "resource", resource, "error", e.text);
+    } else if (!is_own || !read_findings(buf_str(&output), ret)) {
+        add_exit_code(exit_code, buf_str(&output), ret);
+    }
+    for (size_t i = first; i < ret->n; i++) {
+        finding_set(&ret->items[i], "resource", resource);
+    }
+}

@@ -1,0 +1,252 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * Check that a node is fenced when a data volume hangs. Other monitors succeed on
+ * such a node, and a stop hangs, too. So each volume needs a check: an ocf:heartbeat:Filesystem
+ * whose monitor reaches the disk and has on-fail=fence. See docs/volumes.md.
+ */
+#include "base/text.h"
+#include "check/check.h"
+#include "cluster/resources.h"
+
+#include <libgen.h>
+#include <limits.h>
+#include <stdio.h>
+#include <sys/stat.h>
+#include <sys/sysmacros.h>
+
+/* Types of file systems that have no volume of the node below them. */
+#define WITHOUT_VOLUME "ceph,cifs,efs,glusterfs,lustre,nfs,nfs4,overlay,smb3,smbfs,tmpfs"
+
+/* Databases, and the directories of their data. */
+static const struct database {
+    const char *type;
+    const char *volume; /* a word for the name of the check */
+    const char *prefix; /* the directory is the prefix and the value of the parameter */
+    const char *parameter;
+    const char *otherwise; /* the agent's default of the parameter */
+} databases[] = {
+    {"pgsql", "data", "", "pgdata", "/var/lib/pgsql/data"},
+    {"pgsqlms", "data", "", "pgdata", "/var/lib/pgsql/data"},
+    {"mariadb", "data", "", "datadir", "/var/lib/mysql"},
+    {"mysql", "data", "", "datadir", "/var/lib/mysql"},
+    {"SAPHana", "data", "/hana/data/", "SID", ""},
+    {"SAPHana", "log", "/hana/log/", "SID", ""},
+    {"SAPHanaController", "data", "/hana/data/", "SID", ""},
+    {"SAPHanaController", "log", "/hana/log/", "SID", ""},
+};
+
+/* --- resources -------------------------------------------------------------------------------- */
+
+/* Check whether a list with commas, such as mount options, has a word. */
+static bool
+has_word(const char *list, const char *word)
+{
+    while (*list != '\0') {
+        size_t length = strcspn(list, ",");
+
+        if (length == strlen(word) && text_begins_with(list, word)) {
+            return true;
+        }
+        list += length + (list[length] == ',');
+    }
+    return false;
+}
+
+static bool
+has_option(const struct cib *c, const struct xml_node *filesystem, const char *option)
+{
+    return has_word(resource_parameter(c, filesystem, "options", ""), option);
+}
+
+static bool
+is_bind_mount(const struct cib *c, const struct xml_node *filesystem)
+{
+    return has_option(c, filesystem, "bind") || has_option(c, filesystem, "rbind");
+}
+
+/* --- checks ----------------------------------------------------------------------------------- */
+
+/* Level 20 writes a file. Level 10 reads the device, and does nothing for a bind mount. */
+static bool
+fences_on_hang(const struct cib *c, const struct xml_node *filesystem, const struct xml_node *op)
+{
+    const char *level = resource_op_setting(
+        c, op, "OCF_CHECK_LEVEL", resource_parameter(c, filesystem, "OCF_CHECK_LEVEL", "0"));
+
+    return resource_op_interval_ms(c, op) > 0 &&
+           strcmp(resource_op_setting(c, op, "on-fail", ""), "fence") == 0 &&
+           (strcmp(level, "20") == 0 ||
+            (strcmp(level, "10") == 0 && !is_bind_mount(c, filesystem)));
+}
+
+static bool
+is_check(const struct cib *c, const struct xml_node *resource)
+{
+    OCF_FREE const struct xml_node **monitors = resource_operations(resource, "monitor");
+
+    for (size_t i = 0; resource_has_type(c, resource, "Filesystem") && monitors[i] != NULL; i++) {
+        if (fences_on_hang(c, resource, monitors[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool
+is_check_on_each_node(const struct cib *c, const struct xml_node *resource)
+{
+    return is_check(c, resource) && xml_select(resource, "ancestor::clone") != NULL;
+}
+
+/* Return the directory of the volume to which a check writes. */
+static const char *
+checked_directory(const struct cib *c, const struct xml_node *check)
+{
+    return resource_parameter(c, check, is_bind_mount(c, check) ? "device" : "directory", "");
+}
+
+/* Return the part of `path` below `directory`, without leading slashes; NULL if it is elsewhere. */
+static const char *
+below(const char *path, const char *directory)
+{
+    size_t length = strlen(directory);
+
+    while (length > 0 && directory[length - 1] == '/') {
+        length--;
+    }
+    if (directory[0] != '/' || strncmp(path, directory, length) != 0 ||
+        (path[length] != '/' && path[length] != '\0')) {
+        return NULL;
+    }
+    return path + length + strspn(path + length, "/");
+}
+
+static bool
+is_same_directory(const char *path, const char *directory)
+{
+    const char *rest = below(path, directory);
+
+    return rest != NULL && rest[0] == '\0';
+}
+
+/* The file systems of this node decide. If a directory does not exist here, the names do. */
+static bool
+is_on_volume_of(const char *path, const char *directory)
+{
+    struct stat one;
+    struct stat other;
+
+    if (stat(path, &one) == 0 && stat(directory, &other) == 0) {
+        return one.st_dev == other.st_dev;
+    }
+    return below(path, directory) != NULL;
+}
+
+/* --- volumes ---------------------------------------------------------------------------------- */
+
+/* Check a volume that the cluster mounts. A bind mount of its directory may have the monitor. */
+static void
+check_filesystem(const struct cib *c, const struct xml_node *const *all,
+                 const struct xml_node *resource, struct findings *ret)
+{
+    const char *directory = resource_parameter(c, resource, "directory", "");
+    const char *id = cib_attribute(resource, "id");
+
+    if (has_word(WITHOUT_VOLUME, resource_parameter(c, resource, "fstype", "")) ||
+        is_bind_mount(c, resource) || has_option(c, resource, "ro")) {
+        return;
+    }
+    for (size_t i = 0; all[i] != NULL; i++) {
+        if (is_check(c, all[i]) &&
+            (all[i] == resource || is_same_directory(checked_directory(c, all[i]), directory))) {
+            return;
+        }
+    }
+    FINDING(ret, "filesystem-unchecked", "resource", id, "directory", directory);
+}
+
+/* Check whether a path is on a block device that the node mounts at boot, other than the root. */
+static bool
+is_mounted_at_boot(const struct cib *c, const struct xml_node *const *all, const char *path)
+{
+    struct stat status;
+
+    for (size_t i = 0; all[i] != NULL; i++) {
+        if (resource_has_type(c, all[i], "Filesystem") &&
+            below(path, resource_parameter(c, all[i], "directory", "")) != NULL) {
+            return false;
+        }
+    }
+    return stat(path, &status) == 0 && major(status.st_dev) != 0 && !is_on_volume_of(path, "/");
+}
+
+/* Check the volume of a database. A replicated one has a volume on each node. */
+static void
+check_database(const struct cib *c, const struct xml_node *const *all,
+               const struct xml_node *resource, const struct database *database,
+               struct findings *ret)
+{
+    const char *id = cib_attribute(resource, "id");
+    char data[PATH_MAX];
+    char parent[PATH_MAX];
+    bool is_replicated = resource_is_promotable(resource);
+    bool is_checked = false;
+
+    (void)snprintf(data, sizeof(data), "%s%s", database->prefix,
+                   resource_parameter(c, resource, database->parameter, database->otherwise));
+    if (!is_replicated && !is_mounted_at_boot(c, all, data)) {
+        return;
+    }
+    for (size_t i = 0; all[i] != NULL; i++) {
+        const char *directory = checked_directory(c, all[i]);
+
+        if (is_replicated ? !is_check_on_each_node(c, all[i]) : !is_check(c, all[i])) {
+            continue;
+        }
+        is_checked = is_checked || is_on_volume_of(data, directory);
+        /* The monitor writes a file as root, which pg_rewind can neither read nor remove. */
+        if (is_replicated && strcmp(database->parameter, "pgdata") == 0 &&
+            is_same_directory(data, directory)) {
+            FINDING(ret, "check-in-data-directory", "resource", id, "check", resource_id(all[i]));
+        }
+    }
+    if (!is_checked) {
+        memcpy(parent, data, sizeof(parent));
+        FINDING(ret, "volume-unchecked", "resource", id, "directory", data, "name",
+                database->volume, "mount", database->prefix[0] == '\0' ? dirname(parent) : data);
+    }
+}
+
+/* The configuration does not say which volume is below DRBD, so any check counts. */
+static void
+check_drbd(const struct cib *c, const struct xml_node *const *all, const struct xml_node *resource,
+           struct findings *ret)
+{
+    for (size_t i = 0; all[i] != NULL; i++) {
+        if (is_check_on_each_node(c, all[i])) {
+            return;
+        }
+    }
+    FINDING(ret, "drbd-volume-unchecked", "resource", resource_id(resource));
+}
+
+void
+volume_settings_check(const struct cib *c, struct findings *ret)
+{
+    OCF_FREE const struct xml_node **all = xml_select_all(c->resources, ".//primitive");
+    /* DRBD suspends I/O while it fences its peer. A check on top of it would fence the survivor. */
+    bool has_drbd = xml_select(c->resources, ".//*[@type='drbd']") != NULL;
+
+    for (size_t i = 0; all[i] != NULL; i++) {
+        if (resource_has_type(c, all[i], "drbd")) {
+            check_drbd(c, all, all[i], ret);
+        } else if (resource_has_type(c, all[i], "Filesystem") && !has_drbd) {
+            check_filesystem(c, all, all[i], ret);
+        }
+        for (size_t d = 0; d < ARRAY_LEN(databases); d++) {
+            if (resource_has_type(c, all[i], databases[d].type)) {
+                check_database(c, all, all[i], &databases[d], ret);
+            }
+        }
+    }
+}

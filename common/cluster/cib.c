@@ -1,0 +1,212 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * Run the cluster's command-line tools, read the configuration (CIB), and find settings in the CIB.
+ */
+#include "cluster/cib.h"
+
+#include "base/parse.h"
+#include "base/program.h"
+
+#include <stdio.h>
+#include <sys/param.h>
+
+struct deadline
+cib_deadline(struct deadline action)
+{
+    return deadline_in(&clock_system, NULL, MIN(deadline_left_ms(action), CIB_LIMIT_MS),
+                       action.cancel_fd);
+}
+
+int
+cib_ask(const char *const argv[], struct deadline d, struct buf *output, struct err *e)
+{
+    int rc = program_run(argv, NULL, cib_deadline(d), output, e);
+
+    return rc > 0 ? err_set(e, ERR_SYSTEM, "%s finds no cluster (exit code %d)", argv[0], rc) : rc;
+}
+
+int
+cib_ask_xml(const char *const argv[], struct deadline d, struct xml_document **ret, struct err *e)
+{
+    OCF_BUF struct buf output = BUF_INIT(CIB_OUTPUT_MAX);
+
+    TRY(cib_ask(argv, d, &output, e));
+    return xml_parse(output.data, output.len, ret, e);
+}
+
+static int
+find_sections(struct cib *c, struct err *e)
+{
+    const struct xml_node *whole = xml_select(xml_root(c->document, NULL), "self::cib | cib");
+
+    c->root = whole == NULL ? xml_root(c->document, NULL) : xml_find(whole, "configuration");
+    c->status = xml_find(whole, "status");
+    c->resources = xml_find(c->root, "resources");
+    c->nodes = xml_find(c->root, "nodes");
+    if (c->resources == NULL || c->nodes == NULL) {
+        return err_set(e, ERR_MALFORMED, "cibadmin shows no resources or no nodes");
+    }
+    c->devices = xml_select_all(c->resources, ".//*[@class='stonith']");
+    return 0;
+}
+
+int
+cib_read(struct deadline d, struct cib *ret, struct err *e)
+{
+    static const char *const argv[] = {"cibadmin", "--query", "--scope=configuration", NULL};
+
+    *ret = (struct cib){0};
+    TRY(cib_ask_xml(argv, d, &ret->document, e));
+    return find_sections(ret, e);
+}
+
+int
+cib_read_all(struct deadline d, struct cib *ret, struct err *e)
+{
+    static const char *const argv[] = {"cibadmin", "--query", NULL};
+
+    *ret = (struct cib){0};
+    TRY(cib_ask_xml(argv, d, &ret->document, e));
+    return find_sections(ret, e);
+}
+
+int
+cib_parse(const char *text, size_t len, struct cib *ret, struct err *e)
+{
+    *ret = (struct cib){0};
+    TRY(xml_parse(text, len, &ret->document, e));
+    return find_sections(ret, e);
+}
+
+void
+cib_copy(const struct cib *c, struct cib *ret)
+{
+    *ret = (struct cib){.document = xml_duplicate(c->root)};
+    (void)find_sections(ret, NULL);
+}
+
+void
+cib_done(struct cib *c)
+{
+    free(c->devices);
+    xml_done(&c->document);
+    *c = (struct cib){0};
+}
+
+const char *
+cib_attribute(const struct xml_node *n, const char *name)
+{
+    const char *value = xml_attribute(n, name);
+
+    return value == NULL ? "" : value;
+}
+
+bool
+cib_is(const struct xml_node *n, const char *name, const char *value)
+{
+    return strcmp(cib_attribute(n, name), value) == 0;
+}
+
+const char *
+cib_setting(const struct xml_node *n, const char *set_name, const char *name, const char *otherwise)
+{
+    const struct xml_node *pair = xml_select(n, "%s/*[@name='%s']", set_name, name);
+
+    return pair == NULL ? otherwise : cib_attribute(pair, "value");
+}
+
+const char *
+cib_parameter(const struct xml_node *n, const char *name)
+{
+    const char *value = cib_setting(n, "instance_attributes", name, "");
+
+    return value[0] == '\0' ? NULL : value;
+}
+
+const struct xml_node *
+cib_transient(const struct cib *c, const char *node, const char *name)
+{
+    return xml_select(c->status, "node_state[@uname='%s']/transient_attributes/*/*[@name='%s']",
+                      node, name);
+}
+
+const char *
+cib_node_attribute(const struct cib *c, const char *node, const char *name)
+{
+    const struct xml_node *pair = cib_transient(c, node, name);
+
+    return pair != NULL ? cib_attribute(pair, "value")
+                        : cib_parameter(xml_select(c->nodes, "node[@uname='%s']", node), name);
+}
+
+uint64_t
+cib_number(const struct xml_node *n, const char *name)
+{
+    uint64_t number = 0;
+
+    return parse_number(cib_attribute(n, name), &number) ? number : 0;
+}
+
+int
+cib_score(const char *text)
+{
+    int sign = text != NULL && text[0] == '-' ? -1 : 1;
+    uint64_t score = 0;
+
+    if (text == NULL) {
+        return 0;
+    }
+    text += text[0] == '+' || text[0] == '-';
+    if (strcmp(text, "INFINITY") == 0) {
+        return sign * CIB_INFINITY;
+    }
+    return parse_number(text, &score) ? sign * (int)MIN(score, CIB_INFINITY) : 0;
+}
+
+bool
+cib_boolean(const char *text, bool otherwise)
+{
+    bool value = false;
+
+    return text != NULL && parse_boolean(text, &value) ? value : otherwise;
+}
+
+uint64_t
+cib_duration_ms(const char *text)
+{
+    uint64_t ms = 0;
+
+    return text != NULL && parse_duration(text, &ms) ? ms : 0;
+}
+
+const struct xml_node *
+cib_template(const struct cib *c, const struct xml_node *resource)
+{
+    return xml_select(c->resources, "template[@id='%s']", cib_attribute(resource, "template"));
+}
+
+const char *
+cib_property(const struct cib *c, const char *name, const char *otherwise)
+{
+    return cib_setting(xml_find(c->root, "crm_config"), "cluster_property_set", name, otherwise);
+}
+
+const char *
+cib_property_name(const struct cib *c, const char *new_name, const char *old_name)
+{
+    return cib_property(c, new_name, NULL) != NULL ? new_name : old_name;
+}
+
+bool
+cib_fences_by_off(const struct cib *c)
+{
+    const char *name = cib_property_name(c, "fencing-action", "stonith-action");
+
+    return strcmp(cib_property(c, name, ""), "off") == 0;
+}
+
+bool
+cib_is_for_ec2(const struct xml_node *device)
+{
+    return cib_is(device, "type", "fence_ec2_instance") || cib_is(device, "type", "fence_aws");
+}

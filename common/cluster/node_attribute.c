@@ -1,0 +1,184 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Set and delete attributes of nodes with Pacemaker's programs. */
+#include "cluster/node_attribute.h"
+
+#include "base/log.h"
+#include "base/program.h"
+#include "base/text.h"
+#include "cluster/cib.h"
+
+#include <stdio.h>
+
+#define QUERY_MS 2000 /* time limit for reading the current value */
+
+/* A change of an attribute, as arguments of attrd_updater and crm_attribute. */
+struct change {
+    char node[NODE_ATTRIBUTE_MAX + 8];
+    char name[NODE_ATTRIBUTE_MAX + 8];
+    char action[NODE_ATTRIBUTE_MAX + 16];
+    char value[NODE_ATTRIBUTE_MAX];
+    struct deadline deadline;
+};
+
+static struct change
+change_of(const char *node, const char *name, const char *value, struct deadline d)
+{
+    struct change c = {.action = "--delete", .deadline = cib_deadline(d)};
+
+    (void)snprintf(c.node, sizeof(c.node), "--node=%s", node);
+    (void)snprintf(c.name, sizeof(c.name), "--name=%s", name);
+    if (value != NULL) {
+        text_one_line(value, c.value, sizeof(c.value));
+        (void)snprintf(c.action, sizeof(c.action), "--update=%s", c.value);
+    }
+    return c;
+}
+
+int
+node_attribute_write(const char *name, const char *value, bool is_absent, struct deadline d,
+                     struct err *e)
+{
+    const struct change c = change_of("", name, value, d);
+    const char *const update[] = {"attrd_updater", c.name, c.action, NULL};
+    const char *const refresh[] = {"attrd_updater", c.name, "--refresh", NULL};
+    int rc = program_run(update, NULL, c.deadline, NULL, e);
+
+    /*
+     * When pacemaker-controld crashes, the attributes of the node are removed from the CIB, but
+     * pacemaker-attrd still has them. pacemaker-attrd ignores an update that does not change the
+     * value, so ask it to write the attributes to the CIB again.
+     */
+    if (rc == 0 && is_absent) {
+        rc = program_run(refresh, NULL, c.deadline, NULL, e);
+    }
+    if (rc > 0) {
+        return err_set(e, ERR_SYSTEM,
+                       "attrd_updater cannot set the node attribute %s (exit code %d)", name, rc);
+    }
+    return rc;
+}
+
+bool
+node_attribute_get(const char *name, struct deadline d, char ret[NODE_ATTRIBUTE_MAX])
+{
+    const struct change c = change_of("", name, NULL, d);
+    const char *const query[] = {"crm_attribute", "--query", "--lifetime=reboot",
+                                 "--quiet",       c.name,    NULL};
+    OCF_BUF struct buf shown = BUF_INIT(2 * NODE_ATTRIBUTE_MAX);
+
+    if (program_run(query, NULL, deadline_cap(c.deadline, QUERY_MS), &shown, NULL) != 0) {
+        return false;
+    }
+    (void)snprintf(ret, NODE_ATTRIBUTE_MAX, "%.*s", (int)strcspn(buf_str(&shown), "\n"),
+                   buf_str(&shown));
+    return true;
+}
+
+int
+node_attribute_set(const char *name, const char *value, struct deadline d, struct err *e)
+{
+    const struct change c = change_of("", name, value, d);
+    char shown[NODE_ATTRIBUTE_MAX];
+    bool is_absent = false;
+
+    /*
+     * Skip the update if the value is unchanged. Compare with the CIB rather than with
+     * pacemaker-attrd, because the scheduler and crm_mon read only the CIB.
+     */
+    if (value != NULL) {
+        is_absent = !node_attribute_get(name, c.deadline, shown);
+        if (!is_absent && strcmp(shown, c.value) == 0) {
+            return 0;
+        }
+    }
+    return node_attribute_write(name, value, is_absent, c.deadline, e);
+}
+
+void
+node_attribute_try(const char *name, const char *value, struct deadline d)
+{
+    struct err e = {0};
+
+    if (node_attribute_set(name, value, d, &e) < 0) {
+        log_warning("%s", e.text);
+    }
+}
+
+void
+node_attribute_delete(const char *node, const char *name, struct deadline d)
+{
+    const struct change c = change_of(node, name, NULL, d);
+    const char *const argv[] = {"attrd_updater", c.node, c.name, c.action, NULL};
+    struct err e = {0};
+    int rc = program_run(argv, NULL, c.deadline, NULL, &e);
+
+    if (rc > 0) {
+        log_info("attrd_updater cannot delete %s of %s (exit code %d)", name, node, rc);
+    } else if (rc < 0) {
+        log_info("%s", e.text);
+    }
+}
+
+int
+node_attribute_set_permanent(const char *node, const char *name, const char *value,
+                             struct deadline d, struct err *e)
+{
+    const struct change c = change_of(node, name, value, d);
+    const char *const argv[] = {"crm_attribute", c.node,   "--lifetime=forever",
+                                c.name,          c.action, NULL};
+    int rc = program_run(argv, NULL, c.deadline, NULL, e);
+
+    if (rc > 0) {
+        return err_set(e, ERR_SYSTEM, "crm_attribute cannot set %s of %s (exit code %d)", name,
+                       node, rc);
+    }
+    return rc;
+}
+
+int
+node_own_name(struct deadline d, char ret[NODE_ATTRIBUTE_MAX], struct err *e)
+{
+    static const char *const argv[] = {"crm_node", "--name", NULL};
+    OCF_BUF struct buf name = BUF_INIT(NODE_ATTRIBUTE_MAX);
+
+    TRY(cib_ask(argv, d, &name, e));
+    (void)snprintf(ret, NODE_ATTRIBUTE_MAX, "%.*s", (int)strcspn(buf_str(&name), "\n"),
+                   buf_str(&name));
+    return 0;
+}
+
+int
+node_attribute_set_data(const char *name, const char *value, bool is_private, struct deadline d,
+                        struct err *e)
+{
+    const char *const argv[] = {
+        "attrd_updater", "--name", name, "--update", value, is_private ? "--private" : NULL, NULL};
+
+    return cib_ask(argv, d, NULL, e);
+}
+
+void
+node_attribute_each(const char *name, struct deadline d,
+                    void (*take)(void *arg, const char *node, const char *value), void *arg)
+{
+    static const char host[] = "\" host=\"";
+    static const char value[] = "\" value=\"";
+    /* With this variable, attrd_updater of Pacemaker 2.1.5 ignores --all. */
+    const char *const argv[] = {"env",           "-u",      "OCF_RESKEY_CRM_meta_on_node",
+                                "attrd_updater", "--query", "--all",
+                                "--name",        name,      NULL};
+    OCF_BUF struct buf output = BUF_INIT(CIB_OUTPUT_MAX);
+    char *lines = cib_ask(argv, d, &output, NULL) == 0 ? output.data : NULL;
+
+    /* Each line is: name="NAME" host="NODE" value="VALUE" */
+    for (char *line = NULL; (line = strsep(&lines, "\n")) != NULL;) {
+        char *node = strstr(line, host);
+        char *text = node == NULL ? NULL : strstr(node, value);
+        char *end = strrchr(line, '"');
+
+        if (text != NULL && end > text + strlen(value)) {
+            *text = *end = '\0';
+            take(arg, node + strlen(host), text + strlen(value));
+        }
+    }
+}

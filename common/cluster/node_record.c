@@ -1,0 +1,121 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * Record which instance a node is, at a time when there is no doubt about it.
+ *
+ * A copy of a cluster never changes the attribute with the VPC. That attribute tells each of its
+ * nodes that it is a copy, until the operator deletes it.
+ */
+#include "cluster/node_record.h"
+
+#include "base/log.h"
+#include "cluster/cib.h"
+#include "cluster/node_attribute.h"
+
+#include <stdio.h>
+
+#define PING_MS 2000
+
+struct record {
+    const char *instance;
+    const char *vpc_id;
+    struct addr address; /* the family is 0 if the instance has no Corosync address */
+};
+
+static bool
+has_place(const struct cluster_node *node, const struct record *r)
+{
+    return strcmp(node->vpc_id, r->vpc_id) == 0 &&
+           (r->address.family == 0 ? node->recorded_address.family == 0
+                                   : addr_equal(&node->recorded_address, &r->address));
+}
+
+static int
+write_record(struct cluster_node *node, const struct record *r, struct deadline d, struct err *e)
+{
+    bool has_address = r->address.family != 0;
+    char place[AWS_ID_MAX + ADDR_TEXT_MAX];
+
+    if (!has_place(node, r)) {
+        (void)snprintf(place, sizeof(place), "%s%s%s", r->vpc_id, has_address ? " " : "",
+                       has_address ? ADDR_TEXT(&r->address) : "");
+        TRY(node_attribute_set_permanent(node->name, CLUSTER_NODE_VPC, place, d, e));
+        cluster_node_set_place(node, place);
+    }
+    if (strcmp(node->instance, r->instance) != 0) {
+        TRY(node_attribute_set_permanent(node->name, CLUSTER_NODE_INSTANCE, r->instance, d, e));
+        (void)snprintf(node->instance, sizeof(node->instance), "%s", r->instance);
+    }
+    return 0;
+}
+
+static bool
+try_record(struct cluster_nodes *nodes, const struct cluster_node *node, const struct record *r,
+           struct deadline d)
+{
+    struct err e = {0};
+
+    if (write_record(&nodes->items[node - nodes->items], r, d, &e) < 0) {
+        log_warning("the instance of %s is not recorded: %s", node->name, e.text);
+    }
+    return e.code == 0;
+}
+
+void
+node_record_own(struct cluster_nodes *nodes, struct own_instance *own, struct deadline d)
+{
+    struct record r = {own->id, own->vpc_id, own->address};
+
+    if (own->node == NULL || own->id[0] == '\0' || own->vpc_id[0] == '\0') {
+        return;
+    }
+    if (identity_is_copy(own->vpc_id, own->recorded_vpc)) {
+        r.vpc_id = own->recorded_vpc;
+        r.address = own->node->recorded_address;
+    } else if (!own->is_listed) {
+        r.address = own->node->recorded_address;
+    }
+    if (try_record(nodes, own->node, &r, d)) {
+        (void)snprintf(own->recorded_vpc, sizeof(own->recorded_vpc), "%s", own->node->vpc_id);
+    }
+}
+
+/*
+ * Corosync counts a dead node as a member until the token has timed out, and by then another
+ * instance may have its address. An answer after the search proves that the holder is the node.
+ */
+static bool
+answers(const struct cluster_node *node, struct deadline d)
+{
+    const char *const argv[] = {"crmadmin", "--status", node->name, NULL};
+    OCF_BUF struct buf output = BUF_INIT(CIB_OUTPUT_MAX);
+    struct err e = {0};
+
+    if (cib_ask(argv, deadline_cap(d, PING_MS), &output, &e) < 0) {
+        log_info("the instance of %s is not recorded: %s", node->name, e.text);
+    }
+    return e.code == 0;
+}
+
+bool
+node_record_member(struct cluster_nodes *nodes, const struct own_instance *own,
+                   const struct node_query *q, struct deadline d)
+{
+    const struct cluster_node *node = q->node;
+    const struct ec2_listed_instance *holder = q->holder;
+    struct record r = {0};
+
+    if (holder == NULL || node == own->node || !node->is_member ||
+        holder->state != EC2_INSTANCE_RUNNING) {
+        return false;
+    }
+    r = (struct record){holder->id, holder->vpc_id,
+                        cluster_node_address_among(node, holder->addresses, holder->n_addresses)};
+    if (identity_is_copy(own->vpc_id, own->recorded_vpc)) {
+        r.vpc_id = node->vpc_id[0] != '\0' ? node->vpc_id : own->recorded_vpc;
+        r.address = node->recorded_address;
+    }
+    if (has_place(node, &r) && strcmp(node->instance, r.instance) == 0) {
+        return false;
+    }
+    return answers(node, d) && try_record(nodes, node, &r, d);
+}

@@ -1,0 +1,41 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Read the output of corosync-quorumtool, which has no form for programs. */
+#include "cluster/quorum.h"
+
+#include "base/log.h"
+#include "base/parse.h"
+#include "cluster/cib.h"
+
+static uint64_t
+number_after(const char *text, const char *label)
+{
+    const char *found = strstr(text, label);
+    const char *digits =
+        found == NULL ? "" : found + strlen(label) + strspn(found + strlen(label), " ");
+    OCF_FREE char *word = must_have(strndup(digits, strspn(digits, "0123456789")));
+    uint64_t number = 0;
+
+    return parse_number(word, &number) ? number : 0;
+}
+
+struct quorum
+quorum_read(struct deadline d)
+{
+    static const char *const argv[] = {"corosync-quorumtool", "-s", NULL};
+    OCF_BUF struct buf output = BUF_INIT(CIB_OUTPUT_MAX);
+    struct err e = {0};
+    /* On a node without quorum, the program fails but still prints the state. */
+    int rc = cib_ask(argv, d, &output, &e);
+    const char *text = buf_str(&output);
+
+    if (rc < 0 && output.len == 0) {
+        log_info("quorum is not known: %s", e.text);
+    }
+    return (struct quorum){.is_known = strstr(text, "Flags:") != NULL,
+                           .has_two_nodes = strstr(text, "2Node") != NULL,
+                           .has_device = strstr(text, "Qdevice") != NULL,
+                           .has_tie_breaker = strstr(text, "AutoTieBreaker") != NULL,
+                           .is_blocked = strstr(text, "Activity blocked") != NULL,
+                           .votes = number_after(text, "Total votes:"),
+                           .needed = number_after(text, "\nQuorum:")};
+}

@@ -1,0 +1,148 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Find the settings of a resource in the CIB, in the order of precedence that Pacemaker uses. */
+#include "cluster/resources.h"
+
+#define DEEP_LEVEL 10
+
+const struct xml_node **
+resource_primitives(const struct xml_node *n)
+{
+    return xml_select_all(n, "descendant-or-self::primitive");
+}
+
+const struct xml_node *
+resource_find(const struct cib *c, const char *id)
+{
+    return xml_select(c->resources, ".//*[@id='%.*s']", (int)strcspn(id, ":'"), id);
+}
+
+const struct xml_node *
+resource_top(const struct xml_node *resource)
+{
+    return xml_select(resource, "ancestor-or-self::*[parent::resources]");
+}
+
+const char *
+resource_id(const struct xml_node *resource)
+{
+    return cib_attribute(resource, "id");
+}
+
+const char *
+resource_agent(const struct cib *c, const struct xml_node *resource, const char *part)
+{
+    return cib_attribute(
+        xml_attribute(resource, "template") == NULL ? resource : cib_template(c, resource), part);
+}
+
+bool
+resource_has_type(const struct cib *c, const struct xml_node *resource, const char *type)
+{
+    return strcmp(resource_agent(c, resource, "type"), type) == 0;
+}
+
+bool
+resource_is_own(const struct cib *c, const struct xml_node *resource)
+{
+    return strcmp(resource_agent(c, resource, "provider"), "aws") == 0;
+}
+
+bool
+resource_is_address(const struct cib *c, const struct xml_node *resource)
+{
+    return resource_is_own(c, resource) && !resource_has_type(c, resource, "instance-health") &&
+           !resource_has_type(c, resource, "ipsec-tunnel");
+}
+
+bool
+resource_is_cloned(const struct xml_node *resource)
+{
+    return xml_select(resource, "ancestor-or-self::clone | ancestor-or-self::master") != NULL;
+}
+
+bool
+resource_is_promotable(const struct xml_node *resource)
+{
+    const struct xml_node *clone = xml_select(resource, "ancestor-or-self::clone");
+
+    return cib_boolean(cib_setting(clone, "meta_attributes", "promotable", NULL), false) ||
+           xml_select(resource, "ancestor-or-self::master") != NULL;
+}
+
+const char *
+resource_parameter(const struct cib *c, const struct xml_node *resource, const char *name,
+                   const char *otherwise)
+{
+    for (const struct xml_node *n = resource; n != NULL; n = xml_parent(n)) {
+        const char *of_template =
+            cib_setting(cib_template(c, n), "instance_attributes", name, NULL);
+        const char *value = cib_setting(n, "instance_attributes", name, of_template);
+
+        if (value != NULL) {
+            return value;
+        }
+    }
+    return otherwise;
+}
+
+const char *
+resource_meta(const struct cib *c, const struct xml_node *resource, const char *name)
+{
+    for (const struct xml_node *n = resource; n != NULL; n = xml_parent(n)) {
+        const char *of_template = cib_setting(cib_template(c, n), "meta_attributes", name, NULL);
+        const char *value = cib_setting(n, "meta_attributes", name, of_template);
+
+        if (value != NULL) {
+            return value;
+        }
+    }
+    return cib_setting(xml_find(c->root, "rsc_defaults"), "meta_attributes", name, NULL);
+}
+
+bool
+resource_is_disabled(const struct cib *c, const struct xml_node *resource)
+{
+    const char *role = resource_meta(c, resource, "target-role");
+
+    return role != NULL && strcasecmp(role, "Stopped") == 0;
+}
+
+const struct xml_node **
+resource_operations(const struct xml_node *resource, const char *action)
+{
+    return xml_select_all(resource, "(. | //template[@id='%s'])/operations/op[@name='%s']",
+                          cib_attribute(resource, "template"), action);
+}
+
+const char *
+resource_op_setting(const struct cib *c, const struct xml_node *op, const char *name,
+                    const char *otherwise)
+{
+    const char *value = xml_attribute(op, name);
+
+    otherwise = cib_setting(xml_find(c->root, "op_defaults"), "meta_attributes", name, otherwise);
+    otherwise = cib_setting(op, "instance_attributes", name, otherwise);
+    return value != NULL ? value : cib_setting(op, "meta_attributes", name, otherwise);
+}
+
+uint64_t
+resource_op_interval_ms(const struct cib *c, const struct xml_node *op)
+{
+    return cib_boolean(resource_op_setting(c, op, "enabled", NULL), true)
+               ? cib_duration_ms(xml_attribute(op, "interval"))
+               : 0;
+}
+
+uint64_t
+resource_deep_interval_ms(const struct cib *c, const struct xml_node *resource)
+{
+    OCF_FREE const struct xml_node **ops = resource_operations(resource, "monitor");
+
+    for (size_t i = 0; ops[i] != NULL; i++) {
+        if (cib_score(resource_op_setting(c, ops[i], "OCF_CHECK_LEVEL", NULL)) >= DEEP_LEVEL &&
+            resource_op_interval_ms(c, ops[i]) > 0) {
+            return resource_op_interval_ms(c, ops[i]);
+        }
+    }
+    return 0;
+}

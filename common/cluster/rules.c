@@ -1,0 +1,85 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#include "cluster/rules.h"
+
+#include "cluster/resources.h"
+
+#include <strings.h>
+#include <sys/param.h>
+
+/* With this order, "and" is the minimum and "or" the maximum. */
+enum truth { TRUTH_NO, TRUTH_UNKNOWN, TRUTH_YES };
+
+static enum truth
+expression_holds(const struct cib *c, const struct xml_node *expression, const char *node)
+{
+    const char *name = cib_attribute(expression, "attribute");
+    const char *value = strcmp(name, "#uname") == 0 ? node : cib_node_attribute(c, node, name);
+    bool is_equal = value != NULL && strcasecmp(value, cib_attribute(expression, "value")) == 0;
+    bool is_text = cib_is(expression, "type", "") || cib_is(expression, "type", "string");
+
+    if (value == NULL && name[0] == '#') { /* such as #id, which the CIB has not as an attribute */
+        return TRUTH_UNKNOWN;
+    }
+    if (cib_is(expression, "operation", "defined") ||
+        cib_is(expression, "operation", "not_defined")) {
+        return (value != NULL) == cib_is(expression, "operation", "defined") ? TRUTH_YES : TRUTH_NO;
+    }
+    if (is_text &&
+        (cib_is(expression, "operation", "eq") || cib_is(expression, "operation", "ne"))) {
+        return is_equal == cib_is(expression, "operation", "eq") ? TRUTH_YES : TRUTH_NO;
+    }
+    return TRUTH_UNKNOWN;
+}
+
+/* A set without a rule always applies. */
+static enum truth
+set_applies(const struct cib *c, const struct xml_node *set, const char *node)
+{
+    const struct xml_node *rule = xml_find(set, "rule");
+    bool is_or = cib_is(rule, "boolean-op", "or");
+    enum truth all = is_or ? TRUTH_NO : TRUTH_YES;
+
+    if (xml_attribute(rule, "id-ref") != NULL) {
+        return TRUTH_UNKNOWN;
+    }
+    for (const struct xml_node *n = xml_first(rule); n != NULL; n = xml_next(n)) {
+        enum truth one =
+            strcmp(xml_name(n), "expression") == 0 ? expression_holds(c, n, node) : TRUTH_UNKNOWN;
+
+        all = is_or ? MAX(all, one) : MIN(all, one);
+    }
+    return all;
+}
+
+const struct xml_node **
+rules_ruled_parameters(const struct xml_node *resource)
+{
+    return xml_select_all(resource, "instance_attributes[rule/@id-ref or rule//expression]/nvpair");
+}
+
+const char *
+rules_parameter(const struct cib *c, const struct xml_node *resource, const char *node,
+                const char *name)
+{
+    OCF_FREE const struct xml_node **pairs =
+        xml_select_all(resource, "instance_attributes/nvpair[@name='%s']", name);
+    const char *value = NULL;
+    int best = -CIB_INFINITY - 1;
+
+    /* The set with the highest score counts, and of equal ones the first. */
+    for (size_t i = 0; pairs[i] != NULL; i++) {
+        const struct xml_node *set = xml_parent(pairs[i]);
+        enum truth applies = set_applies(c, set, node);
+        int score = cib_score(cib_attribute(set, "score"));
+
+        if (applies != TRUTH_NO && score > best) {
+            value = applies == TRUTH_YES ? cib_attribute(pairs[i], "value") : NULL;
+            best = score;
+        }
+    }
+    if (best >= -CIB_INFINITY) {
+        return value;
+    }
+    return cib_setting(cib_template(c, resource), "instance_attributes", name,
+                       resource_parameter(c, xml_parent(resource), name, ""));
+}

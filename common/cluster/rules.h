@@ -1,0 +1,25 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#ifndef OCF_AWS_RULES_H
+#define OCF_AWS_RULES_H
+
+#include "cluster/cib.h"
+
+/*
+ * Parameters that depend on the node, because their set has a rule on node attributes. Pacemaker's
+ * tools evaluate such rules only for an action of the cluster, not for --validate.
+ *
+ * Source: Pacemaker Explained, "Rules".
+ */
+
+/*! \brief Return the <nvpair> elements in such sets; NULL-terminated, free with free(). */
+const struct xml_node **rules_ruled_parameters(const struct xml_node *resource);
+
+/*!
+ * \brief Return the value that a parameter of a primitive has on a node; "" if it has none there
+ *
+ * \return NULL if that depends on a condition other than eq, ne, defined and not_defined
+ */
+const char *rules_parameter(const struct cib *c, const struct xml_node *resource, const char *node,
+                            const char *name);
+
+#endif

@@ -1,0 +1,90 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Run crm_simulate on a CIB in memory, and read its result. */
+#include "cluster/simulation.h"
+
+#include "base/program.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <sys/mman.h>
+
+void
+simulation_ban(const struct cib *copy, const char *resource, const char *node)
+{
+    const struct xml_node *constraints = xml_find(copy->root, "constraints");
+    const struct xml_node *ban = NULL;
+    unsigned n = 0;
+    char id[64];
+
+    if (constraints == NULL) {
+        return; /* the scheduler refuses such a CIB */
+    }
+    for (const struct xml_node *each = xml_first(constraints); each != NULL;
+         each = xml_next(each)) {
+        n++;
+    }
+    (void)snprintf(id, sizeof(id), "ocf-aws-simulated-ban-%u", n);
+    ban = xml_add_element(constraints, "rsc_location");
+    xml_set_attribute(ban, "id", id);
+    xml_set_attribute(ban, "rsc", resource);
+    xml_set_attribute(ban, "node", node);
+    xml_set_attribute(ban, "score", "-INFINITY");
+}
+
+int
+simulation_run(const struct cib *c, struct deadline d, struct simulation *ret, struct err *e)
+{
+    OCF_CLOSE int fd = memfd_create("cib", 0); /* NOLINT(android-cloexec-*): for the child */
+    OCF_BUF struct buf input = BUF_INIT(CIB_OUTPUT_MAX);
+    OCF_BUF struct buf output = BUF_INIT(CIB_OUTPUT_MAX);
+    char file[64];
+    const char *const argv[] = {"crm_simulate", file, "--simulate", "--output-as=xml", NULL};
+    const char *text = NULL;
+    int rc = 0;
+
+    *ret = (struct simulation){0};
+    if (fd < 0 || xml_write(xml_parent(c->root), &input) < 0 ||
+        dprintf(fd, "%s", buf_str(&input)) < 0) {
+        return err_set(e, ERR_SYSTEM, "cannot copy the CIB: %s", strerror(errno));
+    }
+    (void)snprintf(file, sizeof(file), "--xml-file=/proc/self/fd/%d", fd);
+    rc = program_run(argv, NULL, d, &output, e);
+    if (rc != 0) {
+        return rc < 0 ? rc : err_set(e, ERR_SYSTEM, "crm_simulate returned %d", rc);
+    }
+    text = strstr(buf_str(&output), "<pacemaker-result"); /* skip any warnings before the XML */
+    if (text == NULL) {
+        return err_set(e, ERR_MALFORMED, "crm_simulate prints no result");
+    }
+    TRY(xml_parse(text, strlen(text), &ret->document, e));
+    ret->before = xml_find(xml_root(ret->document, NULL), "cluster_status");
+    ret->after = xml_find(xml_root(ret->document, NULL), "revised_cluster_status");
+    if (xml_find(ret->after, "resources") == NULL) {
+        return err_set(e, ERR_MALFORMED, "crm_simulate shows no resources");
+    }
+    return 0;
+}
+
+void
+simulation_done(struct simulation *s)
+{
+    xml_done(&s->document);
+}
+
+const struct xml_node *
+simulation_instance(const struct xml_node *state, const char *resource, bool promoted,
+                    const char *node)
+{
+    /* Any instance of a clone will do: db:0 or db:1. */
+    return xml_select(state,
+                      "resources//resource[@active='true'][starts-with(concat(@id, ':'), '%.*s:')]"
+                      "[%s][node/@name='%s' or %s]",
+                      (int)strcspn(resource, ":"), resource, promoted ? CIB_IS_PROMOTED : "true()",
+                      node == NULL ? "" : node, node == NULL ? "true()" : "false()");
+}
+
+const char *
+simulation_node_of(const struct xml_node *instance)
+{
+    return cib_attribute(xml_find(instance, "node"), "name");
+}

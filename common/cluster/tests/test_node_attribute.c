@@ -1,0 +1,132 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#include "tests/fake_program.h"
+#include "tests/harness.h"
+
+#include "cluster/node_attribute.h"
+
+#include <stdlib.h>
+
+#define QUERY "--query\n--lifetime=reboot\n--quiet\n--name="
+
+#define MINUTE_MS 60000
+
+static struct deadline
+in_ms(uint64_t ms)
+{
+    return deadline_in(&clock_system, NULL, ms, -1);
+}
+
+static void
+node_attribute_set_passes_name_and_value(void **state)
+{
+    struct err e = {0};
+
+    (void)state;
+    fake_program("attrd_updater", "exit 0");
+    fake_program("crm_attribute", "echo i-1");
+    assert_int_equal(node_attribute_set("fencing-n1", "i-1 \"stops\"; $HOME", in_ms(MINUTE_MS), &e),
+                     0);
+    assert_string_equal(fake_program_arguments(),
+                        QUERY "fencing-n1\n--name=fencing-n1\n--update=i-1 \"stops\"; $HOME\n");
+    assert_int_equal(node_attribute_set("fencing-n1", NULL, in_ms(MINUTE_MS), &e), 0);
+    assert_string_equal(fake_program_arguments(), "--name=fencing-n1\n--delete\n");
+}
+
+/* The value that pacemaker-attrd has may be missing in the CIB. */
+static void
+node_attribute_set_writes_a_lost_value_again(void **state)
+{
+    struct err e = {0};
+
+    (void)state;
+    fake_program("attrd_updater", "exit 0");
+    fake_program("crm_attribute", "exit 105");
+    assert_int_equal(node_attribute_set("vpn-a", "1", in_ms(MINUTE_MS), &e), 0);
+    assert_string_equal(fake_program_arguments(), QUERY "vpn-a\n--name=vpn-a\n--update=1\n"
+                                                        "--name=vpn-a\n--refresh\n");
+    fake_program("crm_attribute", "echo 1");
+    assert_int_equal(node_attribute_set("vpn-a", "1", in_ms(MINUTE_MS), &e), 0);
+    assert_string_equal(fake_program_arguments(), QUERY "vpn-a\n");
+}
+
+/* Pacemaker does not escape other characters safely, and AWS sends some of the texts. */
+static void
+node_attribute_set_converts_the_value_to_ascii(void **state)
+{
+    struct err e = {0};
+
+    (void)state;
+    fake_program("attrd_updater", "exit 0");
+    fake_program("crm_attribute", "echo spot");
+    assert_int_equal(
+        node_attribute_set("aws-event", "maintenance\n\xc3\xa9\xe3\x81\x82", in_ms(MINUTE_MS), &e),
+        0);
+    assert_string_equal(fake_program_arguments(), QUERY
+                        "aws-event\n--name=aws-event\n--update=maintenance <U+00E9><U+3042>\n");
+}
+
+static void
+node_attribute_set_permanent_names_the_node(void **state)
+{
+    struct err e = {0};
+
+    (void)state;
+    fake_program("crm_attribute", "exit 0");
+    assert_int_equal(
+        node_attribute_set_permanent("n1", "ec2-instance", "i-1", in_ms(MINUTE_MS), &e), 0);
+    assert_string_equal(fake_program_arguments(),
+                        "--node=n1\n--lifetime=forever\n--name=ec2-instance\n--update=i-1\n");
+    fake_program("crm_attribute", "exit 6");
+    assert_true(node_attribute_set_permanent("n9", "ec2-instance", "i-1", in_ms(MINUTE_MS), &e) <
+                0);
+    assert_string_equal(e.text, "crm_attribute cannot set ec2-instance of n9 (exit code 6)");
+}
+
+static void
+node_attribute_set_reports_what_failed(void **state)
+{
+    struct err e = {0};
+
+    (void)state;
+    fake_program("crm_attribute", "exit 102");
+    fake_program("attrd_updater", "exit 102");
+    assert_true(node_attribute_set("fencing-n1", "x", in_ms(MINUTE_MS), &e) < 0);
+    assert_string_equal(e.text,
+                        "attrd_updater cannot set the node attribute fencing-n1 (exit code 102)");
+    fake_program("attrd_updater", "kill -KILL $$");
+    assert_true(node_attribute_set("fencing-n1", "x", in_ms(MINUTE_MS), &e) < 0);
+    assert_string_equal(e.text, "attrd_updater was ended by signal 9");
+    assert_int_equal(setenv("PATH", "/nonexistent", 1), 0);
+    assert_true(node_attribute_set("fencing-n1", "x", in_ms(MINUTE_MS), &e) < 0);
+    assert_string_equal(e.text, "cannot run attrd_updater: No such file or directory");
+}
+
+/* The tools would succeed well within their own time limit, but after the end of the action. */
+static void
+node_attribute_set_gives_up_at_the_deadline_of_the_action(void **state)
+{
+    struct err e = {0};
+
+    (void)state;
+    fake_program("crm_attribute", "exec sleep 1");
+    fake_program("attrd_updater", "exec sleep 1");
+    assert_int_equal(node_attribute_set("vpn-a", "1", in_ms(50), &e), -ERR_TIMEOUT);
+    assert_int_equal(node_attribute_set("vpn-a", NULL, in_ms(50), &e), -ERR_TIMEOUT);
+    assert_int_equal(node_attribute_set_permanent("n1", "a", "1", in_ms(50), &e), -ERR_TIMEOUT);
+    (void)fake_program_arguments();
+}
+
+int
+main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(node_attribute_set_passes_name_and_value),
+        cmocka_unit_test(node_attribute_set_writes_a_lost_value_again),
+        cmocka_unit_test(node_attribute_set_converts_the_value_to_ascii),
+        cmocka_unit_test(node_attribute_set_permanent_names_the_node),
+        cmocka_unit_test(node_attribute_set_gives_up_at_the_deadline_of_the_action),
+        cmocka_unit_test(node_attribute_set_reports_what_failed),
+    };
+
+    return cmocka_run_group_tests(tests, fake_program_setup, fake_program_teardown);
+}

@@ -1,0 +1,120 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Show the fault of a monitor to `ocf-aws status` for as long as it lasts; see check/faults.h. */
+#include "base/log.h"
+#include "check/faults.h"
+#include "cluster/node_attribute.h"
+#include "ocf/actions.h"
+
+#include <stdio.h>
+#include <sys/param.h>
+
+/* With the interval, the name of the state entry that has the value of the attribute. */
+#define KEY "fault"
+
+#define SHOW_MS 300
+
+/* Each change runs the scheduler, and a text may differ in each monitor. */
+#define REWRITE_S 60
+
+struct deadline
+ocf_attribute_deadline(const struct ocf_ctx *ctx)
+{
+    return deadline_in(&clock_system, NULL,
+                       MIN(SHOW_MS, deadline_left_ms(ctx->deadline) + ctx->grace_ms), -1);
+}
+
+bool
+ocf_is_run_by_cluster(void)
+{
+    return getenv("OCF_RESKEY_CRM_meta_on_node") != NULL;
+}
+
+/* Set an attribute to a finding, and append the value to `ret`. */
+static bool
+publish(const struct ocf_ctx *ctx, const char *name, const struct finding *f, struct buf *ret)
+{
+    struct err e = {0};
+
+    finding_write(f, ret);
+    if (node_attribute_set_data(name, buf_str(ret), false, ocf_attribute_deadline(ctx), &e) < 0) {
+        log_debug("%s is not set: %s", name, e.text);
+    }
+    return e.code == 0;
+}
+
+struct names {
+    char key[64];
+    char attribute[NODE_ATTRIBUTE_MAX];
+};
+
+static struct names
+names_of(const struct ocf_ctx *ctx)
+{
+    struct names n;
+
+    (void)snprintf(n.key, sizeof(n.key), KEY "%s", ctx->interval);
+    (void)snprintf(n.attribute, sizeof(n.attribute), FAULT_ATTRIBUTE_PREFIX "%s#%s", ctx->instance,
+                   ctx->interval);
+    return n;
+}
+
+void
+ocf_show_fault(const struct ocf_ctx *ctx)
+{
+    const struct names n = names_of(ctx);
+    uint64_t now_s = (uint64_t)deadline_wall_s(ctx->deadline);
+    struct finding *f = ctx->faults == NULL || ctx->faults->n == 0 ? NULL : &ctx->faults->items[0];
+    OCF_BUF struct buf text = BUF_INIT(NODE_DATA_MAX);
+    OCF_FINDINGS struct findings list = {0};
+    const struct finding *shown = NULL;
+
+    if (f == NULL || !ocf_is_run_by_cluster()) {
+        return;
+    }
+    shown = ocf_entry_get(ctx, n.key, &text) ? faults_parse(&list, buf_str(&text)) : NULL;
+    if (shown != NULL && shown->kind == f->kind &&
+        (strcmp(finding_get(shown, "error"), finding_get(f, "error")) == 0 ||
+         now_s - finding_get_number(shown, "at") < REWRITE_S)) {
+        return;
+    }
+    finding_set(f, "since", shown == NULL ? NUMBER(now_s) : finding_get(shown, "since"));
+    finding_set(f, "at", NUMBER(now_s));
+    buf_done(&text);
+    /* A write that has timed out may have worked, so its attribute must be deleted later, too. */
+    if (!publish(ctx, n.attribute, f, &text)) {
+        buf_done(&text);
+    }
+    ocf_entry_put(ctx, n.key, &text);
+}
+
+bool
+ocf_hide_fault(const struct ocf_ctx *ctx)
+{
+    const struct names n = names_of(ctx);
+    OCF_FREE char *key = ocf_key(ctx, n.key);
+    struct err e = {0};
+
+    if (state_has(&ctx->cache, key, NULL) > 0 &&
+        node_attribute_write(n.attribute, NULL, false, ocf_attribute_deadline(ctx), &e) < 0) {
+        log_debug("%s; the next monitor tries again", e.text);
+        return false;
+    }
+    cache_drop(&ctx->cache, key);
+    return true;
+}
+
+void
+ocf_show_repair(const struct ocf_ctx *ctx, const struct err *why)
+{
+    OCF_BUF struct buf text = BUF_INIT(NODE_DATA_MAX);
+    OCF_FINDINGS struct findings list = {0};
+    char name[NODE_ATTRIBUTE_MAX];
+
+    (void)snprintf(name, sizeof(name), REPAIRED_ATTRIBUTE_PREFIX "%s", ctx->instance);
+    if (ocf_is_run_by_cluster()) {
+        (void)publish(ctx, name,
+                      FINDING(&list, "repaired", "error", why->text, "at",
+                              NUMBER((uint64_t)deadline_wall_s(ctx->deadline))),
+                      &text);
+    }
+}

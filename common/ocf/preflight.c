@@ -1,0 +1,70 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Print the findings of validate-all as they are made, and keep them for its result. */
+#include "base/log.h"
+#include "base/text.h"
+#include "check/finding_text.h"
+#include "ocf/actions.h"
+
+void
+ocf_take_findings(const struct ocf_ctx *ctx, struct findings *list)
+{
+    for (const struct finding *f = list->items; f < list->items + list->n; f++) {
+        OCF_BUF struct buf line = BUF_INIT(FINDING_TEXT_MAX);
+        const char *label = f->kind->severity <= SEVERITY_NOTE ? "ok" : "WARNING";
+
+        finding_line(f, &line);
+        if (!finding_is(f, "link")) { /* there may be hundreds; `ocf-aws status -v` shows them */
+            ocf_print_line("%s: %s", finding_exit_code(f) != 0 ? "ERROR" : label, buf_str(&line));
+        }
+        if (ctx->findings != NULL) {
+            (void)findings_add_copy(ctx->findings, f);
+        }
+    }
+    findings_done(list);
+}
+
+void
+ocf_finding(const struct ocf_ctx *ctx, const struct err *e, const char *const *words)
+{
+    struct findings list = {0};
+    struct finding *f = findings_add(&list, words);
+
+    if (e != NULL) {
+        finding_set_error(f, NULL, e);
+    }
+    ocf_take_findings(ctx, &list);
+}
+
+void
+ocf_passed(const struct ocf_ctx *ctx, const char *format, ...)
+{
+    char what[MESSAGE_MAX];
+    va_list args;
+
+    va_start(args, format);
+    text_format_line(what, sizeof(what), format, args);
+    va_end(args);
+    OCF_FINDING(ctx, "passed", "what", what);
+}
+
+void
+ocf_finding_of(const struct ocf_ctx *ctx, const char *what, const struct err *e)
+{
+    struct findings list = {0};
+
+    if (e->code == 0) {
+        ocf_passed(ctx, "%s", what);
+        return;
+    }
+    if (e->request_id[0] != '\0') {
+        log_info("validate-all: %s request=%s", e->text, e->request_id);
+    }
+    (void)findings_add_error(&list, what, e);
+    ocf_take_findings(ctx, &list);
+}
+
+void
+ocf_finding_error(const struct ocf_ctx *ctx, const struct err *e)
+{
+    ocf_finding_of(ctx, NULL, e);
+}

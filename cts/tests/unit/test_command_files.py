@@ -1,0 +1,70 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""The manual pages and the completion of `ocf-aws` have the commands and options of its help."""
+
+import re
+import subprocess
+
+import pytest
+from harness.agent_runner import BUILD
+from lab.state import REPOSITORY
+
+PROGRAM = BUILD / "bin" / "ocf-aws"
+FOLDER = REPOSITORY / "agents" / "ocf-aws"
+OPTION = re.compile(r"--[a-z]+")
+COMPLETE = """
+    . "$0"
+    COMP_WORDS=("$@") COMP_CWORD=$(($# - 1))
+    _ocf_aws "$1" "${COMP_WORDS[-1]}" "${COMP_WORDS[-2]}"
+    echo "${COMPREPLY[@]}"
+"""
+
+
+def output(*argv: object) -> str:
+    environment = {"PATH": "/usr/bin:/bin"}
+    return subprocess.check_output(list(map(str, argv)), text=True, env=environment)
+
+
+def completions(*words: str) -> set[str]:
+    return set(output("bash", "-c", COMPLETE, FOLDER / "ocf-aws.bash", PROGRAM, *words).split())
+
+
+def commands() -> set[str]:
+    return set(re.findall("^  ([a-z]+) ", output(PROGRAM, "--help"), re.MULTILINE))
+
+
+def options() -> set[str]:
+    return set(OPTION.findall(output(PROGRAM, "--help")))
+
+
+@pytest.mark.parametrize("name", ["ocf-aws.1", "ocf-aws.ja.1"])
+def test_manual_page_describes_all_commands_and_options(name: str) -> None:
+    text = (FOLDER / name).read_text().replace(r"\-", "-")
+    terms = "\n".join(re.findall(r"^\.TP\n\.\w+ (.*)", text, re.MULTILINE))
+    assert set(OPTION.findall(terms)) == options()
+    assert set(re.findall("^[a-z]+$", terms, re.MULTILINE)) == commands()
+
+
+def test_completion_has_all_commands_and_options() -> None:
+    assert completions("") == commands()
+    assert completions("-").union(*(completions(name, "-") for name in commands())) == options()
+
+
+@pytest.mark.parametrize(
+    ("words", "expected"),
+    [
+        (["-v", "ch"], {"check"}),
+        (["--from", "=", "check", "st"], {"status"}),
+        (["check", "--r"], {"--repaired"}),
+        (["status", "--r"], set()),
+        (["status", "--from", ""], set()),
+        (["explain", "no-quo"], {"no-quorum"}),
+        (["explain", "no-quorum", ""], set()),
+    ],
+)
+def test_completion_follows_the_command(words: list[str], expected: set[str]) -> None:
+    assert completions(*words) == expected
+
+
+def test_completion_offers_the_ids_of_the_page() -> None:
+    page = (REPOSITORY / "docs" / "findings.md").read_text()
+    assert completions("explain", "") == set(re.findall(r"^\| `(.*?)`", page, re.MULTILINE))

@@ -1,0 +1,244 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""What `ocf-aws status` makes of recorded clusters. It asks no cluster and no AWS service here.
+
+The files status/*.xz are the snapshots of reports that the tests cluster/test_status*.py have kept in
+build/check/status. `make expected` rewrites the expected outputs beside them.
+"""
+
+import json
+import lzma
+import os
+import pty
+import subprocess
+import xml.etree.ElementTree as ET
+from collections.abc import Callable
+from pathlib import Path
+
+import pytest
+from harness.agent_runner import BUILD
+from harness.status import CRITICAL, OK, UNKNOWN, WARNING
+from lab.state import REPOSITORY
+
+RECORDS = Path(__file__).with_name("status")
+HEAD = "# SPDX-License-Identifier: GPL-2.0-or-later\n"
+PROMTOOL = REPOSITORY / ".venv" / "monitoring" / "promtool"
+PROGRAM = str(BUILD / "bin" / "ocf-aws")
+ENVIRONMENT = {"PATH": "/usr/bin:/bin", "TZ": "UTC0", "TERM": "xterm"}
+
+# For each record: the exit code, the clients and the failover of its service, and its first finding.
+ANSWERS = {
+    "healthy": (OK, "served", "yes", None),
+    "by-hand": (UNKNOWN, "served", "unknown", "no-instance-health"),
+    "route-lost": (CRITICAL, "some-lost", "yes", "some-clients-lost"),
+    "no-answer": (CRITICAL, "unknown", "no", "no-answer"),
+    "stop-protected": (CRITICAL, "served", "no", "stop-protected"),
+    "node-in-standby": (WARNING, "served", "no", "node-in-standby"),
+    "service-moving": (WARNING, "lost", None, "node-in-standby"),
+    "node-unclean": (CRITICAL, "lost", None, "node-unclean"),
+    "postgresql-3": (OK, "served", "yes", None),
+    "standby-not-replicating": (WARNING, "served", "yes", "standby-not-replicating"),
+    "commits-wait-2": (CRITICAL, "lost", "no", "commits-wait"),
+    "address-apart": (CRITICAL, "lost", "no", "address-apart"),
+}
+
+
+def recorded(name: str) -> str:
+    return lzma.decompress((RECORDS / f"{name}.xz").read_bytes()).decode()
+
+
+def run(*arguments: str, text: str = "", **environment: str) -> subprocess.CompletedProcess[str]:
+    return subprocess.run(
+        [PROGRAM, *arguments],
+        input=text,
+        env=ENVIRONMENT | environment,
+        capture_output=True,
+        text=True,
+        check=False,
+    )
+
+
+def status(text: str, *arguments: str, **environment: str) -> subprocess.CompletedProcess[str]:
+    return run("status", "--from=/dev/stdin", *arguments, text=text, **environment)
+
+
+def problems(answer: dict) -> list[str]:
+    return [each["id"] for each in answer["findings"] if each["severity"] not in ("ok", "note")]
+
+
+def compare(name: str, output: str) -> None:
+    expected = RECORDS / f"{name}.txt"
+    if os.environ.get("REWRITE_EXPECTED"):
+        expected.write_text(HEAD + output)
+    assert HEAD + output == expected.read_text(), "if the change is wanted, run: make expected"
+
+
+@pytest.mark.parametrize("name", ANSWERS)
+def test_answer(name: str) -> None:
+    done = status(recorded(name), "--json")
+    answer = json.loads(done.stdout)
+    (service,) = answer["services"]
+    first = next(iter(problems(answer)), None)
+    assert (done.returncode, service["clients"], service["failover"], first) == ANSWERS[name]
+
+
+@pytest.mark.parametrize(("language", "locale"), [("en", "C"), ("ja", "ja_JP.UTF-8")])
+def test_text(language: str, locale: str) -> None:
+    def shown(name: str) -> str:
+        options = ["-v"] if name == "healthy" else []
+        return f"\n--- {name}\n" + status(recorded(name), *options, LANG=locale).stdout
+
+    compare(language, "".join(map(shown, ANSWERS)))
+
+
+def test_prometheus() -> None:
+    output = status(recorded("standby-not-replicating"), "--prometheus").stdout
+    subprocess.run([PROMTOOL, "check", "metrics"], input=output, text=True, check=True)
+    compare("prometheus", output)
+
+
+def test_brief_has_a_line_for_each_problem() -> None:
+    assert status(recorded("healthy"), "--brief").stdout == ""
+    (line,) = status(recorded("stop-protected"), "--brief").stdout.splitlines()
+    assert line.endswith("[stop-protected]")
+
+
+@pytest.mark.parametrize(("no_colour", "has_colour"), [("", True), ("1", False)])
+def test_colour_only_on_a_terminal(no_colour: str, has_colour: bool) -> None:
+    screen, terminal = pty.openpty()
+    subprocess.run(
+        [PROGRAM, "status", "--from=/dev/stdin"],
+        input=recorded("healthy").encode(),
+        stdout=terminal,
+        env=ENVIRONMENT | {"NO_COLOR": no_colour},
+        check=True,
+    )
+    assert (b"\x1b[" in os.read(screen, 4096)) == has_colour
+    os.close(screen)
+    os.close(terminal)
+
+
+# --- changes of a recorded cluster ------------------------------------------------------------
+
+Change = Callable[[ET.Element], object]
+
+
+def put(path: str, **attributes: str) -> Change:
+    return lambda root: root.find(path).attrib.update(attributes)
+
+
+def add(path: str, text: str) -> Change:
+    return lambda root: root.find(path).append(ET.fromstring(text))
+
+
+def remove(parent: str, child: str) -> Change:
+    return lambda root: root.find(parent).remove(root.find(parent).find(child))
+
+
+def later(seconds: int) -> Change:
+    return lambda root: root.set("at", str(int(root.attrib["at"]) + seconds))
+
+
+def meta(name: str, value: str) -> str:
+    return (
+        f'<meta_attributes id="m"><nvpair id="m1" name="{name}" value="{value}"/></meta_attributes>'
+    )
+
+
+CONSTRAINTS, GROUP = ".//constraints", ".//group[@id='web']"
+NEVER_ON_N2 = '<rsc_location id="l" rsc="web" node="n2" score="-INFINITY"/>'
+OFFLINE = {"in_ccm": "false", "crmd": "offline", "join": "down", "expected": "down"}
+N2_IS_OFF = [
+    remove(".//node_state[@uname='n2']", "lrm"),
+    put(".//node_state[@uname='n2']", **OFFLINE),
+]
+CHANGES = {
+    "results expire": ("healthy", [later(800)], {"report-old"}),
+    "a constraint excludes the standby": (
+        "healthy",
+        [add(CONSTRAINTS, NEVER_ON_N2)],
+        {"no-standby"},
+    ),
+    "the standby is off": ("healthy", [*N2_IS_OFF, later(60)], {"node-offline", "no-failover"}),
+    "disabled": ("healthy", [add(GROUP, meta("target-role", "Stopped"))], {"service-disabled"}),
+    "a ticket is missing": (
+        "healthy",
+        [add(CONSTRAINTS, '<rsc_ticket id="t" rsc="web" ticket="site" loss-policy="stop"/>')],
+        set(),
+    ),
+    "the quorum device is lost": (
+        "healthy",
+        [put("quorum", device="1", needed="2", **{"two-nodes": "0"})],
+        {"last-vote"},
+    ),
+    "a finding of a later version": (
+        "healthy",
+        [add("report/part", '<finding id="of-next-year"/>')],
+        {"newer-finding"},
+    ),
+    "a user has other ids": (
+        "healthy",
+        [
+            add(
+                f"report[@node='{node}']/part",
+                f'<finding id="fact" kind="user" name="u" value="{node}" resource="service"/>',
+            )
+            for node in ("n1", "n2")
+        ],
+        {"user-differs"},
+    ),
+    "an error cannot be ignored": (
+        "stop-protected",
+        [add(".//rsc_defaults", meta("aws-ignore-findings", "stop-protected"))],
+        {"stop-protected"},
+    ),
+    "a colocation has no role": (
+        "postgresql-3",
+        [put(".//rsc_colocation", **{"with-rsc-role": "Started"})],
+        {"colocation-without-role"},
+    ),
+}
+
+
+@pytest.mark.parametrize("name", CHANGES)
+def test_change(name: str) -> None:
+    record, changes, expected = CHANGES[name]
+    root = ET.fromstring(recorded(record))
+    for change in changes:
+        change(root)
+    answer = json.loads(status(ET.tostring(root, encoding="unicode"), "--json").stdout)
+    assert set(problems(answer)) == expected
+
+
+# --- the command line -------------------------------------------------------------------------
+
+
+def test_service_is_chosen_by_any_of_its_resources() -> None:
+    assert status(recorded("route-lost"), "vip").stdout == status(recorded("route-lost")).stdout
+    wrong = status(recorded("healthy"), "shop")
+    assert (wrong.returncode, wrong.stdout) == (UNKNOWN, "")
+    assert '"shop"' in wrong.stderr
+    assert "web" in wrong.stderr
+
+
+@pytest.mark.parametrize(
+    ("arguments", "named"),
+    [
+        ("stat", '"stat"'),
+        ("status --yaml", "--yaml"),
+        ("status --json --prometheus", "--json"),
+        ("status web db", '"db"'),
+        ("explain --json", "explain"),
+        ("status --repaired", "status"),
+        ("explain no-such-id", '"no-such-id"'),
+        ("status --from=/no/such/file", '"/no/such/file"'),
+        ("status --from=/dev/null", '"/dev/null"'),
+    ],
+)
+def test_wrong_argument_is_named(arguments: str, named: str) -> None:
+    done = run(*arguments.split())
+    assert (done.returncode, done.stdout) == (UNKNOWN, "")
+    assert named in done.stderr
+
+
+def test_id_may_be_copied_with_its_brackets() -> None:
+    assert run("explain", "[ban-left]").stdout == run("explain", "ban-left").stdout != ""
