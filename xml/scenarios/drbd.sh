@@ -49,3 +49,7 @@ change resource meta "$name" priority=10
 
 change constraint colocation add "$name" with Promoted drbd-clone
 change constraint order promote drbd-clone "then" start "$name"
+
+change property set node-health-strategy=migrate-on-red
+change resource create health ocf:aws:instance-health clone
+change resource meta health-clone allow-unhealthy-nodes=true

@@ -30,6 +30,9 @@
              稼働系ノードの故障時は、引き継ぎがこの時間だけ遅れる。
              そのため、残る側が EC2 に停止を要求するまでの時間より少し長い 5 秒とする。 -->
         <nvpair id="cluster-priority-fencing-delay" name="priority-fencing-delay" value="5s"/>
+        <!-- Services leave a node before AWS stops its instance, if another node can take them.
+             AWS がインスタンスを停止する前に、引き継げるノードがあればサービスを移動させる。 -->
+        <nvpair id="options-health" name="node-health-strategy" value="migrate-on-red"/>
       </cluster_property_set>
     </crm_config>
 
@@ -237,6 +240,35 @@
           </operations>
         </primitive>
       </group>
+
+      <!-- Each node checks for `ocf-aws status` whether it could take over, and watches the events
+           that AWS announces.
+           各ノードが、引き継げる状態かどうかを `ocf-aws status` のために確認し、AWS が予告するイベントを監視する。 -->
+      <clone id="health-clone">
+        <primitive id="health" class="ocf" provider="aws" type="instance-health">
+          <operations>
+            <op id="health-start" name="start" interval="0s" timeout="60s"/>
+            <op id="health-stop" name="stop" interval="0s" timeout="30s"/>
+            <!-- The first monitor follows events and changes. The second one repeats all checks at
+                 AWS.
+                 1 つ目の監視はイベントと変更を検知する。
+                 2 つ目の監視は、AWS に対するすべての確認をやり直す。 -->
+            <op id="health-monitor" name="monitor" interval="10s" timeout="30s"/>
+            <op id="health-deep" name="monitor" interval="600s" timeout="120s">
+              <instance_attributes id="health-deep-attributes">
+                <nvpair id="health-deep-level" name="OCF_CHECK_LEVEL" value="10"/>
+              </instance_attributes>
+            </op>
+            <op id="health-reload" name="reload-agent" interval="0s" timeout="60s"/>
+          </operations>
+        </primitive>
+        <meta_attributes id="health-clone-meta">
+          <!-- The resource stays on a node with an event, so that it notices when the event is
+               over.
+               イベントの終了を検知できるように、イベントのあるノードでもこのリソースは停止しない。 -->
+          <nvpair id="health-clone-unhealthy" name="allow-unhealthy-nodes" value="true"/>
+        </meta_attributes>
+      </clone>
     </resources>
 
     <constraints>

@@ -55,4 +55,8 @@ change constraint location db-clone rule role=Promoted score=-INFINITY \
 
 change alert create id=db-alert path=/srv/postgresql-two-nodes-alert.sh
 
+change property set node-health-strategy=migrate-on-red
+change resource create health ocf:aws:instance-health clone
+change resource meta health-clone allow-unhealthy-nodes=true
+
 pcs cluster cib-push "$cib" diff-against="$cib.before"

@@ -48,4 +48,8 @@ change constraint colocation add vip with Promoted db-clone
 change constraint order promote db-clone "then" start vip symmetrical=false
 change constraint order demote db-clone "then" stop vip symmetrical=false
 
+change property set node-health-strategy=migrate-on-red
+change resource create health ocf:aws:instance-health clone
+change resource meta health-clone allow-unhealthy-nodes=true
+
 pcs cluster cib-push "$cib" diff-against="$cib.before"

@@ -55,4 +55,8 @@ change resource update ers-instance IS_ERS=true
 change constraint colocation add ers with ascs score=-5000
 change constraint order start ascs-instance "then" stop ers-instance kind=Optional symmetrical=false
 
+change property set node-health-strategy=migrate-on-red
+change resource create health ocf:aws:instance-health clone
+change resource meta health-clone allow-unhealthy-nodes=true
+
 pcs cluster cib-push "$cib" diff-against="$cib.before"

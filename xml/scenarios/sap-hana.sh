@@ -52,4 +52,8 @@ done
 change constraint order start topology-clone "then" start hana-clone symmetrical=false
 change constraint colocation add vip with Promoted hana-clone score=2000
 
+change property set node-health-strategy=migrate-on-red
+change resource create health ocf:aws:instance-health clone
+change resource meta health-clone allow-unhealthy-nodes=true failure-timeout=60s
+
 pcs cluster cib-push "$cib" diff-against="$cib.before"

@@ -49,4 +49,8 @@ change resource meta service failure-timeout=5min
 change constraint location service rule score=5000 not_defined 'fail-count-service#monitor_5000' \
     or 'fail-count-service#monitor_5000' lt 3 or defined unknown-vip
 
+change property set node-health-strategy=migrate-on-red
+change resource create health ocf:aws:instance-health clone
+change resource meta health-clone allow-unhealthy-nodes=true
+
 pcs cluster cib-push "$cib" diff-against="$cib.before"

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""The acceptance test finds the services of each ready configuration, and plays what applies."""
+"""Each ready configuration raises no alarm, and the acceptance test plays what applies to it."""
 
 import contextlib
 import shutil
@@ -14,6 +14,7 @@ from harness import (
     sap,
     services,
     stand_ins,
+    status,
     vpn,
 )
 from harness.clusters import BY_ELASTIC_IP, BY_SECONDARY_IP, logged_lab
@@ -23,6 +24,7 @@ from harness.multi_region import SCENARIOS
 from harness.stand_ins import ANY_CLONE, PROMOTABLE, Agent
 from harness.workstation import connected, wait_restored
 from lab.handle import SERVICE, Lab
+from lab.state import until
 from lab.topology import PUBLIC_IP, SECONDARY
 from tools.watchdog.cluster import Cluster as WatchdogCluster
 from tools.watchdog.setups import SETUPS
@@ -223,6 +225,18 @@ def test_no_ready_configuration_is_left_out():
     assert {name.removesuffix("-tokyo").removesuffix("-osaka") for name in names} <= {
         *CONFIGURATIONS
     }
+
+
+@pytest.mark.parametrize("name", [one for one in CONFIGURATIONS if not one.endswith("-ip")])
+def test_ocf_aws_finds_no_problem(name, agents):
+    with CONFIGURATIONS[name](lab_name(f"s{list(CONFIGURATIONS).index(name)}"), agents) as prepared:
+        lab = prepared.lab
+        for node in lab.topology.nodes:
+            status.wait_for(lab, node, None)
+        first = next(iter(lab.topology.cluster(prepared.cluster)))
+        # When all nodes check at once, the simulator of a busy machine may answer too late.
+        until(lambda: status.ask(lab, first, "check").code == status.OK, status.SETTLE_S, "a check")
+        status.record(lab, first, f"ready-{name}")
 
 
 @pytest.mark.parametrize("name", CONFIGURATIONS)
