@@ -1,20 +1,23 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""The checks that only read."""
+"""The checks that only read. `ocf-aws check` judges the cluster; this adds what only the test knows."""
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
+from typing import Any
 
-from acceptance import fencing
-from acceptance.cluster import Cluster, Node, at_once
+from acceptance import language
+from acceptance.cluster import Cluster, Node
 from acceptance.language import tr
 from acceptance.remote import aws, commands, node
 from acceptance.results import Result, Verdict
 from acceptance.services import Service
 
 ALLOWED = "DryRunOperation"
-# A fence device with one of these does not use the role of the instance.
-_OTHER_CREDENTIALS = ("role_arn", "profile", "credentials_file", "access_key")
+_VERDICTS = {"note": Verdict.PASSED, "warning": Verdict.WARNING, "error": Verdict.FAILED}
+# With these findings, a check on one node does not speak for the others.
+_UNASKED = {"no-instance-health", "no-report"}
 
 
 def dry_run(caller: Node, region: str, action: str, parameters: dict[str, str]) -> str:
@@ -26,6 +29,7 @@ def dry_run(caller: Node, region: str, action: str, parameters: dict[str, str]) 
 
 
 def _health(cluster: Cluster, services: list[Service]) -> Result:
+    """Each case begins in this state, and must end in it."""
     result = Result("health", tr("The cluster is healthy"))
     for problem in cluster.problems():
         result.fail(problem)
@@ -37,72 +41,55 @@ def _health(cluster: Cluster, services: list[Service]) -> Result:
     return result
 
 
-def _monitors(cluster: Cluster) -> Result:
-    result = Result("monitors", tr("Each resource has a monitor"))
-    for one in cluster.configuration.resources:
-        # The vendors' guides forbid a monitor of SAPStartSrv.
-        if one.notices_within_s is None and one.agent != "SAPStartSrv":
-            text = tr(
-                "{id} has no monitor; add one with: pcs resource op add {id} monitor interval=10s",
-                id=one.id,
-            )
-            result.note(text, Verdict.WARNING)
+def _ask(cluster: Cluster) -> list[dict[str, Any]] | None:
+    """Return the findings of `ocf-aws check`; None if no node has that command."""
+    found = None
+    for one in cluster.nodes.values():
+        answer = one.machine.call(node.check, language.current, timeout_s=commands.TIMEOUT_S)
+        if answer is not None:
+            found = answer["findings"]
+            if not _UNASKED & {finding["id"] for finding in found}:
+                break
+    return found
+
+
+def findings(cluster: Cluster) -> Result:
+    result = Result("check", tr("ocf-aws check finds no problem"))
+    found = _ask(cluster)
+    if found is None:
+        result.skip(tr("not checked: the nodes lack the command ocf-aws; upgrade them"))
+    for finding in found or []:
+        subject = " ".join(filter(None, (finding["on"], finding["resource"])))
+        parts = [finding["cause"], finding["remedy"], finding["command"]]
+        text = (
+            f"[{finding['id']}] {subject + ': ' if subject else ''}{'; '.join(filter(None, parts))}"
+        )
+        if finding["severity"] == "unknown":
+            result.skip(text)
+        elif finding["severity"] in _VERDICTS:
+            result.note(text, _VERDICTS[finding["severity"]])
     return result
 
 
-def _validation(cluster: Cluster) -> Iterator[Result]:
-    for resource in cluster.ours:
-        title = tr("--validate finds nothing wrong with {id}", id=resource.id)
-        result = Result(f"validate:{resource.id}", title)
-        banned = cluster.first.banned([resource.id, *resource.parents])
-        nodes = [one for one in cluster.nodes.values() if one.name not in banned]
-
-        def validate(one: Node, name: str = resource.id) -> tuple[int, str]:
-            return one.machine.call(node.validate, name, timeout_s=commands.TIMEOUT_S)
-
-        if not nodes:
-            result.skip(tr("{id} may run on no node", id=resource.id))
-        for one, (code, output) in zip(nodes, at_once(validate, nodes)):
-            lines = output.strip().splitlines()
-            errors = [line for line in lines if line.startswith("ERROR")]
-            for line in errors or (lines[:1] or [str(code)] if code != 0 else []):
-                result.fail(f"{one.name}: {line}")
-            for line in lines:
-                if line.startswith("WARNING"):
-                    result.note(f"{one.name}: {line}", Verdict.WARNING)
-        yield result
-
-
-def _role(cluster: Cluster) -> Result:
-    result = Result("role", tr("Each node may stop and start the others"))
-    if not cluster.ec2_devices:
-        result.skip(tr("no fence device uses EC2"))
-        return result
-    if any(one.parameter(name) for one in cluster.ec2_devices for name in _OTHER_CREDENTIALS):
-        result.skip(tr("a fence device does not use the role of the instance; see --validate"))
-        return result
-    calls = [
-        (caller, target, action)
-        for caller in cluster.nodes.values()
-        for target in cluster.nodes.values()
-        for action in ("StopInstances", "StartInstances")
-        if caller is not target
-    ]
-
-    # One after the other, because EC2 allows only five starts at once.
-    for caller, target, action in calls:
-        code = dry_run(caller, target.region, action, {"InstanceId.1": target.instance})
-        if code != ALLOWED:
-            result.fail(
-                tr(
-                    "{caller} cannot call ec2:{action} for {target}: {code}; attach the policy "
-                    "fence_ec2_instance.json to its role",
-                    caller=caller.name,
-                    action=action,
-                    target=target.name,
-                    code=code,
-                )
-            )
+def maps(cluster: Cluster) -> Result:
+    """The cases make fence devices stop instances, so no device may name a stranger's. Only this
+    test has the word of each node's own metadata for that.
+    """
+    result = Result("instances", tr("No fence device names a wrong instance"))
+    for device in cluster.ec2_devices:
+        entries = " ".join(device.values.get("pcmk_host_map", []))
+        for name, instance in re.findall(r"([^\s;:=]+)[:=](i-[0-9a-f]+)", entries):
+            for one in cluster.nodes.values():
+                if one.name.lower() == name.lower() and one.instance != instance:
+                    text = tr(
+                        "{device} takes {found} for {node}, whose instance is {instance}; correct "
+                        "its pcmk_host_map",
+                        device=device.id,
+                        found=instance,
+                        node=one.name,
+                        instance=one.instance,
+                    )
+                    result.fail(text)
     return result
 
 
@@ -121,8 +108,6 @@ def _answer(service: Service, has_client: bool) -> Result:
 
 def run(cluster: Cluster, services: list[Service], has_client: bool) -> Iterator[Result]:
     yield _health(cluster, services)
-    yield _monitors(cluster)
-    yield from _validation(cluster)
-    yield _role(cluster)
-    yield fencing.check(cluster)
+    yield findings(cluster)
+    yield maps(cluster)
     yield from (_answer(service, has_client) for service in services)

@@ -57,9 +57,8 @@ class Resource:
 
     def words(self, name: str) -> list[str]:
         """Return the items of a list, for all nodes."""
-        return [
-            word for value in self.values.get(name, []) for word in re.findall(r"[^\s,]+", value)
-        ]
+        found = re.findall(r"[^\s,、]+", " ".join(self.values.get(name, [])))
+        return [word.partition("/")[0] for word in found] if name == "ip" else found
 
 
 def _pairs(element: ET.Element, path: str) -> dict[str, list[str]]:

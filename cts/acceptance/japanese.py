@@ -35,24 +35,12 @@ JAPANESE = {
     "EC2's API unreachable": "EC2 API への通信断",
     "Volumes paused, by AWS FIS": "ボリュームの I/O 停止 (AWS FIS)",
     "The cluster is healthy": "クラスターが正常である",
-    "Each resource has a monitor": "すべてのリソースに監視操作がある",
-    "--validate finds nothing wrong with {id}": "--validate で {id} に問題がない",
-    "Each node may stop and start the others": ("各ノードに、他のノードを停止、起動する権限がある"),
     "Clients reach {name}": "クライアントが {name} に接続できる",
     "the cluster has no resource with an agent of ocf:aws": (
         "クラスターに ocf:aws のリソースがありません"
     ),
-    "a fence device does not use the role of the instance; see --validate": (
-        "インスタンスロールを使わないフェンスデバイスがあります。--validate の結果を参照してください"
-    ),
     "no resource leads clients to one active node, so there are no cases": (
         "クライアントを 1 台の稼働系ノードに誘導するリソースがないため、障害試験の対象はありません"
-    ),
-    "{id} has no monitor; add one with: pcs resource op add {id} monitor interval=10s": (
-        "{id} に監視操作がありません。次のコマンドで追加してください: pcs resource op add {id} monitor interval=10s"
-    ),
-    "{caller} cannot call ec2:{action} for {target}: {code}; attach the policy fence_ec2_instance.json to its role": (
-        "{caller} から {target} に対して ec2:{action} を呼び出せません: {code}。ロールにポリシー fence_ec2_instance.json をアタッチしてください"
     ),
     "node": "ノード",
     "instance": "インスタンス",
@@ -204,26 +192,7 @@ JAPANESE = {
         "リソースが待ち受けるポートを特定できません。--port で指定してください"
     ),
     "no resource to which this case applies": "この試験項目の対象となるリソースがありません",
-    "{id} may run on no node": "{id} を実行できるノードがありません",
     "not checked: {reason}": "未確認: {reason}",
-    "Fencing finds the instance of each node": (
-        "フェンシングが各ノードのインスタンスを正しく特定する"
-    ),
-    "the device takes {found} for {node}, whose instance is {instance}; correct its map or tag": (
-        "デバイスは {found} を {node} と見なしますが、実際のインスタンスは {instance} です。マップかタグを修正してください"
-    ),
-    "the parameters of the device depend on rules": (
-        "デバイスのパラメーターがルールによって変わります"
-    ),
-    "pcmk_host_map names no instance for {node}": (
-        "pcmk_host_map に {node} のインスタンスがありません"
-    ),
-    "the fence agent on {node} is too old": (
-        "{node} のフェンスエージェントが古いため、問い合わせできません"
-    ),
-    "{caller} has no device for EC2 that fences {target}": (
-        "{caller} には、{target} を EC2 でフェンシングできるデバイスがありません"
-    ),
     "The node counts as fenced, and only then another node serves the clients.": (
         "ノードがフェンシング済みとなり、その後に別のノードがクライアントに応答する。"
     ),
@@ -239,4 +208,12 @@ JAPANESE = {
     "unknown; this Corosync has no statistics": ("不明 (この Corosync には統計情報がありません)"),
     "Cases that were not selected: {names}": "選択されなかった試験項目: {names}",
     "incomplete ({verdict} as far as tested)": "未完了 (実施した範囲では{verdict})",
+    "ocf-aws check finds no problem": "ocf-aws check で問題が見つからない",
+    "not checked: the nodes lack the command ocf-aws; upgrade them": (
+        "未確認: ノードに ocf-aws コマンドがありません。アップグレードしてください"
+    ),
+    "No fence device names a wrong instance": "フェンスデバイスに誤ったインスタンスが指定されていない",
+    "{device} takes {found} for {node}, whose instance is {instance}; correct its pcmk_host_map": (
+        "{device} は {node} を {found} とみなしていますが、実際は {instance} です。pcmk_host_map を修正してください"
+    ),
 }

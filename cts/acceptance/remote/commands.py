@@ -4,7 +4,7 @@
 import os
 import re
 import subprocess
-from typing import Dict, Optional, Tuple
+from typing import Dict, Tuple
 
 TIMEOUT_S = 300
 # ssh and sudo may leave out the directories of administrators' programs.
@@ -17,12 +17,7 @@ class Failed(Exception):
     """A command or a call to AWS has failed. The message is for the operator."""
 
 
-def attempt(
-    *argv: str,
-    stdin: str = "",
-    timeout_s: float = TIMEOUT_S,
-    environment: Optional[Dict[str, str]] = None,
-) -> Tuple[int, str]:
+def attempt(*argv: str, stdin: str = "", timeout_s: float = TIMEOUT_S) -> Tuple[int, str]:
     """Return the exit code of a program, and its output with its error output."""
     try:
         done = subprocess.run(
@@ -30,7 +25,7 @@ def attempt(
             input=stdin.encode(),
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,
-            env=dict(os.environ if environment is None else environment, PATH=_PATH, LC_ALL="C"),
+            env=dict(os.environ, PATH=_PATH, LC_ALL="C"),
             timeout=timeout_s,
             check=False,
         )

@@ -2,17 +2,17 @@
 """Reads facts of a node. Nothing here changes it."""
 
 import glob
+import json
 import os
 import re
 import socket
 from typing import Any, Dict, List, Optional, Tuple
 
 from acceptance.remote import processes, status
-from acceptance.remote.commands import Failed, attempt, pacemaker_environment, read, run
+from acceptance.remote.commands import Failed, attempt, read, run
 
 _LOCAL = ("127.", "[::1]", "169.254.", "[fd00:ec2:", "[::ffff:127.")
-# cibsecret replaces a value in the CIB by this text, and keeps the value in a file.
-_SECRET, _SECRETS = "lrm://", "/var/lib/pacemaker/lrm/secrets"
+_NOT_FOUND = 127
 
 
 def crm_mon() -> Optional[str]:
@@ -101,23 +101,13 @@ def listeners(resources: List[processes.Resource]) -> List[Dict[str, Any]]:
     return found
 
 
-def identify(device: str, parameters: Dict[str, str], name: str, plug: str) -> Tuple[int, str]:
-    """Ask fence_ec2_instance which instance a device would stop for a node, as the fencer calls it."""
-    options = {
-        key: read(f"{_SECRETS}/{device}/{key}") if value == _SECRET else value
-        for key, value in parameters.items()
-        if not key.startswith("pcmk_") and key not in ("provides", "port")
-    }
-    options.update(nodename=name, plug=plug, action="identify")
-    lines = [f"{key}={value}" for key, value in options.items()]
-    # A second line in a value could name another action.
-    if any("\n" in line for line in lines):
-        raise Failed(f"a parameter of {device} has more than one line")
-    environment = dict(pacemaker_environment(), HOME=os.path.expanduser("~root"))
-    return attempt("fence_ec2_instance", stdin="\n".join(lines) + "\n", environment=environment)
-
-
-def validate(resource: str) -> Tuple[int, str]:
-    return attempt(
-        "env", "OCF_CHECK_LEVEL=10", "crm_resource", "--resource", resource, "--validate"
-    )
+def check(language: str) -> Optional[Dict[str, Any]]:
+    """Return the answer of `ocf-aws check`; None on a node of 0.2.0, which lacks the command."""
+    locale = "ja_JP.UTF-8" if language == "ja" else "C"
+    code, output = attempt("env", "LC_ALL=" + locale, "ocf-aws", "check", "--json")
+    if code == _NOT_FOUND:
+        return None
+    try:
+        return json.loads(output)
+    except ValueError:
+        raise Failed("ocf-aws check: " + output.strip()) from None

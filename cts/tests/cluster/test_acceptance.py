@@ -136,7 +136,7 @@ class TestRefusals:
         finally:
             lab.exec("n1", "cibadmin", "--replace", "--scope", "resources", "--xml-text", before)
             lab.exec("n1", "crm_resource", "--wait")
-        assert f"fence-n2: the device takes {other} for n2" in run.report()
+        assert f"fence-n2 takes {other} for n2" in run.report()
         assert run.verdicts() == {}
 
     def test_without_a_confirmation(self, workstation):
@@ -166,8 +166,8 @@ class TestRefusals:
         code = run.finish()
         lab.clear_faults()
         assert code == 1
-        assert "n2: ERROR: ReplaceRoute of 10.1.0.10/32" in run.report()
-        assert "n2 cannot call ec2:StartInstances for n1: UnauthorizedOperation" in run.report()
+        assert "[iam-denied] n2 vip: " in run.report()
+        assert "[start-denied] n2" in run.report()
         assert run.verdicts() == {}
 
     def test_with_a_client_that_gets_no_answer(self, workstation):

@@ -109,7 +109,7 @@ def test_check_that_stays_on(workstation, lab):
 def test_resource_without_monitor(workstation, lab, case, resource):
     with changed(lab, "op", "remove", resource, "monitor"):
         report = failure(workstation, case)
-    assert f"{resource} has no monitor" in report
+    assert f"[monitor-missing] {resource}: " in report
     assert "in vain for a monitor to notice the fault" in report
 
 

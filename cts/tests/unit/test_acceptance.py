@@ -2,9 +2,11 @@
 """The parts of the acceptance test that need no cluster."""
 
 import ast
+import json
 import os
 import re
 import shlex
+import shutil
 import subprocess
 import sys
 import urllib.request
@@ -12,7 +14,7 @@ import xml.etree.ElementTree as ET
 from types import SimpleNamespace
 
 import pytest
-from acceptance import cli, fencing, report
+from acceptance import checks, cli, report
 from acceptance.cases import NAMES
 from acceptance.configuration import Configuration, seconds
 from acceptance.connection import Machine, Unreachable
@@ -25,11 +27,13 @@ from acceptance.trial import failover_limit_s, split
 from botocore.auth import SigV4Auth
 from botocore.awsrequest import AWSRequest
 from botocore.credentials import Credentials
+from harness.agent_runner import BUILD
 from lab.state import REPOSITORY
 from lab.watchdog_fencing import WatchdogFencing
 
 PACKAGE = REPOSITORY / "cts" / "acceptance"
 SOURCES = sorted(PACKAGE.rglob("*.py"))
+RECORDS, COMMAND = REPOSITORY / "cts" / "tests" / "unit" / "status", BUILD / "bin" / "ocf-aws"
 SCENARIOS = REPOSITORY / "xml" / "scenarios"
 
 
@@ -176,7 +180,7 @@ def test_resources_of_ready_configurations():
     assert found["ascs-sapstartsrv"].notices_within_s is None
     found = {one.id: one for one in configuration("postgresql").resources}
     assert [name for name, one in found.items() if one.checks_volume] == ["volume"]
-    assert [name for name, one in found.items() if one.is_cloned] == ["volume", "db"]
+    assert [name for name, one in found.items() if one.is_cloned] == ["volume", "db", "health"]
 
 
 def test_resource_from_a_template():
@@ -273,7 +277,7 @@ def test_status_with_a_failed_monitor(simulated, code, degraded):
 def install(directory, monkeypatch, **scripts):
     """Put shell scripts before the programs that the test runs on a node."""
     for name, script in scripts.items():
-        program = directory / name.replace("corosync_", "corosync-")
+        program = directory / re.sub("^(corosync|ocf)_", r"\1-", name)
         program.write_text(f"#!/bin/sh\n{script}\n")
         program.chmod(0o755)
     monkeypatch.setattr(commands, "_PATH", f"{directory}:{os.environ['PATH']}")
@@ -324,57 +328,68 @@ def test_owner_of_a_process_and_its_child(agent, parameters, environment, owner,
         assert [processes.owner(pid, [resource]) for pid in (str(parent.pid), child)] == [owner] * 2
 
 
-# --- which instance is a node --------------------------------------------------------------------
+# --- checks --------------------------------------------------------------------------------------
 
-# It knows the nodes whose names are in its parameter "knows".
-FENCE_AGENT = """
-eval "$(sed 's/^/o_/')"
-[ "$o_action" = identify ] && [ -z "$o_pcmk_host_map" ] || exit 2
-case $o_knows in
-old) echo 'fence_ec2_instance: action="identify": unrecognized action; allowed is on' >&2; exit 1 ;;
-wrongly) echo i-f running ;;
-*$o_nodename*) echo "i-${o_nodename#n} running" ;;
-*) echo "no instance has the address of $o_plug" >&2; exit 1 ;;
-esac
-"""
-EC2, MAP = "fence_ec2_instance", "pcmk_host_map"
+
+def cluster_of(*devices):
+    """Two nodes whose programs run here, with a fence device for each of some maps."""
+    root = ET.fromstring("<configuration><resources/></configuration>")
+    for number, host_map in enumerate(devices):
+        device = ET.SubElement(root[0], "primitive", id=f"d{number}", type="fence_ec2_instance")
+        pairs = ET.SubElement(device, "instance_attributes")
+        ET.SubElement(pairs, "nvpair", name="pcmk_host_map", value=host_map)
+    here = SimpleNamespace(call=lambda function, *arguments, timeout_s: function(*arguments))
+    return SimpleNamespace(
+        ec2_devices=Configuration(ET.tostring(root, "unicode")).resources,
+        nodes={n: SimpleNamespace(name=f"n{n}", instance=f"i-{n}", machine=here) for n in (1, 2)},
+    )
 
 
 @pytest.mark.parametrize(
-    ("devices", "verdict", "note"),
+    ("maps", "wrong"),
     [
-        ([(EC2, {"knows": "n1n2"})], Verdict.PASSED, ""),
-        ([(EC2, {"knows": "n1n2", MAP: "n1:i-1;n2:i-2", "action": "off"})], Verdict.PASSED, ""),
-        ([(EC2, {"knows": "n1"}), (EC2, {"knows": "n2"})], Verdict.PASSED, ""),
-        ([(EC2, {"knows": "n1"})], Verdict.FAILED, "d0: n1: no instance has the address of n2"),
-        ([(EC2, {"knows": "n1n2"}), (EC2, {MAP: "n2:i-2"})], Verdict.FAILED, "address of i-2"),
-        ([(EC2, {"knows": "n1n2"}), (EC2, {"knows": "wrongly"})], Verdict.FAILED, "i-f for n1"),
-        ([(EC2, {"knows": "n1n2", MAP: "n1:i-1;n2:i-f"})], Verdict.FAILED, "takes i-f for n2"),
-        ([(EC2, {"knows": "n1n2", "port": "i-1"})], Verdict.FAILED, "takes i-1 for n2"),
-        ([(EC2, {"knows": "n1", MAP: "n1:i-1"})], Verdict.SKIPPED, "that fences n2"),
-        ([(EC2, {"knows": "old"})], Verdict.SKIPPED, "not checked: the fence agent on n1 is too"),
-        ([("fence_aws", {MAP: "n1=i-1 n2:i-2"})], Verdict.PASSED, ""),
-        ([("fence_aws", {MAP: "n1:i-2;n2:i-1"})], Verdict.FAILED, "takes i-2 for n1"),
-        ([("fence_aws", {})], Verdict.SKIPPED, "not checked: pcmk_host_map names no instance"),
+        (["", "n1:i-1;n2:i-2", "n1=i-1 n2:tagged n9:i-9"], []),
+        (["n1:i-1;N2:i-f"], ["i-f"]),
+        (["n1:i-2", "n2:i-1"], ["i-2", "i-1"]),
     ],
 )
-def test_instances_of_fence_devices(devices, verdict, note, tmp_path, monkeypatch):
-    install(tmp_path, monkeypatch, fence_ec2_instance=FENCE_AGENT)
-    root = ET.fromstring("<configuration><resources/></configuration>")
-    for number, (agent, parameters) in enumerate(devices):
-        device = ET.SubElement(root[0], "primitive", id=f"d{number}", type=agent)
-        pairs = ET.SubElement(device, "instance_attributes")
-        for name, value in parameters.items():
-            ET.SubElement(pairs, "nvpair", name=name, value=value)
-    here = SimpleNamespace(call=lambda function, *arguments, timeout_s: function(*arguments))
-    cluster = SimpleNamespace(
-        ec2_devices=Configuration(ET.tostring(root, "unicode")).resources,
-        nodes={n: SimpleNamespace(name=f"n{n}", instance=f"i-{n}", machine=here) for n in (1, 2)},
-        first=status.Status("<pacemaker-result/>"),
+def test_map_must_agree_with_the_metadata(maps, wrong):
+    result = checks.maps(cluster_of(*maps))
+    assert result.verdict == (Verdict.FAILED if wrong else Verdict.PASSED)
+    assert [re.search(r"i-\w+", note)[0] for note in result.notes] == wrong
+
+
+@pytest.mark.parametrize(
+    ("record", "verdict", "calls"),
+    [
+        ("healthy", Verdict.PASSED, 1),
+        ("node-in-standby", Verdict.WARNING, 1),
+        ("stop-protected", Verdict.FAILED, 1),
+        ("by-hand", Verdict.SKIPPED, 2),
+    ],
+)
+def test_verdict_is_that_of_ocf_aws(record, verdict, calls, tmp_path, monkeypatch):
+    """Without instance-health, each node is asked."""
+    answer = f"xz -dc {RECORDS / record}.xz | {COMMAND} status --json --from=/dev/stdin"
+    install(tmp_path, monkeypatch, ocf_aws=f"echo >>{tmp_path}/calls; {answer}")
+    result = checks.findings(cluster_of())
+    assert (result.verdict, len((tmp_path / "calls").read_text())) == (verdict, calls)
+    found = json.loads(
+        subprocess.run(tmp_path / "ocf-aws", capture_output=True, check=False).stdout
     )
-    result = fencing.check(cluster)
-    assert result.verdict == verdict
-    assert note in "\n".join(result.notes)
+    assert len(result.notes) == sum(each["severity"] != "ok" for each in found["findings"])
+
+
+def test_nodes_without_ocf_aws_have_not_passed(tmp_path, monkeypatch):
+    (tmp_path / "env").symlink_to(shutil.which("env"))
+    monkeypatch.setattr(commands, "_PATH", str(tmp_path))
+    assert checks.findings(cluster_of()).verdict == Verdict.SKIPPED
+
+
+def test_failure_of_ocf_aws_ends_the_test(tmp_path, monkeypatch):
+    install(tmp_path, monkeypatch, ocf_aws="echo 'ocf-aws: out of memory'; exit 3")
+    with pytest.raises(commands.Failed, match="out of memory"):
+        checks.findings(cluster_of())
 
 
 # --- verdicts ------------------------------------------------------------------------------------
