@@ -422,7 +422,7 @@ def _alarms_explained(history: History) -> Findings:
 def _recovered(history: History) -> Findings:
     """The cluster recovers from every event without a cleanup by an operator."""
     for t in history.broken:
-        yield t, "the cluster did not recover by itself"
+        yield t, "the cluster or its status did not recover by itself"
 
 
 def _all_agree(history: History) -> Findings:

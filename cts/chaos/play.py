@@ -8,7 +8,8 @@
 `nodes` are the nodes that the event was applied to; the list is empty if it affects all of them.
 The phase "missed" replaces both others when a kill-agent event has found no action to kill. The
 phase "broken" means that the cluster was not healthy in time before an event, or after the last
-one; the player then cleans up like an operator.
+one; the player then cleans up like an operator. It is also recorded if `ocf-aws status` keeps up an
+alarm at a quiet moment: while the cluster is healthy, and no event is in progress.
 """
 
 import contextlib
@@ -22,6 +23,7 @@ from collections.abc import Callable, Iterator
 from concurrent.futures import Future, ThreadPoolExecutor, wait
 from typing import Any
 
+from harness import status as ocf_aws
 from harness.all_agents_cluster import AllAgentsCluster, Group
 from harness.progress import say
 from lab import power
@@ -80,6 +82,7 @@ class Player:
             for event in played:
                 event.result()
             self._wait_healthy("the end")
+            self._wait_without_alarm("the end")
         finally:
             self._lab.repair()
             for name in self._lab.topology.nodes:
@@ -98,6 +101,8 @@ class Player:
                 if disruptive is not None:
                     wait([disruptive])
                 self._wait_healthy(f"{event.kind} {event.target}")
+                if all(each.done() for each in played):
+                    self._wait_without_alarm(f"{event.kind} {event.target}")
                 # All later events are delayed by the same time.
                 began += time.monotonic() - asked
             begun = pool.submit(self._actions[event.kind], event)
@@ -149,6 +154,23 @@ class Player:
                 self._lab.files.event(CHAOS, phase="broken", before=before, after_s=limit_s)
             with contextlib.suppress(LabError):
                 self._in_cluster("crm_resource", "--cleanup")
+
+    def _wait_without_alarm(self, before: str) -> None:
+        """Wait until `ocf-aws status` is 0 on each node, without a check or a cleanup."""
+        began, nodes = time.monotonic(), list(self._lab.topology.nodes)
+        # The releases up to 0.2.0 lack the command.
+        if (
+            self._over.is_set()
+            or self._lab.exec(nodes[0], "which", "ocf-aws", check=False).returncode
+        ):
+            return
+        try:
+            for node in nodes:
+                ocf_aws.wait_for(self._lab, node, None)
+            say(f"quiet moment: ocf-aws status is 0 after {time.monotonic() - began:.0f} s")
+        except LabError as error:
+            say(f"FALSE ALARM before {before}: {error}")
+            self._lab.files.event(CHAOS, phase="broken", before=before, after_s=ocf_aws.SETTLE_S)
 
     def _is_healthy_or_over(self) -> bool:
         if self._over.is_set():

@@ -21,6 +21,7 @@ from lab.topology import OWN_ADDRESSES, PUBLIC_IP, REGION, SECONDARY, VIP, VIP6,
 from harness import owners, services
 from harness.clusters import logged_lab
 from harness.service_watch import Watch, WatchedGroup
+from harness.status import ADD_HEALTH
 
 SCENARIO = "everything"
 ARBITER = "arbiter"
@@ -233,7 +234,7 @@ def bring_up(
 ) -> Iterator[AllAgentsCluster]:
     """Run a lab whose cluster has started all groups, for the duration of a with statement.
 
-    With `health`, a clone of instance-health pings the virtual IP addresses. With `watchdog`, which
+    With `health`, a clone of instance-health checks the nodes and pings the addresses. With `watchdog`, which
     needs four nodes, watchdogs are the second fencing level.
     Raises LabError if that fails. The lab's logs are kept in build/check/NAME.
     """
@@ -248,8 +249,8 @@ def bring_up(
         _pcs(lab, "resource", "defaults", "update", f"failure-timeout={FAILURE_TIMEOUT_S}s")
         groups = {key: _create(lab, key, plan) for key, plan in _plans(lab).items()}
         if health:
-            monitor = ["op", "monitor", f"interval={MONITOR_S}s", "timeout=30s"]
-            _pcs(lab, "resource", "create", "health", "ocf:aws:instance-health", *monitor, "clone")
+            for command in ADD_HEALTH.strip().splitlines():
+                _pcs(lab, *command.split()[1:])
         lab.exec("n1", "pcs", "cluster", "cib-push", _CIB)
         lab.exec("n1", "crm_resource", "--wait", timeout_s=SETTLE_S)
         yield AllAgentsCluster(lab, groups)
