@@ -47,15 +47,11 @@ ocf_passed(const struct ocf_ctx *ctx, const char *format, ...)
     OCF_FINDING(ctx, "passed", "what", what);
 }
 
-void
-ocf_finding_of(const struct ocf_ctx *ctx, const char *what, const struct err *e)
+static void
+report_error(const struct ocf_ctx *ctx, const char *what, const struct err *e)
 {
     struct findings list = {0};
 
-    if (e->code == 0) {
-        ocf_passed(ctx, "%s", what);
-        return;
-    }
     if (e->request_id[0] != '\0') {
         log_info("validate-all: %s request=%s", e->text, e->request_id);
     }
@@ -64,7 +60,17 @@ ocf_finding_of(const struct ocf_ctx *ctx, const char *what, const struct err *e)
 }
 
 void
+ocf_finding_of(const struct ocf_ctx *ctx, const char *what, const struct err *e)
+{
+    if (e->code == 0) {
+        ocf_passed(ctx, "%s", what);
+    } else {
+        report_error(ctx, what, e);
+    }
+}
+
+void
 ocf_finding_error(const struct ocf_ctx *ctx, const struct err *e)
 {
-    ocf_finding_of(ctx, NULL, e);
+    report_error(ctx, NULL, e);
 }
