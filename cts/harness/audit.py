@@ -26,6 +26,7 @@ from typing import Any
 from lab import history, volume
 from lab.handle import Lab
 from lab.history import ActivePeriod
+from lab.machines import guest
 from lab.state import LabError
 
 from harness import configured
@@ -204,8 +205,14 @@ def _caller(request: dict[str, Any]) -> str:
 
 
 def addresses(lab: Lab, node: str) -> set[str]:
-    """Return the addresses that the kernel of a node has, also if the node is frozen."""
+    """Return the addresses that the kernel of a node has, also if the node is frozen. A machine that
+    does not answer has none.
+    """
     argv = ["ip", "-json", "-netns", lab.files.netns(node), "address", "show"]
+    if guest.is_machine(lab.files, node):
+        if not guest.is_reachable(lab.files, node):
+            return set()
+        argv = lab.command(node, "ip", "-json", "address", "show")
     links = json.loads(subprocess.run(argv, capture_output=True, check=True).stdout)
     entries = (entry for link in links for entry in link["addr_info"])
     return {entry["local"] for entry in entries if entry["scope"] == "global"}

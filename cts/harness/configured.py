@@ -2,7 +2,8 @@
 """The resources that the clusters of a lab have had, also those that were deleted since.
 
 Pacemaker's scheduler saves the CIB of each transition. These files are read, not the live CIB, so
-that the cluster may be split or off.
+that the cluster may be split or off. Of machines, whose disks this host cannot read, only the live
+CIB counts.
 """
 
 import bz2
@@ -15,6 +16,7 @@ from dataclasses import dataclass
 
 from lab.handle import Lab
 from lab.history import node_directory
+from lab.machines import guest
 
 Network = ipaddress.IPv4Network | ipaddress.IPv6Network
 
@@ -51,6 +53,10 @@ def resources(lab: Lab, since: float) -> set[Resource]:
     wall = since + time.time() - time.monotonic()
     found: set[Resource] = set()
     for name in lab.topology.nodes:
+        if guest.is_reachable(lab.files, name):
+            live = lab.exec(name, "cibadmin", "--query", check=False)
+            if live.returncode == 0:
+                found.update(_of_cib(ET.fromstring(live.stdout)))
         directory = node_directory(lab, name, "var-lib-pacemaker") / "pengine"
         saved = sorted((file.stat().st_mtime, file) for file in directory.glob("pe-*.bz2"))
         # The last earlier file has the configuration of the beginning.

@@ -60,6 +60,9 @@ def _up(arguments: argparse.Namespace) -> None:
         node_names=arguments.node_names,
         node_hosts=arguments.node_hosts,
         with_copies=arguments.copies,
+        machines=arguments.machines,
+        machine_clients=arguments.machine_clients,
+        package=arguments.package,
         progress=lambda text: print(f"  {text}", flush=True),
     )
     print(_summary(lab.files, lab.topology))
@@ -117,7 +120,8 @@ def _shell(arguments: argparse.Namespace) -> None:
 
 
 def _become(state: State, topology: Topology, name: str, argv: list[str]) -> None:
-    command = node.command(state, topology.member(name).name, argv)
+    node.wait_reachable(state, topology.member(name).name)
+    command = node.command(state, name, argv, terminal=sys.stdin.isatty() and sys.stdout.isatty())
     os.execvp(command[0], command)
 
 
@@ -441,6 +445,25 @@ def _parser() -> argparse.ArgumentParser:
         default=[],
         choices=volume.KINDS,
         help="nodes have this volume, for the command `volume`; can be given twice",
+    )
+    up.add_argument(
+        "--machines",
+        action="store_true",
+        help="nodes are guests with their own kernel and systemd, instead of namespaces",
+    )
+    up.add_argument(
+        "--machine-client",
+        dest="machine_clients",
+        action="append",
+        default=[],
+        metavar="CLIENT",
+        help="with --machines: this client is one, too",
+    )
+    up.add_argument(
+        "--package",
+        type=Path,
+        metavar="FILE",
+        help="with --machines: the package of ocf-aws, default that of 'make deb'",
     )
     add("down", _down, "remove the lab")
     add("status", _status, "show the machines of the lab")

@@ -15,6 +15,7 @@ from lab.watchdog_fencing import WatchdogFencing
 FORM_TIMEOUT_S = 90
 FENCING_TIMEOUT_S = 60
 TOKEN_BETWEEN_REGIONS_MS = 5000
+TOKEN_OF_MACHINES_MS = 10000
 FIRST_NODE_AHEAD_S = 5
 # The first one is this project's, and so needs a build of it.
 FENCE_AGENTS = ("fence_ec2_instance", "fence_aws")
@@ -37,6 +38,8 @@ def corosync_conf(topology: Topology, name: str) -> str:
     two_node = "    two_node: 1\n" if _are_alone(topology, nodes) else ""
     # Packets between regions are sometimes delayed by seconds, which must not cause fencing.
     token = f"    token: {TOKEN_BETWEEN_REGIONS_MS}\n" if _spans_regions(nodes) else ""
+    if topology.has_machines:  # Each has one slow processor.
+        token = f"    token: {TOKEN_OF_MACHINES_MS}\n"
     by_watchdog = watchdog_fencing(topology, nodes)
     device = quorum.section(topology, by_watchdog.device_settings() if by_watchdog else "")
     return f"""totem {{
@@ -63,12 +66,14 @@ logging {{
 """
 
 
-def default_fence_agent(agents: Path | None) -> str:
+def default_fence_agent(agents: Path | None, has_package: bool = False) -> str:
     """Return the fence agent of a lab with these resource agents. The build puts the fence agents
     into a directory beside them.
     """
     ours, other = FENCE_AGENTS
-    return ours if agents and (agents.with_name("fence") / ours).exists() else other
+    return (
+        ours if has_package or (agents and (agents.with_name("fence") / ours).exists()) else other
+    )
 
 
 def require_fencing(document: dict[str, Any]) -> None:
@@ -233,7 +238,9 @@ def prepare(state: State, topology: Topology) -> None:
 def status(state: State, asked: str) -> ET.Element | None:
     """Return the XML of crm_mon on a node; None while no cluster runs there."""
     argv = node.command(state, asked, ["crm_mon", "--output-as=xml", "--inactive"])
-    done = subprocess.run(argv, capture_output=True, text=True, check=False)
+    done = subprocess.run(
+        argv, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False
+    )
     return ET.fromstring(done.stdout) if done.returncode == 0 else None
 
 

@@ -29,6 +29,7 @@ from lab import (
 )
 from lab.aws.client import Control
 from lab.aws.settings import Settings
+from lab.machines import guest, set_up
 from lab.state import CLEAN_ENV, LabError, State, until
 from lab.topology import (
     REGION,
@@ -77,6 +78,9 @@ class Lab:
         node_names: Sequence[str] | None = None,
         node_hosts: Sequence[int] | None = None,
         with_copies: bool = False,
+        machines: bool = False,
+        machine_clients: Collection[str] = (),
+        package: Path | None = None,
     ) -> "Lab":
         """Start a lab, as `aws-lab up` does. Without `agents` the nodes have no ocf:aws agents.
 
@@ -89,7 +93,8 @@ class Lab:
         With `watchdog` the nodes have a watchdog and sbd, and `fence_agent` may be "none".
         `volumes` are those of volume.KINDS that each node has. `node_names` replace n1, n2 ..., and
         `node_hosts` the last numbers of the nodes' addresses. There are two nodes by default, or one
-        for each name or number. `with_copies` prepares for start_copy().
+        for each name or number. `with_copies` prepares for start_copy(). With `machines` the nodes and
+        `machine_clients` are those of lab.machines, and the nodes install `package`.
         """
         if agents and not agents.is_dir():
             raise LabError(f"there are no agents in {agents}; run 'make' first")
@@ -112,7 +117,7 @@ class Lab:
         document["watchdog"] = watchdog
         document["volumes"] = sorted(set(volumes))
         volume.require(document["volumes"])
-        document["fence_agent"] = fence_agent or cluster.default_fence_agent(agents)
+        document["fence_agent"] = fence_agent or cluster.default_fence_agent(agents, machines)
         if quorum_device not in (None, *document["clients"]):
             clients = ", ".join(document["clients"])
             raise LabError(f"'{quorum_device}' cannot be the quorum device: there are {clients}")
@@ -120,6 +125,10 @@ class Lab:
             stack.require(document)
         if with_copies:
             copies.add(document)
+        if machines:
+            set_up.add(document, machine_clients, package)
+        elif machine_clients or package:
+            raise LabError("--machine-client and --package need --machines")
         if with_cluster:
             cluster.require_fencing(document)
         lab = cls(name)
@@ -187,6 +196,10 @@ class Lab:
                 self.release_volume(name, volume.ROOT)
                 logs = node.path_in(self.files, name, "/var/log")
                 shutil.copytree(logs, directory / "nodes" / name / "log", dirs_exist_ok=True)
+        for name in self.topology.members:
+            if self.is_running(name) and guest.is_reachable(self.files, name):
+                journal = self.exec(name, "journalctl", "--merge", "-oshort-precise", check=False)
+                (directory / "nodes" / name / "journal.log").write_text(journal.stdout)
         (directory / "requests.json").write_text(json.dumps(self.requests(), indent=1))
 
     @property
@@ -204,6 +217,7 @@ class Lab:
         self, where: str, *argv: str, check: bool = True, timeout_s: float = EXEC_TIMEOUT_S
     ) -> subprocess.CompletedProcess:
         """Run a command on a node or client and return its outcome with text output."""
+        node.wait_reachable(self.files, self.topology.member(where).name)
         command = self.command(where, *argv)
         done = subprocess.run(
             command, capture_output=True, text=True, timeout=timeout_s, check=False

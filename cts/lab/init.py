@@ -103,6 +103,15 @@ def _check(result: int, what: str) -> None:
         raise OSError(number, f"{what}: {os.strerror(number)}")
 
 
+def enter_network(path: Path) -> None:
+    with open(path, "rb") as namespace:
+        _check(_libc.setns(namespace.fileno(), CLONE_NEWNET), f"enter {path}")
+
+
+def unshare(flags: int) -> None:
+    _check(_libc.unshare(flags), "unshare")
+
+
 def _mount(
     source: str | Path, target: str | Path, kind: str = "", flags: int = 0, data: str = ""
 ) -> None:
@@ -252,9 +261,8 @@ def _original(options: dict[str, Any], name: str) -> str:
 def _enter(state: State, node: str, options: dict[str, Any]) -> None:
     """Leave the host's namespaces and enter the node's."""
     directory = state.node(node)
-    with open(netns.path(state.netns(node)), "rb") as namespace:
-        _check(_libc.setns(namespace.fileno(), CLONE_NEWNET), f"enter {namespace.name}")
-    _check(_libc.unshare(CLONE_NEWNS | CLONE_NEWPID | CLONE_NEWIPC | CLONE_NEWUTS), "unshare")
+    enter_network(netns.path(state.netns(node)))
+    unshare(CLONE_NEWNS | CLONE_NEWPID | CLONE_NEWIPC | CLONE_NEWUTS)
     _mount("none", "/", flags=MS_REC | MS_SLAVE)
 
     if "stack" in options:

@@ -11,6 +11,7 @@ from typing import Any
 
 from lab import booth, clock, cluster, netns, node, stack, volume, watchdog, watchdog_fencing
 from lab.aws.client import Control
+from lab.machines import set_up
 from lab.process import in_namespace
 from lab.state import CLEAN_ENV, LabError, State, until, write_atomically
 from lab.topology import Topology, namespace_parts
@@ -93,6 +94,8 @@ def _build(state: State, document: dict[str, Any], progress: Callable[[str], Non
         clock.prepare(state, topology)
     if document["volumes"]:
         volume.prepare(state, topology, document["volumes"])
+    if "machines" in document:
+        set_up.prepare(state, topology, document, progress)
     for network in topology.networks:
         namespace = str(netns.path(state.netns(network.namespace_part)))
         control.open_dns(network.id, namespace, network.resolvers)
@@ -104,6 +107,9 @@ def _build(state: State, document: dict[str, Any], progress: Callable[[str], Non
     # The cluster is last: it looks for its quorum device when it starts.
     for member in sorted(booted.values(), key=lambda member: member.in_cluster):
         node.boot(state, member.name)
+    if "machines" in document:
+        progress("machines: systemd, and the package of ocf-aws")
+        set_up.install(state, topology, document["machines"], document["cluster"])
     if has_stack:
         progress("stack: the machines run their user data")
         stack.wait_created(control)

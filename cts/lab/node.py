@@ -8,9 +8,10 @@ import subprocess
 import sys
 from pathlib import Path
 
-from lab import clock, volume, watchdog
+from lab import clock, process, volume, watchdog
+from lab.machines import guest
 from lab.process import PROC, Process
-from lab.state import CLEAN_ENV, LabError, State, write_atomically
+from lab.state import CLEAN_ENV, LabError, State, until, write_atomically
 from lab.topology import Topology
 
 HOST_BUNDLES = (
@@ -36,6 +37,7 @@ TEST_SUITE = "test-suite"
 RESOLV_CONF = "nameserver {}\noptions timeout:2 attempts:5\n"
 # The signal that makes process 1 shut the machine down; systemd uses the same.
 SHUTDOWN_SIGNAL = signal.SIGRTMIN + 4
+BOOT_TIMEOUT_S = 300
 _MAX_HOST_NAME = 64
 # Namespaces a command enters: mount, uts, ipc, net, pid.
 _ENTER = ("-m", "-u", "-i", "-n", "-p")
@@ -132,9 +134,10 @@ def boot(state: State, node: str, boot_s: float = 0) -> None:
         raise LabError(f"node '{node}' is already running")
     volume.power_on(state, node)
     console_log = state.node(node) / "console.log"
+    module = "lab.machines.init" if guest.is_machine(state, node) else "lab.init"
     with open(console_log, "ab") as console:
         starter = subprocess.Popen(
-            [sys.executable, "-m", "lab.init", state.name, node, str(boot_s)],
+            [sys.executable, "-m", module, state.name, node, str(boot_s)],
             env=CLEAN_ENV,
             cwd="/",
             stdin=subprocess.PIPE,
@@ -157,9 +160,43 @@ def boot(state: State, node: str, boot_s: float = 0) -> None:
         raise LabError(f"node '{node}' did not start: {' '.join(last) or 'there is no output'}")
 
 
-def command(state: State, node: str, argv: list[str]) -> list[str]:
-    """Return the command line that runs argv inside a node, with a clean environment."""
+def freeze(state: State, node: str) -> None:
+    """Stop all processes of a node. Of a machine the kernel stops, too."""
     first = require_running(state, node)
+    if not guest.is_machine(state, node):
+        process.freeze(first)
+    elif kernel := guest.kernel(first):
+        # The kernel traces the other processes, and would take their stop for a fault.
+        process.stop(lambda: [kernel])
+
+
+def thaw(state: State, node: str, first: Process) -> None:
+    """Undo freeze()."""
+    if not guest.is_machine(state, node):
+        process.thaw(first)
+    elif kernel := guest.kernel(first):
+        kernel.signal(signal.SIGCONT)
+
+
+def wait_reachable(state: State, node: str) -> None:
+    """Wait until a node can run commands: a machine has to boot first. Raises LabError if it is off."""
+    if guest.is_machine(state, node):
+        what = f"'{node}' to boot (see {state.node(node) / 'console.log'})"
+        until(
+            lambda: require_running(state, node) and guest.is_reachable(state, node),
+            BOOT_TIMEOUT_S,
+            what,
+        )
+
+
+def command(state: State, node: str, argv: list[str], terminal: bool = False) -> list[str]:
+    """Return the command line that runs argv inside a node, with a clean environment.
+
+    With `terminal` the command of a machine gets one. That of a namespace has the caller's.
+    """
+    first = require_running(state, node)
+    if guest.is_machine(state, node):
+        return guest.command(state, node, argv, terminal)
     variables = CLEAN_ENV | clock.environment(state, node)
     environment = [f"{key}={value}" for key, value in variables.items() if key != "PYTHONPATH"]
     if "TERM" in os.environ:

@@ -49,7 +49,7 @@ def on(state: State, topology: Topology, name: str) -> None:
     """Boot a node that is off, with its initial network, or resume one that is hibernated."""
     if first := node.running(state, topology.member(name).name):
         if state.hibernated(name).exists():
-            process.thaw(first)
+            node.thaw(state, name, first)
             _end_hibernation(state, topology, name)
         return
     netns.configure_member(state.name, topology.member(name))
@@ -59,8 +59,8 @@ def on(state: State, topology: Topology, name: str) -> None:
 
 def hibernate(state: State, topology: Topology, name: str) -> None:
     """Stop all processes of a node and its watchdog, and disconnect it."""
-    if first := node.running(state, topology.member(name).name):
-        process.freeze(first)
+    if node.has_power(state, topology.member(name).name):
+        node.freeze(state, name)
         if timer := watchdog.timer(state, name):
             timer.signal(signal.SIGSTOP)
         netns.set_carrier(state.name, topology.member(name), on=False)
@@ -142,13 +142,13 @@ def kill(state: State, topology: Topology, name: str) -> None:
 
 def freeze(state: State, topology: Topology, name: str) -> None:
     """Stop all processes of a node; its kernel still answers."""
-    process.freeze(_require_running(state, topology, name))
+    node.freeze(state, topology.member(name).name)
     state.event("freeze", node=name)
 
 
 def thaw(state: State, topology: Topology, name: str) -> None:
     """Continue the processes of a frozen node."""
-    process.thaw(_require_running(state, topology, name))
+    node.thaw(state, name, _require_running(state, topology, name))
     state.event("thaw", node=name)
 
 

@@ -10,6 +10,7 @@ from pathlib import Path
 
 from lab import netns, node, process, volume, watchdog
 from lab.init import ON_DISK
+from lab.machines import guest
 from lab.state import LabError, State
 
 # The directories of a snapshot. The logs are left out, because reports read them after a restore.
@@ -21,6 +22,8 @@ _NOT_PAUSED = ("corosync", "corosync-qdevic", "sbd")
 
 def take(state: State, name: str) -> str:
     """Copy the disks of a node, as they are at one moment; returns the name of the snapshot."""
+    if guest.is_machine(state, name):
+        raise LabError(f"'{name}' is a machine: snapshots need a lab without --machines")
     directory = _new_directory(state)
     places = [state.node(name) / part for part in _DIRECTORIES]
     with _at_rest(state, name):

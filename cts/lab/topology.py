@@ -837,6 +837,7 @@ class Topology:
     quorum_device: str | None  # the client that corosync-qnetd runs on
     fence_agent: str
     fenced_by_watchdog: bool  # whether the lab configures sbd; never in a lab without a cluster
+    has_machines: bool  # whether the nodes are those of lab.machines
     clusters: dict[str, dict[str, Member]]  # the nodes of each cluster
 
     @classmethod
@@ -933,6 +934,7 @@ class Topology:
             quorum_device=document.get("quorum_device"),
             fence_agent=document.get("fence_agent", "fence_aws"),
             fenced_by_watchdog=bool(document.get("watchdog") and document["cluster"]),
+            has_machines="machines" in document,
             clusters={name: {n: members[n] for n in nodes} for name, nodes in clusters.items()},
         )
 
