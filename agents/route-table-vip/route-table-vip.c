@@ -89,6 +89,14 @@ acquire(struct ocf_ctx *ctx, bool rewrite, struct err *e)
     return check > OCF_ACQUIRE_ACCEPTED ? check : link_take(ctx, rewrite, e);
 }
 
+static bool
+restore_local(struct ocf_ctx *ctx)
+{
+    struct route_table_vip *p = ctx->params;
+
+    return vip_restore(ctx, &p->vip, &p->nic);
+}
+
 /*
  * Remove the addresses from this node. The routes stay, because the next node replaces them, and a
  * stop must not depend on AWS.
@@ -184,6 +192,7 @@ main(int argc, char **argv)
         .check = check,
         .probe = probe,
         .acquire = acquire,
+        .restore_local = restore_local,
         .release_local = release_local,
         .check_traffic = check_traffic,
         .preflight = preflight,

@@ -48,6 +48,14 @@ acquire(struct ocf_ctx *ctx, bool rewrite, struct err *e)
     return link_take(ctx, rewrite, e);
 }
 
+static bool
+restore_local(struct ocf_ctx *ctx)
+{
+    struct secondary *s = ctx->params;
+
+    return vip_restore(ctx, &s->vip, &s->nic);
+}
+
 static int
 release_local(struct ocf_ctx *ctx, struct err *e)
 {
@@ -138,6 +146,7 @@ main(int argc, char **argv)
         .check = check,
         .probe = probe,
         .acquire = acquire,
+        .restore_local = restore_local,
         .release_local = release_local,
         .release_remote = release_remote,
         .check_traffic = check_traffic,

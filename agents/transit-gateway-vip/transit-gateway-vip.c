@@ -96,6 +96,14 @@ acquire(struct ocf_ctx *ctx, bool rewrite, struct err *e)
     return takeover_acquire(ctx, rewrite, e);
 }
 
+static bool
+restore_local(struct ocf_ctx *ctx)
+{
+    struct takeover *t = ctx->params;
+
+    return vip_restore(ctx, &t->vip, &t->nic);
+}
+
 /* A stop makes no AWS call. The routes stay as they are until the next active node changes them. */
 static int
 release_local(struct ocf_ctx *ctx, struct err *e)
@@ -218,6 +226,7 @@ main(int argc, char **argv)
         .check = check,
         .probe = probe,
         .acquire = acquire,
+        .restore_local = restore_local,
         .release_local = release_local,
         .write_deferred = lost_regions_write_deferred,
         .check_traffic = check_traffic,

@@ -9,6 +9,14 @@
 /*! \brief Check the watchdog and the volumes of this node, and list its facts. */
 void node_check(const struct cib *c, struct deadline d, struct findings *ret);
 
+/*!
+ * \brief Check that systemd does not run the daemons of a primitive beside the cluster
+ *
+ * \param[in] root  the directory that has /etc, /proc and /var; "" on a node
+ */
+void system_services_check(const struct cib *c, const struct xml_node *resource, const char *root,
+                           struct findings *ret);
+
 /*! \brief Whether database_check() knows the database of a primitive. */
 bool database_is_known(const struct cib *c, const struct xml_node *resource);
 

@@ -5,55 +5,13 @@
  *
  * Sources of the defaults: corosync.conf(5), corosync-qdevice(8) and sbd(8).
  */
+#include "base/config_file.h"
 #include "base/parse.h"
-#include "base/text.h"
 #include "check/watchdog.h"
 
-#include <fcntl.h>
-#include <glob.h>
 #include <limits.h>
 #include <stdio.h>
 #include <sys/stat.h>
-
-#define FILE_MAX (1024 * 1024)
-
-/* Append all files that match a pattern. Returns false if there is none, or one is unreadable. */
-static bool
-read_files(const char *etc, const char *pattern, struct buf *ret)
-{
-    char path[PATH_MAX];
-    glob_t found = {0};
-    bool is_read = false;
-
-    (void)snprintf(path, sizeof(path), "%s/%s", etc, pattern);
-    is_read = glob(path, 0, NULL, &found) == 0;
-    for (size_t i = 0; is_read && i < found.gl_pathc; i++) {
-        OCF_CLOSE int fd = open(found.gl_pathv[i], O_RDONLY | O_CLOEXEC | O_NONBLOCK);
-
-        is_read = fd >= 0 && buf_read(ret, fd) == 0 && buf_adds(ret, "\n") == 0;
-    }
-    globfree(&found);
-    return is_read;
-}
-
-/*
- * Split the next line into a name and a value, and advance `*lines`. The name of a comment begins
- * with '#'. The value loses its quotes. Returns NULL after the last line.
- */
-static const char *
-next_setting(char **lines, const char *separators, const char **ret_value)
-{
-    char *value = strsep(lines, "\n");
-    char *name = strsep(&value, separators);
-
-    *ret_value = "";
-    if (value != NULL) {
-        value += strspn(value, " \t\"'");
-        value[strcspn(value, "\"'#")] = '\0';
-        *ret_value = text_trim(value);
-    }
-    return name == NULL ? NULL : text_trim(name);
-}
 
 /* Store the value if the setting has the wanted name and is a number of at most 32 bits. */
 static void
@@ -76,7 +34,7 @@ parse_corosync(char *lines, struct watchdog_node *ret)
     const char *name = NULL;
     const char *value = NULL;
 
-    while ((name = next_setting(&lines, ":{", &value)) != NULL) {
+    while ((name = config_next_setting(&lines, ":{", &value)) != NULL) {
         in_heuristics = strcmp(name, "heuristics") == 0 || (in_heuristics && name[0] != '}');
         if (in_heuristics) {
             continue;
@@ -104,7 +62,7 @@ parse_sbd(char *lines, struct watchdog_node *ret)
     const char *name = NULL;
     const char *value = NULL;
 
-    while ((name = next_setting(&lines, "=", &value)) != NULL) {
+    while ((name = config_next_setting(&lines, "=", &value)) != NULL) {
         take_number(name, value, "SBD_WATCHDOG_TIMEOUT", &ret->watchdog_s);
         delay = strcmp(name, "SBD_DELAY_START") == 0 ? value : delay;
         has_disks = strcmp(name, "SBD_DEVICE") == 0 ? value[0] != '\0' : has_disks;
@@ -123,7 +81,7 @@ parse_drop_ins(char *lines, struct watchdog_node *ret)
     const char *name = NULL;
     const char *value = NULL;
 
-    while ((name = next_setting(&lines, "=", &value)) != NULL) {
+    while ((name = config_next_setting(&lines, "=", &value)) != NULL) {
         const char *command = strstr(value, "sleep ");
         uint64_t ms = 0;
 
@@ -139,18 +97,20 @@ watchdog_node_read(const char *etc)
 {
     struct watchdog_node node = {
         .token_ms = 3000, .device_timeout_ms = 10000, .sync_timeout_ms = 30000, .watchdog_s = 5};
-    OCF_BUF struct buf sbd = BUF_INIT(FILE_MAX);
-    OCF_BUF struct buf corosync = BUF_INIT(FILE_MAX);
-    OCF_BUF struct buf drop_ins = BUF_INIT(FILE_MAX);
+    OCF_BUF struct buf sbd = BUF_INIT(CONFIG_FILES_MAX);
+    OCF_BUF struct buf corosync = BUF_INIT(CONFIG_FILES_MAX);
+    OCF_BUF struct buf drop_ins = BUF_INIT(CONFIG_FILES_MAX);
     char link[PATH_MAX];
     struct stat st;
 
-    if ((!read_files(etc, "sysconfig/sbd", &sbd) && !read_files(etc, "default/sbd", &sbd)) ||
-        !parse_sbd(sbd.data, &node) || !read_files(etc, "corosync/corosync.conf", &corosync)) {
+    if ((!config_read_files(etc, "sysconfig/sbd", &sbd) &&
+         !config_read_files(etc, "default/sbd", &sbd)) ||
+        !parse_sbd(sbd.data, &node) ||
+        !config_read_files(etc, "corosync/corosync.conf", &corosync)) {
         return node;
     }
     parse_corosync(corosync.data, &node);
-    if (read_files(etc, "systemd/system/corosync.service.d/*.conf", &drop_ins)) {
+    if (config_read_files(etc, "systemd/system/corosync.service.d/*.conf", &drop_ins)) {
         parse_drop_ins(drop_ins.data, &node);
     }
     (void)snprintf(link, sizeof(link), "%s/systemd/system/corosync.service.requires/sbd.service",

@@ -54,6 +54,12 @@ struct ocf_agent {
     enum ocf_acquired (*acquire)(struct ocf_ctx *ctx, bool rewrite, struct err *e);
 
     /*!
+     * Restore what another program has removed from this host, if that is safe. Only a recurring
+     * monitor with on_drift=repair calls this function. Returns whether it did. May be NULL.
+     */
+    bool (*restore_local)(struct ocf_ctx *ctx);
+
+    /*!
      * Release the resource on this host, without the help of AWS. It is not an error if the
      * resource is already released.
      */

@@ -177,11 +177,13 @@ const struct param aws_params_drift_rows[] = {
                   "route, points to another node although the service is active here. "
                   "report: return degraded (190). repair: change it back. If all parts "
                   "point to another node, that node has taken over, and nothing is "
-                  "repaired.",
+                  "repaired. repair also adds a virtual address again that another program has "
+                  "removed, if all parts point here.",
                   "サービスがこのノードで稼働しているのに、ルートなどリソースの一部が"
                   "別ノードを指している場合の定期監視の動作。report: degraded (190) を"
                   "返します。repair: 元に戻します。すべてが別ノードを指す場合は、その"
-                  "ノードが引き継いだとみなし、修復しません。"}},
+                  "ノードが引き継いだとみなし、修復しません。repair では、他のプログラムが削除した"
+                  "仮想 IP アドレスも、すべてがこのノードを指していれば付与し直します。"}},
     {0},
 };
 

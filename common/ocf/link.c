@@ -36,7 +36,8 @@
  *      time, one more read is enough. confirm_loss() in monitor.c
  *  11. "AWS does not answer" is never a loss. report_unknown() in monitor.c
  *  12. A monitor repairs a degraded resource only, so it never takes back a resource whose links
- *      have all moved to another node. ocf_monitor()
+ *      have all moved to another node. An address that is missing on this node is added again only
+ *      if the API shows all links here. ocf_monitor(), vip_restore()
  */
 #include "ocf/link.h"
 

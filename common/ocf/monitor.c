@@ -178,6 +178,20 @@ repair(struct ocf_ctx *ctx, struct ocf_probe *p)
     }
 }
 
+/* Implement on_drift=repair for the part of the resource that is on this host. */
+static void
+repair_local(struct ocf_ctx *ctx, struct ocf_probe *p)
+{
+    const struct err why = p->why;
+
+    if (ctx->agent->restore_local == NULL || !ctx->agent->restore_local(ctx)) {
+        return;
+    }
+    log_notice("monitor: %s; added it again because of on_drift=repair", why.text);
+    ocf_show_repair(ctx, &why);
+    ocf_probe(ctx, p);
+}
+
 /*
  * Tell the operator that Pacemaker restarts a lost resource, unless the user has set on-fail to
  * something else. The advice is left out if the cause would have to be cut to make room for it.
@@ -221,9 +235,13 @@ int
 ocf_monitor(struct ocf_ctx *ctx)
 {
     bool may_write = ocf_is_active_monitor(ctx);
+    bool may_repair = may_write && ctx->aws_params->on_drift == ON_DRIFT_REPAIR;
     struct ocf_probe p;
 
     ocf_probe(ctx, &p);
+    if (may_repair && p.local == OCF_INACTIVE) {
+        repair_local(ctx, &p);
+    }
     if (p.local == OCF_INACTIVE && p.state != OCF_INACTIVE) {
         /* The local state of this node takes precedence over the state that AWS shows. */
         log_debug("monitor: not active here; %s", p.why.text);
@@ -234,7 +252,7 @@ ocf_monitor(struct ocf_ctx *ctx)
     if (may_write && ctx->agent->write_deferred != NULL) {
         ctx->agent->write_deferred(ctx, &p);
     }
-    if (may_write && p.state == OCF_DEGRADED && ctx->aws_params->on_drift == ON_DRIFT_REPAIR) {
+    if (may_repair && p.state == OCF_DEGRADED) {
         repair(ctx, &p);
     }
     if (may_write && !is_lost(&p) && !p.unconfirmed && ctx->agent->check_traffic != NULL) {

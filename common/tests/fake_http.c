@@ -341,3 +341,23 @@ fake_teardown(void **state)
     free(f);
     return unused == 0 ? 0 : -1;
 }
+
+void
+fake_file_below(const char *dir, const char *name, const char *text)
+{
+    char path[PATH_MAX];
+    FILE *file = NULL;
+
+    (void)snprintf(path, sizeof(path), "%s/%s", dir, name);
+    for (char *c = strchr(path + 1, '/'); c != NULL; c = strchr(c + 1, '/')) {
+        *c = '\0';
+        (void)mkdir(path, 0700);
+        *c = '/';
+    }
+    (void)unlink(path);
+    if (text != NULL) {
+        file = must_have(fopen(path, "we"));
+        (void)fputs(text, file);
+        assert_int_equal(fclose(file), 0);
+    }
+}

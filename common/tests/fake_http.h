@@ -140,4 +140,7 @@ const char *fake_file(struct fake *f, const char *name, const char *text);
 /*! \brief The path of a file in the temporary directory; the file is not created. */
 const char *fake_path(struct fake *f, const char *name);
 
+/* Write a file below `dir`, and create the directories on its path. NULL removes the file. */
+void fake_file_below(const char *dir, const char *name, const char *text);
+
 #endif

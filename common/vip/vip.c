@@ -244,6 +244,26 @@ vip_assign(struct ocf_ctx *ctx, struct vip_params *v, const struct netif_link *l
     return 0;
 }
 
+bool
+vip_restore(struct ocf_ctx *ctx, struct vip_params *v, const struct instance_nic *nic)
+{
+    bool is_started = adds_addresses(v);
+    struct err e = {0};
+
+    for (size_t i = 0; i < v->addresses.n; i++) {
+        is_started = is_started && has_start_record(ctx, &v->addresses.items[i]);
+    }
+    if (!is_started) {
+        return false;
+    }
+    if (link_read(ctx, &e) < 0 || link_state(ctx, &e) != OCF_ACTIVE ||
+        vip_assign(ctx, v, &nic->link, &e) < 0) {
+        log_warning("monitor: the address is not added again: %s", e.text);
+        return false;
+    }
+    return true;
+}
+
 int
 vip_remove(struct ocf_ctx *ctx, const struct vip_params *v, struct err *e)
 {

@@ -73,6 +73,15 @@ int vip_assign(struct ocf_ctx *ctx, struct vip_params *v, const struct netif_lin
                struct err *e) OCF_MUST_CHECK;
 
 /*!
+ * \brief For restore_local(): add the addresses again that another program has removed
+ *
+ * This happens only if no stop has followed their start, and if AWS now shows every link here.
+ *
+ * \param[in] nic  the interface, which the agent's read() of the links finds
+ */
+bool vip_restore(struct ocf_ctx *ctx, struct vip_params *v, const struct instance_nic *nic);
+
+/*!
  * \brief Remove the addresses. If an address cannot be removed, the other addresses are still
  *        removed
  *
@@ -91,7 +100,7 @@ enum vip_place { VIP_OUTSIDE_VPC, VIP_INSIDE_SUBNET };
 
 /*!
  * \brief Report whether each address is in the network that \p place requires. For use in
- *        preflight(). Also calls replies_preflight()
+ *        preflight(). Also checks the replies, and the services that remove addresses
  */
 void vip_preflight(struct ocf_ctx *ctx, const struct vip_params *v, const struct instance_nic *nic,
                    enum vip_place place);

@@ -5,6 +5,8 @@
  */
 #include "vip/vip.h"
 
+#include "ocf/actions.h"
+#include "vip/network_managers.h"
 #include "vip/not_checked.h"
 
 #include <stdio.h>
@@ -67,6 +69,12 @@ vip_preflight(struct ocf_ctx *ctx, const struct vip_params *v, const struct inst
         }
     }
     replies_preflight(ctx, &v->addresses, nic);
+    if (v->assign_address && v->addresses.n > 0) {
+        struct findings list = {0};
+
+        network_managers_check("", &nic->link, &list);
+        ocf_take_findings(ctx, &list);
+    }
 }
 
 bool

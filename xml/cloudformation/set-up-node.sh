@@ -41,6 +41,19 @@ set_names() {
     printf 'preserve_hostname: true\nmanage_etc_hosts: false\n' >/etc/cloud/cloud.cfg.d/99-cluster.cfg
 }
 
+# The reasons are in docs/operating-system.md.
+prepare_system() {
+    for state in /run/systemd/netif/links/*; do
+        [ -e "$state" ] || continue
+        file=$(sed -n 's|^NETWORK_FILE=.*/||p' "$state")
+        [ -n "$file" ] || continue
+        mkdir -p "/etc/systemd/network/$file.d"
+        printf '[Network]\nKeepConfiguration=yes\n' >"/etc/systemd/network/$file.d/ocf-aws.conf"
+        networkctl reload
+    done
+    echo 'APT::Periodic::Unattended-Upgrade "0";' >/etc/apt/apt.conf.d/99-cluster
+}
+
 prepare_web_server() {
     # Only the cluster may start it.
     systemctl disable --now nginx
@@ -106,6 +119,7 @@ is_running() {
 }
 
 set_names
+prepare_system
 prepare_web_server
 # Debian's packages have started a default cluster. While it exists, `pcs host auth` saves no tokens.
 pcs cluster destroy --force

@@ -87,8 +87,8 @@
   <finding id="repaired" scope="resource" severity="note">
     <cause>the monitor has repaired a fault at {at:time}: {error}</cause>
     <cause-ja>{at:time} に監視が障害を修復しました: {error}</cause-ja>
-    <remedy>find out in CloudTrail who made the change, or it may happen again</remedy>
-    <remedy-ja>再発を防ぐため、誰が変更したかを CloudTrail で調べる</remedy-ja>
+    <remedy>find out who made the change, or it may happen again: in CloudTrail, or for an address in the node's journal</remedy>
+    <remedy-ja>再発を防ぐため、誰が変更したかを CloudTrail で調べる。アドレスの場合はノードのジャーナルで調べる</remedy-ja>
     <details>This is shown for 24 hours.</details>
     <details-ja>24 時間表示されます。</details-ja>
   </finding>

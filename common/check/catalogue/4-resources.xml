@@ -141,6 +141,30 @@
     <command>pcs resource meta {resource} allow-unhealthy-nodes=true</command>
     <page>agents/instance-health.md#example</page>
   </finding>
+  <finding id="unit-enabled" scope="resource" severity="warning">
+    <cause>systemd starts {unit} at each boot, although only the cluster may start {resource}</cause>
+    <cause-ja>{resource} を起動してよいのはクラスターだけですが、OS の起動時に systemd が {unit} を起動します</cause-ja>
+    <remedy>disable the unit; on a standby also stop it</remedy>
+    <remedy-ja>ユニットを無効にする。待機系では停止も行う</remedy-ja>
+    <command>systemctl disable {unit}</command>
+    <page>operating-system.md#services-that-the-cluster-starts</page>
+  </finding>
+  <finding id="unit-beside-cluster" scope="resource" severity="note">
+    <cause>systemd starts {unit} at each boot, which keeps {resource} from starting if it takes the same port</cause>
+    <cause-ja>OS の起動時に systemd が {unit} を起動します。同じポートを使う場合、{resource} は起動できません</cause-ja>
+    <remedy>disable the unit, unless it is another server on another port</remedy>
+    <remedy-ja>別のポートを使う別のサーバーでなければ、ユニットを無効にする</remedy-ja>
+    <command>systemctl disable --now {unit}</command>
+    <page>operating-system.md#services-that-the-cluster-starts</page>
+  </finding>
+  <finding id="nfs-clients-kept-locally" scope="resource" severity="error">
+    <cause>nfsdcld keeps the list of NFS clients on this node's own disk, so they lose their locks when {resource} moves</cause>
+    <cause-ja>nfsdcld が NFS クライアントの一覧をこのノードのディスクに保存しているため、{resource} が移動するとロックが失われます</cause-ja>
+    <remedy>on a standby stop it; on the active node restart {resource} at a time when no client holds a lock</remedy>
+    <remedy-ja>待機系では nfsdcld を停止する。稼働系では、ロックを保持するクライアントがいないときに {resource} を再起動する</remedy-ja>
+    <command>systemctl stop nfs-server nfsdcld</command>
+    <page>nfs.md#set-up</page>
+  </finding>
   <finding id="filesystem-unchecked" scope="resource" severity="warning">
     <cause>a hanging volume is not noticed at {directory} of {resource}</cause>
     <cause-ja>{resource} の {directory} では、ボリュームのハングを検出できません</cause-ja>

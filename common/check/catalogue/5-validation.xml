@@ -84,6 +84,30 @@
     <remedy-ja>VPC の範囲外のアドレスを選ぶ</remedy-ja>
     <page>choosing.md</page>
   </finding>
+  <finding id="networkd-removes-address" scope="resource" severity="warning">
+    <cause>systemd-networkd removes the address from {interface} whenever it restarts, as in each upgrade of systemd, and the service restarts then</cause>
+    <cause-ja>systemd の更新などで systemd-networkd が再起動するたびに {interface} からアドレスが削除され、サービスが再起動します</cause-ja>
+    <remedy>let it keep the addresses of other programs</remedy>
+    <remedy-ja>他のプログラムが付与したアドレスを保持するように設定する</remedy-ja>
+    <command>cd /etc/systemd/network &amp;&amp; mkdir -p {file}.d &amp;&amp; printf '[Network]\nKeepConfiguration=yes\n' &gt;{file}.d/ocf-aws.conf &amp;&amp; networkctl reload</command>
+    <page>operating-system.md#keep-the-address</page>
+  </finding>
+  <finding id="nm-cloud-setup-enabled" scope="resource" severity="warning">
+    <cause>nm-cloud-setup rewrites the addresses and routing rules of {interface} every few minutes</cause>
+    <cause-ja>nm-cloud-setup が {interface} のアドレスとルーティングルールを数分ごとに書き換えます</cause-ja>
+    <remedy>disable it</remedy>
+    <remedy-ja>無効にする</remedy-ja>
+    <command>systemctl disable --now nm-cloud-setup.timer nm-cloud-setup.service</command>
+    <page>operating-system.md#keep-the-address</page>
+  </finding>
+  <finding id="cloud-netconfig-enabled" scope="resource" severity="warning">
+    <cause>cloud-netconfig removes addresses from {interface} that the cluster has added</cause>
+    <cause-ja>クラスターが付与したアドレスを、cloud-netconfig が {interface} から削除します</cause-ja>
+    <remedy>turn it off for this interface</remedy>
+    <remedy-ja>このインターフェイスでは無効にする</remedy-ja>
+    <command>sed -i 's/^CLOUD_NETCONFIG_MANAGE=.*/CLOUD_NETCONFIG_MANAGE=no/' /etc/sysconfig/network/ifcfg-{interface}</command>
+    <page>operating-system.md#keep-the-address</page>
+  </finding>
   <finding id="address-outside-subnet" scope="resource" severity="error" exit="2">
     <cause>ip="{address}" lies outside {subnet}</cause>
     <cause-ja>ip="{address}" は {subnet} の範囲外です</cause-ja>

@@ -5,7 +5,6 @@
 
 #include <limits.h>
 #include <stdio.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #define V4   "192.168.0.0/16"
@@ -21,35 +20,14 @@ struct host {
     const char *accept_ra;
 };
 
-/* Write a file below `dir`, and create the directories on its path. */
-static void
-set(const char *dir, const char *name, const char *value)
-{
-    char path[PATH_MAX];
-    FILE *file = NULL;
-
-    (void)snprintf(path, sizeof(path), "%s/%s", dir, name);
-    for (char *c = strchr(path + strlen(dir), '/'); c != NULL; c = strchr(c + 1, '/')) {
-        *c = '\0';
-        (void)mkdir(path, 0700);
-        *c = '/';
-    }
-    (void)unlink(path);
-    if (value != NULL) {
-        file = must_have(fopen(path, "we"));
-        (void)fputs(value, file);
-        assert_int_equal(fclose(file), 0);
-    }
-}
-
 static void
 set_host(const char *dir, const struct host *h)
 {
-    set(dir, "net/ipv4/ip_forward", h->ip_forward);
-    set(dir, "net/ipv4/conf/eth0.5/forwarding", h->interface4);
-    set(dir, "net/ipv6/conf/all/forwarding", h->all6);
-    set(dir, "net/ipv6/conf/eth0.5/force_forwarding", h->force6);
-    set(dir, "net/ipv6/conf/eth0.5/accept_ra", h->accept_ra);
+    fake_file_below(dir, "net/ipv4/ip_forward", h->ip_forward);
+    fake_file_below(dir, "net/ipv4/conf/eth0.5/forwarding", h->interface4);
+    fake_file_below(dir, "net/ipv6/conf/all/forwarding", h->all6);
+    fake_file_below(dir, "net/ipv6/conf/eth0.5/force_forwarding", h->force6);
+    fake_file_below(dir, "net/ipv6/conf/eth0.5/accept_ra", h->accept_ra);
 }
 
 static void

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Nodes whose operating system has configured the address too: how an agent recognizes a started
-resource.
+"""Nodes whose operating system has configured the address too, or has removed it: how an agent
+recognizes a started resource.
 """
 
 from collections.abc import Callable, Iterator
@@ -8,7 +8,7 @@ from dataclasses import dataclass
 
 import pytest
 from faults.agents import ACTIVE, AGENTS, Agent
-from harness.agent_runner import RSCTMP, Runner
+from harness.agent_runner import INTERVAL_MS, RSCTMP, Runner
 from harness.ec2 import Ec2
 from harness.lab_names import lab_name
 from harness.ocf import DEGRADED, NOT_RUNNING, OK, SHORT_MS
@@ -121,3 +121,41 @@ def test_stop_removes_an_address_of_cloud_init(address: MovableAddress) -> None:
     assert stopped.code == OK
     assert "kept on its interface" not in stopped.stderr
     assert not Ec2(address.run.lab).has(ACTIVE, address.ip)
+
+
+# --- an address that another program has removed -------------------------------------------------
+
+
+@pytest.fixture
+def removed(address: MovableAddress) -> MovableAddress:
+    assert address.run.start(ACTIVE).code == OK
+    Ec2(address.run.lab).remove(ACTIVE, address.ip)
+    return address
+
+
+def assert_stays_removed(address: MovableAddress, **options: object) -> None:
+    assert address.run(ACTIVE, "monitor", **options).code == NOT_RUNNING
+    assert not Ec2(address.run.lab).has(ACTIVE, address.ip)
+
+
+def test_only_a_recurring_monitor_with_repair_adds_it_again(removed: MovableAddress) -> None:
+    assert_stays_removed(removed, interval_ms=INTERVAL_MS)
+    assert_stays_removed(removed, on_drift="repair")
+    repaired = removed.run.monitor(ACTIVE, on_drift="repair")
+    cloud = Ec2(removed.run.lab)
+    assert (repaired.code, cloud.writes(repaired), cloud.has(ACTIVE, removed.ip)) == (OK, [], True)
+
+
+@pytest.mark.parametrize("event", ["takeover", "outage", "stop"])
+def test_it_is_not_added_again_without_proof(removed: MovableAddress, event: str) -> None:
+    if event == "takeover":
+        # The metadata service still shows a secondary address here.
+        removed.run.lab.control.settings(imds_delay_s=60)
+        removed.agent.place(removed.run.lab, removed.agent.other)
+    elif event == "outage":
+        removed.outage()
+    else:
+        assert removed.run.stop(ACTIVE).code == OK
+        removed.agent.place(removed.run.lab, ACTIVE)
+    short = {"timeout_ms": SHORT_MS} if event == "outage" else {}
+    assert_stays_removed(removed, interval_ms=INTERVAL_MS, on_drift="repair", **short)

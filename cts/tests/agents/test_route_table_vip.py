@@ -507,7 +507,7 @@ def test_on_drift_repair_restores_a_part(here: Runner, cloud: Ec2) -> None:
     assert cloud.owners() == {"n1"}
 
 
-@pytest.mark.parametrize("arrange", [_all_stolen, _all_deleted, _address_removed])
+@pytest.mark.parametrize("arrange", [_all_stolen, _all_deleted])
 def test_on_drift_repair_never_takes_over(
     here: Runner, cloud: Ec2, arrange: Callable[[Ec2], str]
 ) -> None:

@@ -389,8 +389,14 @@ def _removed(cloud: Ec2) -> str:
     return f"{IP} is not on this node"
 
 
-@pytest.mark.parametrize("arrange", [_stolen, _unassigned, _removed])
-@pytest.mark.parametrize("options", [{}, {"on_drift": "repair"}, {"depth": 10}], ids=str)
+# test_configured_address.py has the repair of an address that was only removed.
+@pytest.mark.parametrize(
+    "arrange, options",
+    [
+        *((one, more) for one in (_stolen, _unassigned, _removed) for more in ({}, {"depth": 10})),
+        *((one, {"on_drift": "repair"}) for one in (_stolen, _unassigned)),
+    ],
+)
 def test_loss_is_reported_and_never_repaired(
     here: Runner, cloud: Ec2, arrange: Callable[[Ec2], str], options: dict[str, Any]
 ) -> None:

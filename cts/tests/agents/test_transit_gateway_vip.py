@@ -402,8 +402,12 @@ LOSSES = {
 }
 
 
-@pytest.mark.parametrize("drift", ["report", "repair"])
-@pytest.mark.parametrize("loss", LOSSES)
+# test_configured_address.py has the repair of an address that was only removed.
+@pytest.mark.parametrize(
+    "loss, drift",
+    [(loss, "report") for loss in LOSSES]
+    + [(loss, "repair") for loss in LOSSES if loss != "R7-address"],
+)
 def test_loss_is_reported_and_never_reversed(
     here: Runner, cloud: Transit, loss: str, drift: str
 ) -> None:

@@ -33,6 +33,7 @@ OTHER_PAGES = {
     "docs/drbd.md",
     "docs/migration.md",
     "docs/nfs.md",
+    "docs/operating-system.md",
     "docs/postgresql.md",
     "docs/postgresql-two-nodes.md",
     "docs/sap-hana.md",
