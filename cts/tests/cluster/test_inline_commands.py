@@ -45,6 +45,7 @@ NOT_RUN = {
     "needs Libreswan": ("ipsec",),
     "needs the installed package": ("man",),
     "the lab has no Route 53 Resolver": ("aws route53resolver",),
+    "needs the bucket of the stack": ("aws s3",),
     "needs a VPN; test_vpn.py validates the tunnels": (
         "OCF_CHECK_LEVEL=10 crm_resource -r tunnel",
     ),
