@@ -8,6 +8,7 @@
 #   make check       all tests but those marked `long`; SANITIZE=1 has ASan and UBSan in them
 #   make check-long  the slow tests: clusters over regions, outages, and the like
 #   make check-manual  the commands and examples of the manual, run in clusters
+#   make check-machines  DRBD, NFS and systemd on guests with their own kernel (root, Debian 12)
 #   make check-platforms  build, unit tests and a failover with the compilers and libraries nearest to
 #                    those of PLATFORM="rhel9 rhel10 sles15 ubuntu24" (micromamba; root, or NO_LAB=1)
 #   make check-arm64  a cross build, and its unit tests in an emulator (root)
@@ -31,7 +32,7 @@
 #                    SETUP="..." FAILURE="..." for some, RUNS of each, LABS at once (8), TOKEN (3000)
 #   make demo        a VIP failing over on a real cluster in the lab (root)
 #   make demo-postgresql   a replicated database whose active node dies while a client writes (root)
-#   make bench-postgresql  the same RUNS times (10) for each fault, on three nodes, two, and DRBD (root)
+#   make bench-postgresql  the same RUNS times (10) for each fault, on three nodes and on two (root)
 #   make expected    rewrite the expected outputs of ocf-aws, and the pages of findings
 #   make lint        style, types of Python, banned calls, layers, static analysis
 #   make install     DESTDIR, PREFIX and OCF_ROOT are honoured
@@ -404,7 +405,7 @@ check-quick: deps
 check-long: deps
 	$(SUBMAKE) tests all
 	$(MAKE) --no-print-directory fuzz-build
-	$(CHECK) --mark "long and not manual" $(PYTEST)
+	$(CHECK) --mark "long and not manual and not machines" $(PYTEST)
 
 .PHONY: expected
 expected: deps
@@ -415,6 +416,13 @@ expected: deps
 check-manual: deps
 	$(SUBMAKE) all
 	$(CHECK) --mark manual $(PYTEST)
+
+# Each lab keeps two processors busy. `make check` has run the unit tests that a build of the package has.
+.PHONY: check-machines
+check-machines: deps
+	DEB_BUILD_OPTIONS="nocheck parallel=$$(nproc)" $(MAKE) --no-print-directory deb
+	$(PYTHON_RUN) -m lab.machines.image
+	$(CHECK) --mark machines --at-once $$(( ($$(nproc) + 1) / 2 )) $(PYTEST)
 
 .PHONY: check-platforms check-arm64
 check-platforms: deps

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """A client that writes numbered rows until it is killed.
 
-    python -m harness.database_writer CONNINFO SECONDS_BETWEEN_ROWS
+    python -m harness.database_writer CONNINFO SECONDS_BETWEEN_ROWS [PATIENCE]
 
 It prints a line of JSON for each row: "t" is the monotonic time of the answer, "number" the row's
 number, "node" the node that has acknowledged its commit, or "error" the reason why none has. A row
@@ -18,23 +18,23 @@ from typing import Any
 
 import psycopg
 
-# How long the client waits for a connection or for a commit.
+# How long the client waits for a connection or for a commit, by default.
 PATIENCE_S = 3.0
 PAUSE_AFTER_ERROR_S = 0.05
 
 
 def _expire(_number: int, _frame: Any) -> None:
-    raise TimeoutError(f"no answer within {PATIENCE_S:g} s")
+    raise TimeoutError("no answer in time")
 
 
 @contextmanager
-def _patience() -> Iterator[None]:
+def _patience(seconds: float) -> Iterator[None]:
     """Raise TimeoutError in the with statement when it takes too long.
 
     A timeout of psycopg would cancel the commit, and the server acknowledges a cancelled commit
     although no standby has confirmed it.
     """
-    signal.setitimer(signal.ITIMER_REAL, PATIENCE_S)
+    signal.setitimer(signal.ITIMER_REAL, seconds)
     try:
         yield
     finally:
@@ -52,6 +52,7 @@ def _connect(conninfo: str) -> tuple[psycopg.Connection, str]:
 def main() -> None:
     """Write rows until killed."""
     conninfo, pause_s = sys.argv[1], float(sys.argv[2])
+    patience_s = float(sys.argv[3]) if sys.argv[3:] else PATIENCE_S
     signal.signal(signal.SIGALRM, _expire)
     connection: psycopg.Connection | None = None
     number, node = 0, ""
@@ -59,7 +60,7 @@ def main() -> None:
         number += 1
         result: dict[str, Any] = {"number": number}
         try:
-            with _patience():
+            with _patience(patience_s):
                 if connection is None:
                     connection, node = _connect(conninfo)
                 connection.execute("INSERT INTO written (number) VALUES (%s)", [number])
@@ -70,7 +71,7 @@ def main() -> None:
                 connection.close()
                 connection = None
         print(json.dumps({"t": time.monotonic(), **result}), flush=True)
-        time.sleep(PAUSE_AFTER_ERROR_S if "error" in result else pause_s)
+        time.sleep(max(PAUSE_AFTER_ERROR_S, pause_s) if "error" in result else pause_s)
 
 
 if __name__ == "__main__":

@@ -3,7 +3,7 @@
 
 import itertools
 import xml.etree.ElementTree as ET
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Collection, Iterator
 from contextlib import ExitStack, contextmanager
 from pathlib import Path
 from typing import Any
@@ -79,10 +79,12 @@ def of_file(scenario: str, own_values: dict[str, str] | None = None) -> Any:
     return _meaning(configuration)
 
 
-def of_cluster(lab: Lab, node: str = "n1") -> Any:
-    """Return the normalized configuration of a node's cluster."""
-    found = lab.exec(node, "cibadmin", "--query", "--scope", "configuration").stdout
-    return _meaning(ET.fromstring(found))
+def of_cluster(lab: Lab, node: str = "n1", without: Collection[str] = ()) -> Any:
+    """Return the normalized configuration of a node's cluster, without some of its properties."""
+    found = ET.fromstring(lab.exec(node, "cibadmin", "--query", "--scope", "configuration").stdout)
+    for properties in found.iterfind("./crm_config/cluster_property_set"):
+        properties[:] = [pair for pair in properties if pair.get("name") not in without]
+    return _meaning(found)
 
 
 def _meaning(element: ET.Element) -> Any:

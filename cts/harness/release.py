@@ -54,6 +54,29 @@ def build(commit: str = FIRST) -> Path:
     return tree
 
 
+def package(commit: str) -> Path:
+    """Build the Debian package of a release from its commit, once."""
+    place = REPOSITORY / "build" / f"released-package-{commit[:8]}"
+    if not any(place.glob("ocf-aws_*.deb")):
+        place.mkdir(exist_ok=True)
+        _extract(commit, place / "source")
+        options = f"DEB_BUILD_OPTIONS=nocheck noopt parallel={os.cpu_count()}"
+        argv = [
+            "env",
+            "-i",
+            f"PATH={os.environ['PATH']}",
+            options,
+            "dpkg-buildpackage",
+            "-b",
+            "--no-sign",
+        ]
+        done = subprocess.run(
+            argv, cwd=place / "source", capture_output=True, text=True, check=False
+        )
+        assert done.returncode == 0, done.stderr
+    return next(place.glob("ocf-aws_*.deb"))
+
+
 def _require(commit: str) -> None:
     if not (REPOSITORY / ".git").exists():
         pytest.skip(f"a source archive lacks commit {commit}: use a clone")

@@ -1,100 +1,92 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Two nodes with a replicated disk, set up by the commands of docs/drbd.md, and their faults.
-
-The kernel module is the stand-in in drbd_stand_in/.
-"""
+"""Two machines with DRBD, set up by the commands of docs/drbd.md, and their faults."""
 
 import contextlib
 import re
-import shutil
-import signal
-import sys
-from collections.abc import Iterator
-from pathlib import Path
-from typing import Any
+import time
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass
+from typing import Any, Protocol
 
-from lab import cluster, process, volume
+from lab import cluster, history, netns, power
 from lab.handle import Lab
-from lab.node import require_running
 from lab.state import REPOSITORY, LabError, until
 
-from harness import postgresql_two_nodes, replicated_postgresql, stand_ins
-from harness.multi_region import ADDRESS, SCENARIOS, SCRIPT_S
+from harness import machines, replicated_postgresql
+from harness.machines import SETTLE_S, run
 from harness.pages import blocks, section
-from harness.postgresql_two_nodes import Case
-from harness.replicated_postgresql import SETTLE_S, three_zones, until_it_boots
+from harness.replicated_postgresql import until_it_boots
 
 PAGE = REPOSITORY / "docs" / "drbd.md"
-SCENARIO = "drbd-postgresql"
+NFS_PAGE = REPOSITORY / "docs" / "nfs.md"
 CLONE = "drbd-clone"
-# The order of the commands that load a configuration, on both pages.
-BY_PCS, BY_CRM, AS_XML = range(3)
+# Of the commands that load a configuration, on both pages, this one takes the XML.
+AS_XML = 2
+# Longer than the 90 s after which DRBD's handler by default lets writes go on without fencing.
+LATE_S = 100
+# Longer than the interval and the timeout of the volume's check together.
+STANDBY_LATE_S = 45 * machines.STRETCH + 5
 
-_START = Path(__file__).with_name("drbd_stand_in") / "bin" / "start-drbd-stand-in"
-_START_AT_BOOT = f"""
-start="{_START} {sys.executable} {REPOSITORY / "cts"}"
-$start
-mkdir -p /etc/systemd/system/corosync.service.d
-printf '[Service]\\nExecStartPre=%s\\n' "$start" >/etc/systemd/system/corosync.service.d/drbd.conf
-"""
 # The client learns from cluster_name which node has answered, so this setting is not on the disk.
-_NAME = "/tmp/cluster-name.conf"
-_INCLUDE_NAME = f"echo \"include '{_NAME}'\" >>/srv/db/postgresql/postgresql.conf"
-
-
-def unavailable() -> str | None:
-    """Return why this host cannot have a replicated disk; None if it can."""
-    return volume.unavailable() if shutil.which("drbdadm") else "drbd-utils is not installed"
+_NAME = "/etc/cluster-name.conf"
+# A write of one block then takes half an hour. The limit ends with the machine's next boot.
+_HANG_VOLUME = """
+mkdir /run/blkio
+mount -t cgroup -o blkio none /run/blkio
+echo "$(cat /sys/block/ubdb/dev) 2" >/run/blkio/blkio.throttle.write_bps_device
+"""
+# In the namespace around a machine, this acts like a security group.
+_NO_REPLICATION = """table ip no_replication {
+    chain forward { type filter hook forward priority 0; tcp sport 7789 drop; tcp dport 7789 drop; }
+}"""
 
 
 # --- the set-up ----------------------------------------------------------------------------------
 
 
 @contextlib.contextmanager
-def two_nodes(name: str, **options: Any) -> Iterator[Lab]:
-    """Run a lab whose nodes have DRBD and an empty volume, with the options of logged_lab()."""
-    if reason := unavailable():
-        raise LabError(reason)
-    # Nodes with a syslog have their own /dev.
-    with three_zones(name, nodes=2, syslog=True, **options) as lab:
-        for node in lab.topology.nodes:
-            lab.exec(node, "sh", "-ec", _START_AT_BOOT)
+def _disk(lab_name: str, disk: str, **options: Any) -> Iterator[Lab]:
+    """Run a lab whose nodes have the disk of a service, which is mounted on n1."""
+    with machines.machines(lab_name, scenario="three-zones", nodes=2, **options) as lab:
+        # The first CIB of the lab has an older schema than that of a new cluster.
+        lab.exec("n1", "cibadmin", "--upgrade", "--force")
+        machines.keep_the_address(lab)
+        for block in blocks(section(PAGE, "The disk")):
+            run(lab, re.sub(r"\bdb\b", disk, block))
         yield lab
 
 
-def run(lab: Lab, commands: str) -> None:
-    """Run a block of the manual in xml/scenarios: on the node that its prompt names, or on both."""
-    prompts = set(re.findall(r"^(\w+)# ", commands, flags=re.MULTILINE))
-    assert len(prompts) <= 1, commands
-    script = f"cd {SCENARIOS}\n" + re.sub(r"^\w+# ", "", commands, flags=re.MULTILINE)
-    for node in prompts or lab.topology.nodes:
-        lab.exec(node, "sh", "-ec", script, timeout_s=SCRIPT_S)
+@contextlib.contextmanager
+def postgresql(name: str, **options: Any) -> Iterator[Lab]:
+    """Run a lab with PostgreSQL on the disk, and the client's table."""
+    disable_unit, create, release, alternatives = blocks(section(PAGE, "PostgreSQL"))
+    with _disk(name, "db", **options) as lab:
+        machines.as_installed(lab, "postgresql")
+        run(lab, disable_unit)
+        run(lab, create)
+        run(lab, f"echo cluster_name = $(hostname) >{_NAME}")
+        run(lab, f"echo \"include '{_NAME}'\" >>/srv/db/postgresql/postgresql.conf", "n1")
+        run(lab, release)
+        machines.stretch_operations(lab, "drbd-postgresql.xml")
+        run(lab, alternatives.splitlines()[AS_XML])
+        replicated_postgresql.create_table(lab, wait_healthy(lab))
+        run(lab, "sync")
+        yield lab
 
 
-def create_disk(lab: Lab, name: str) -> None:
-    """Create the disk of a service, and mount it on n1."""
-    for commands in blocks(section(PAGE, "The disk")):
-        run(lab, re.sub(r"\bdb\b", name, commands))
-
-
-def load(lab: Lab, alternatives: str, way: int) -> None:
-    """Load a configuration by one of the commands in a block."""
-    if way != AS_XML:  # A new cluster does not have the fence devices of the lab.
-        stand_ins.remove_configuration(lab)
-    run(lab, alternatives.splitlines()[way])
-
-
-def set_up_postgresql(lab: Lab, way: int = AS_XML) -> None:
-    """Create the disk and the database with the client's table, and wait until the cluster runs it."""
-    create_disk(lab, "db")
-    _disable_unit, create, release, alternatives = blocks(section(PAGE, "PostgreSQL"))
-    run(lab, create)
-    for node in lab.topology.nodes:
-        lab.exec(node, "sh", "-c", f"echo cluster_name = {node} >{_NAME}")
-    lab.exec("n1", "sh", "-c", _INCLUDE_NAME)
-    run(lab, release)
-    load(lab, alternatives, way)
-    replicated_postgresql.create_table(lab, wait_healthy(lab))
+@contextlib.contextmanager
+def nfs(name: str, **options: Any) -> Iterator[Lab]:
+    """Run a lab with an NFS server on the disk."""
+    disable_units, create, alternatives = blocks(section(NFS_PAGE, "Set-up"))
+    with _disk(name, "nfs", **options) as lab:
+        machines.as_installed(lab, "nfs-server")
+        run(lab, disable_units)
+        run(lab, create)
+        machines.stretch_operations(lab, "nfs.xml")
+        run(lab, alternatives.splitlines()[AS_XML])
+        wait_healthy(lab)
+        run(lab, "sync")
+        yield lab
 
 
 # --- the state -----------------------------------------------------------------------------------
@@ -108,7 +100,7 @@ def status(lab: Lab, node: str) -> str:
 def _healthy_active_node(lab: Lab) -> str | None:
     try:
         found = lab.cluster()
-        active = found.find(f".//resource[@id='{ADDRESS}'][@role='Started']/node")
+        active = found.find(".//resource[@id='vip'][@role='Started']/node")
         if (
             active is None
             or cluster.online(found) != set(lab.topology.nodes)
@@ -125,41 +117,179 @@ def _healthy_active_node(lab: Lab) -> str | None:
 
 
 def wait_healthy(lab: Lab) -> str:
-    """Wait until all resources run and the standby could take over; returns the active node."""
-    return until(lambda: _healthy_active_node(lab), SETTLE_S, "both disks to be up to date", 1)
+    """Wait until all resources run and the standby could take over; returns the active node.
+
+    After a split brain DRBD does not connect again, so this fails then.
+    """
+    return until(lambda: _healthy_active_node(lab), SETTLE_S, "both disks to be up to date", 5)
 
 
 # --- faults --------------------------------------------------------------------------------------
 
 
-def _move(lab: Lab, active: str, others: list[str]) -> None:
-    """Move the service, as the manual says."""
-    lab.exec(active, "pcs", "resource", "move", CLONE, others[0], "--promoted")
+class Client(Protocol):
+    """A client that writes all the time."""
+
+    def wait_write(self) -> None:
+        """Wait until a write that begins from now on is acknowledged."""
+
+    def losses(self, active: str) -> list[str]:
+        """Return what the client was promised, but the active node does not have."""
 
 
-def _freeze(lab: Lab, active: str, _others: list[str]) -> None:
-    """Lab.freeze() fails here: a process that waits for the frozen stand-in never stops."""
-    first = require_running(lab.files, active)
-    namespace = (process.PROC / str(first.pid) / "ns" / "pid").stat().st_ino
-    for each in process.in_namespace("pid", {namespace}):
-        each.signal(signal.SIGSTOP)
+@dataclass(frozen=True)
+class Scene:
+    """A healthy cluster, before a fault."""
+
+    lab: Lab
+    client: Client
+    active: str
+    standby: str
+
+    @contextlib.contextmanager
+    def until_it_boots(self, node: str) -> Iterator[None]:
+        with until_it_boots(self.lab, node, SETTLE_S):
+            yield
+
+    @contextlib.contextmanager
+    def no_fencing(self) -> Iterator[None]:
+        refusal = self.lab.fault("ec2", "denied", action="StopInstances")
+        yield
+        self.lab.clear_faults(refusal)
+
+    def is_suspended(self) -> bool:
+        return "suspended" in status(self.lab, self.active)
+
+    def wait_suspended(self) -> None:
+        until(self.is_suspended, SETTLE_S, f"{self.active} to suspend I/O", 2)
 
 
-def _hang_active(lab: Lab, active: str, _others: list[str]) -> None:
-    lab.hang_volume(active)
+def _move(s: Scene) -> None:
+    run(s.lab, f"pcs resource move {CLONE} {s.standby} --promoted", s.active)
 
 
-def _hang_standby(lab: Lab, _active: str, others: list[str]) -> None:
-    with until_it_boots(lab, others[0]):
-        lab.hang_volume(others[0])
+def _kill_active(s: Scene) -> None:
+    with s.until_it_boots(s.active):
+        s.lab.kill(s.active)
 
 
-_AS_WITHOUT_DISK = ("active node killed", "network between the nodes cut", "standby killed")
-# The faults of a volume need a lab with data volumes.
+def _freeze_active(s: Scene) -> None:
+    with s.until_it_boots(s.active):
+        s.lab.freeze(s.active)
+
+
+def _kill_standby(s: Scene) -> None:
+    with s.until_it_boots(s.standby):
+        s.lab.kill(s.standby)
+
+
+def _cut(s: Scene) -> None:
+    with s.until_it_boots(s.standby):
+        s.lab.cut(s.active, s.standby)
+    s.lab.heal()
+
+
+def _cut_off_active(s: Scene) -> None:
+    """The active node reaches only its clients."""
+    with s.until_it_boots(s.active):
+        s.lab.cut(s.active, "aws")
+        s.lab.cut(s.active, s.standby)
+    s.lab.heal()
+
+
+def _cut_off_active_fenced_late(s: Scene) -> None:
+    """If its writes went on before the fencing, they would be lost."""
+    with s.until_it_boots(s.active), s.no_fencing():
+        s.lab.cut(s.active, "aws")
+        s.lab.cut(s.active, s.standby)
+        s.wait_suspended()
+        time.sleep(LATE_S)
+        assert s.is_suspended()
+    s.lab.heal()
+
+
+def _kill_standby_fenced_late(s: Scene) -> None:
+    """A check that wrote through DRBD would time out meanwhile, and fence the only node."""
+    with s.until_it_boots(s.standby), s.no_fencing():
+        s.lab.kill(s.standby)
+        s.wait_suspended()
+        time.sleep(STANDBY_LATE_S)
+        assert s.is_suspended()
+
+
+def _cut_replication_then_kill_active(s: Scene) -> None:
+    """The active node goes on alone. The standby takes its own disk for up to date, but the
+    handler's constraint makes the cluster wait for the other node.
+    """
+    nft = netns.inside(s.lab.files.netns(s.standby), ["nft"])
+    netns.run([*nft, _NO_REPLICATION])
+    until(lambda: s.lab.cluster().findall("./bans/ban"), SETTLE_S, "the constraint", 2)
+    s.client.wait_write()
+    _kill_active(s)
+    assert "role:Secondary" in status(s.lab, s.standby).splitlines()[0]
+    netns.run([*nft, "delete table ip no_replication"])
+
+
+def _kill_both(s: Scene) -> None:
+    """The standby boots first."""
+    for node in (s.standby, s.active):
+        s.lab.kill(node)
+    for node in (s.standby, s.active):
+        power.switch(s.lab.files, s.lab.topology, node, "on")
+        s.lab.exec(node, "true")
+
+
+def _hang_volume(s: Scene, node: str) -> None:
+    with s.until_it_boots(node):
+        run(s.lab, _HANG_VOLUME, node)
+
+
+@dataclass(frozen=True)
+class Case:
+    """A fault, which returns when the cluster has noticed it, and what must follow."""
+
+    fault: Callable[[Scene], None]
+    heir: str | None  # "active" or "standby"; None if either may be the active node afterwards
+    fenced: str | None  # "active" or "standby"; None if nobody is
+
+
 CASES = {
-    "planned move": Case(_move, fails_over=True),
-    **{name: postgresql_two_nodes.CASES[name] for name in _AS_WITHOUT_DISK},
-    "active node frozen until it is off": Case(_freeze, fails_over=True),
-    "volume of the active node hangs": Case(_hang_active, fails_over=True),
-    "volume of the standby hangs": Case(_hang_standby, fails_over=False),
+    "planned move": Case(_move, heir="standby", fenced=None),
+    "active node killed": Case(_kill_active, heir="standby", fenced="active"),
+    "active node frozen": Case(_freeze_active, heir="standby", fenced="active"),
+    "active node cut off": Case(_cut_off_active, heir="standby", fenced="active"),
+    "nodes lose each other": Case(_cut, heir="active", fenced="standby"),
+    "standby killed": Case(_kill_standby, heir="active", fenced="standby"),
+    "replication cut, then active node killed": Case(
+        _cut_replication_then_kill_active, heir="active", fenced="active"
+    ),
+    "active node cut off, fenced late": Case(
+        _cut_off_active_fenced_late, heir="standby", fenced="active"
+    ),
+    "standby killed, fenced late": Case(_kill_standby_fenced_late, heir="active", fenced="standby"),
+    "volume of the active node hangs": Case(
+        lambda s: _hang_volume(s, s.active), heir="standby", fenced="active"
+    ),
+    "volume of the standby hangs": Case(
+        lambda s: _hang_volume(s, s.standby), heir="active", fenced="standby"
+    ),
+    "both nodes off": Case(_kill_both, heir=None, fenced=None),
 }
+
+
+def play(lab: Lab, client: Client, case: Case) -> None:
+    """Apply a fault to a healthy cluster. Asserts that it recovers by itself, that only the faulty
+    node is fenced, and that the client has lost nothing.
+    """
+    active = wait_healthy(lab)
+    (standby,) = set(lab.topology.nodes) - {active}
+    nodes = {"active": active, "standby": standby}
+    client.wait_write()
+    began = time.monotonic()
+    case.fault(Scene(lab, client, active, standby))
+    heir = wait_healthy(lab)
+    client.wait_write()
+    assert client.losses(heir) == []
+    assert case.heir is None or heir == nodes[case.heir]
+    fenced = {event.node for event in history.stops(lab) if event.t >= began}
+    assert fenced == ({nodes[case.fenced]} if case.fenced else set())

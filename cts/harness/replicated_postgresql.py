@@ -51,6 +51,8 @@ printf '[Service]\\nExecStartPre=%s\\n' "$mount" \\
     >/etc/systemd/system/corosync.service.d/ocf-functions.conf
 """
 _CLIENT = "host={} dbname=postgres user=app password=app target_session_attrs=read-write"
+# The pause and the patience of a client that does not take all of a machine's processor.
+_ON_MACHINES = ["0.5", "15"]
 _TABLE = """
 SET synchronous_commit = local;
 CREATE ROLE app LOGIN PASSWORD 'app';
@@ -293,7 +295,7 @@ def _freeze_until_off(lab: Lab, active: str, others: list[str]) -> None:
 
 
 @contextlib.contextmanager
-def until_it_boots(lab: Lab, node: str) -> Iterator[None]:
+def until_it_boots(lab: Lab, node: str, timeout_s: float = SETTLE_S) -> Iterator[None]:
     """At the end of a with statement, wait until a node has been fenced and boots."""
     began = time.monotonic()
 
@@ -302,7 +304,7 @@ def until_it_boots(lab: Lab, node: str) -> Iterator[None]:
         return any(event["kind"] == "boot" and event["node"] == node for event in events)
 
     yield
-    until(boots, SETTLE_S, f"{node} to be fenced", 0.3)
+    until(boots, timeout_s, f"{node} to be fenced", 0.3)
 
 
 def _cut(lab: Lab, active: str, others: list[str]) -> None:
@@ -329,11 +331,8 @@ FAULTS: dict[str, Fault] = {
 class Writer:
     """A client that writes all the time, and its record."""
 
-    def __init__(
-        self, lab: Lab, record: TextIO, progress: Callable[[str], None], wait: Callable[[Lab], str]
-    ):
+    def __init__(self, lab: Lab, record: TextIO, progress: Callable[[str], None]):
         self._lab = lab
-        self._wait_healthy = wait
         self._record = record
         self._incomplete = ""  # the last line, as far as it has been written
         self._commits: list[Commit] = []
@@ -358,6 +357,16 @@ class Writer:
 
         until(served, SETTLE_S, f"{node} to acknowledge commits", 0.2)
 
+    def wait_write(self) -> None:
+        """Wait until a commit that begins from now on is acknowledged."""
+        began = time.monotonic()
+        until(lambda: len(self.commits(began)) > 1, SETTLE_S, "the client to commit", 0.2)
+
+    def losses(self, active: str) -> list[str]:
+        """Return the rows that were acknowledged so far, but that a node does not have."""
+        self.commits(0)
+        return [f"row {number}" for number in sorted(self._missing(active))]
+
     def observe(
         self, name: str, fault: Fault | None = None, fails_over: bool | None = True
     ) -> Result:
@@ -368,7 +377,7 @@ class Writer:
         the cluster has noticed it.
         """
         lab, say = self._lab, self._progress
-        victim = self._wait_healthy(lab)
+        victim = wait_healthy(lab)
         self.wait_served_by(victim)
         others = [name for name in lab.topology.nodes if name != victim]
         say(f"{victim} is active, with {' and '.join(others)} as standby; a client writes")
@@ -378,7 +387,7 @@ class Writer:
         if fails_over:
             until(lambda: self._node_after(victim, began), SETTLE_S, "another node to commit", 0.2)
             say(f"{self._node_after(victim, began)} commits; waiting for {victim} to replicate")
-        heir = self._wait_healthy(lab)
+        heir = wait_healthy(lab)
         self.wait_served_by(heir)
         times = [began, *(commit.t for commit in self.commits(began))]
         lost = self._missing(heir) - self._lost
@@ -411,20 +420,17 @@ def writing(
     record: Path,
     progress: Callable[[str], None] = lambda _text: None,
     pause_s: float = 0.05,
-    wait: Callable[[Lab], str] = wait_healthy,
 ) -> Iterator[Writer]:
-    """Run a client that writes for the duration of a with statement, with a pause between rows.
-
-    `wait` waits until all nodes replicate, and returns the active one.
-    """
+    """Run a client that writes for the duration of a with statement, with a pause between rows."""
     argv = ["env", f"PYTHONPATH={CLEAN_ENV['PYTHONPATH']}", sys.executable]
-    argv += ["-m", "harness.database_writer", _CLIENT.format(VIP), str(pause_s)]
+    argv += ["-m", "harness.database_writer", _CLIENT.format(VIP)]
+    argv += _ON_MACHINES if lab.topology.has_machines else [str(pause_s)]
     with open(record, "wb") as output, open(record) as answers:
         client = subprocess.Popen(
             lab.command("client", *argv), stdin=subprocess.DEVNULL, stdout=output
         )
         try:
-            yield Writer(lab, answers, progress, wait)
+            yield Writer(lab, answers, progress)
         finally:
             client.kill()
             client.wait()

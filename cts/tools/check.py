@@ -84,7 +84,7 @@ def measured(report: ElementTree.Element) -> dict[str, float]:
 
 
 def run_pytest(
-    report: Path, mark: str, tests: list[str], arguments: list[str], remember: bool
+    report: Path, mark: str, tests: list[str], arguments: list[str], remember: bool, at_once: int
 ) -> Count:
     """Run pytest for some tests or all, and read its report."""
     report.unlink(missing_ok=True)
@@ -92,7 +92,7 @@ def run_pytest(
     seconds = known.setdefault(mark, {})
     tests = tests or list(map(str, longest_first(sorted(TESTS.glob("*/test_*.py")), seconds)))
     # The tests of a file share labs, so one process runs them all.
-    split = ["-n", str(AT_ONCE), "--dist", "loadfile", "--no-loadscope-reorder"]
+    split = ["-n", str(at_once), "--dist", "loadfile", "--no-loadscope-reorder"]
     command = [sys.executable, "-m", "pytest", f"--junit-xml={report}", "-m", mark, *split]
     command += [*tests, *arguments]
     done = subprocess.run(command, check=False)
@@ -123,6 +123,7 @@ def main() -> int:
     add("--mark", default="", help="select tests by marker, like pytest -m")
     add("--only", default="", help="files, folders or tests for pytest; all if none")
     add("--pytest", default="", help="further arguments for pytest")
+    add("--at-once", type=int, default=AT_ONCE, help="number of pytest's processes")
     add("--remember", action="store_true", help=f"store the files' durations in {SECONDS.name}")
     add("tests", nargs="*", type=Path, help="unit test programs")
     arguments = parser.parse_args()
@@ -135,7 +136,9 @@ def main() -> int:
             arguments.report.parent.mkdir(parents=True, exist_ok=True)
             only, more = arguments.only.split(), arguments.pytest.split()
             mark, remember = arguments.mark, arguments.remember
-            total.update(run_pytest(arguments.report, mark, only, more, remember))
+            total.update(
+                run_pytest(arguments.report, mark, only, more, remember, arguments.at_once)
+            )
         for count, report in unit_tests:
             total.update(count)
             print(report)

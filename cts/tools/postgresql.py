@@ -2,9 +2,8 @@
 """Shows PostgreSQL with replicated data: what a client sees when a node fails.
 
 `make demo-postgresql` kills the active one of three nodes once. `make bench-postgresql` repeats each
-fault on three nodes, on two, and on a replicated disk, and prints a table; all figures are written to
-build/postgresql. The exit code is 0 only if no acknowledged commit was lost and all nodes replicated at
-the end.
+fault on three nodes and on two, and prints a table; all figures are written to build/postgresql. The
+exit code is 0 only if no acknowledged commit was lost and all nodes replicated at the end.
 """
 
 import argparse
@@ -15,7 +14,7 @@ import sys
 from collections.abc import Iterator
 from dataclasses import asdict
 
-from harness import replicated_disk, replicated_postgresql
+from harness import replicated_postgresql
 from harness.agent_runner import AGENTS, BUILD
 from harness.postgresql_two_nodes import CASES, Case, kill_standby
 from harness.progress import logs_kept_on_error, say
@@ -34,13 +33,11 @@ ON_TWO_NODES = (
     "network between the nodes cut",
     "standby killed",
 )
-DISK = "2, stand-in for DRBD"
-# The faults that are measured, by the number of nodes, and on the replicated disk.
-MEASURED: dict[int | str, dict[str, Case]] = {
+# The faults that are measured, by the number of nodes.
+MEASURED: dict[int, dict[str, Case]] = {
     3: {name: Case(fault, fails_over=True) for name, fault in FAULTS.items()}
     | {"standby killed": Case(kill_standby, fails_over=False)},
     2: {name: CASES[name] for name in ON_TWO_NODES},
-    DISK: {name: replicated_disk.CASES[name] for name in ON_TWO_NODES},
 }
 
 
@@ -57,32 +54,19 @@ def _databases(name: str, nodes: int) -> Iterator[Lab]:
         yield lab
 
 
-@contextlib.contextmanager
-def _disk(name: str) -> Iterator[Lab]:
-    """Run a lab with a database on a replicated disk."""
-    say("starting a lab with 2 nodes, each in another zone, and a stand-in for DRBD")
-    running = replicated_disk.two_nodes(name, agents=AGENTS, progress=say)
-    with running as lab, logs_kept_on_error(lab, OUTPUT):
-        say("creating the disk and the database, as docs/drbd.md says")
-        replicated_disk.set_up_postgresql(lab)
-        yield lab
-
-
-def run(name: str, nodes: int | str, faults: list[str], results: list[Result]) -> None:
+def run(name: str, nodes: int, faults: list[str], results: list[Result]) -> None:
     """Apply the faults one after the other, and append what the client saw."""
-    running = _databases(name, nodes) if isinstance(nodes, int) else _disk(name)
-    wait = (replicated_disk if nodes == DISK else replicated_postgresql).wait_healthy
-    record = OUTPUT / f"client-{'disk' if nodes == DISK else nodes}.jsonl"
+    record = OUTPUT / f"client-{nodes}.jsonl"
     with (
-        running as lab,
-        replicated_postgresql.writing(lab, record, say, PAUSE_BETWEEN_ROWS_S, wait) as writer,
+        _databases(name, nodes) as lab,
+        replicated_postgresql.writing(lab, record, say, PAUSE_BETWEEN_ROWS_S) as writer,
     ):
         for fault in faults:
             case = MEASURED[nodes][fault]
             results.append(writer.observe(fault, case.fault, case.fails_over))
 
 
-def table(results: dict[int | str, list[Result]]) -> Iterator[str]:
+def table(results: dict[int, list[Result]]) -> Iterator[str]:
     """Yield the lines of a table with a row for each number of nodes and each fault."""
     yield "| nodes | event | runs | commits acknowledged | lost | without a commit: median | longest |"
     yield "|---|---|---|---|---|---|---|"
@@ -112,9 +96,6 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__.split("\n", 1)[0])
     parser.add_argument("--runs", type=int, help="repeat each fault so many times")
     parser.add_argument("--nodes", type=int, choices=(3, 2), help="only so many nodes")
-    parser.add_argument(
-        "--disk", dest="nodes", action="store_const", const=DISK, help="only the replicated disk"
-    )
     names = list(MEASURED[3] | MEASURED[2])
     parser.add_argument("--faults", choices=names, nargs="+", default=names)
     parser.add_argument(
@@ -124,7 +105,7 @@ def main() -> int:
     clean_up_on_sigterm()
     OUTPUT.mkdir(parents=True, exist_ok=True)
     sizes = [arguments.nodes] if arguments.nodes else list(MEASURED) if arguments.runs else [3]
-    results: dict[int | str, list[Result]] = {nodes: [] for nodes in sizes}
+    results: dict[int, list[Result]] = {nodes: [] for nodes in sizes}
     failed = False
     try:
         for nodes, observed in results.items():

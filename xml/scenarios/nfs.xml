@@ -133,8 +133,11 @@
         </primitive>
       </clone>
 
-      <!-- The address comes last and leaves first. A client that reaches a server without the
-           export gets an error (`ESTALE`) instead of waiting.
+      <!-- The routes move first, because EC2 may take longer than the server's grace period, in
+           which clients must claim their locks. The address comes last and leaves first: a client
+           that reaches a server without the export gets an error (`ESTALE`) instead of waiting.
+           ルートは最初に切り替える。
+           クライアントがロックを取り戻せる猶予期間より、EC2 の応答が遅れることがあるためである。
            アドレスは最後に付け、最初に外す。
            エクスポートのないサーバーに接続したクライアントは、待機せずにエラー (`ESTALE`) になる。 -->
       <group id="nfs">
@@ -159,6 +162,37 @@
                  この監視では書き込まない。
                  DRBD への書き込みは相手ノードのフェンシングを待つため、唯一の正常なノードで監視が失敗してしまう。 -->
             <op id="filesystem-monitor" name="monitor" interval="20s" timeout="40s"/>
+          </operations>
+        </primitive>
+        <!-- The virtual IP address. The agent leads the routes of the VPC to the node that has it.
+             仮想 IP アドレス。
+             VPC のルートを、このリソースのあるノードに向ける。 -->
+        <primitive id="vip" class="ocf" provider="aws" type="route-table-vip">
+          <instance_attributes id="vip-attributes">
+            <!-- own: An address outside the networks of the VPC, for which the route tables have a
+                 route.
+                 要変更: VPC のネットワークに含まれないアドレス。
+                 ルートテーブルに、このアドレスへのルートを作成しておく。 -->
+            <nvpair id="vip-ip" name="ip" value="10.1.0.10"/>
+            <!-- The resource `address` adds the address when the server is ready. On `lo` it needs
+                 no name of an interface, and no network manager removes it.
+                 アドレスは、サーバーの準備ができてからリソース `address` が付与する。
+                 `lo` に付与すればインターフェイス名が不要で、ネットワーク管理サービスに削除されることもない。 -->
+            <nvpair id="vip-assign-address" name="assign_address" value="false"/>
+            <!-- The agent turns the source/destination check off. While it is on, AWS drops all
+                 packets to the address.
+                 エージェントが送信元/送信先チェックを無効にする。
+                 有効な間は、このアドレス宛のパケットを AWS がすべて破棄する。 -->
+            <nvpair id="vip-disable-source-dest-check" name="disable_source_dest_check" value="true"/>
+          </instance_attributes>
+          <operations>
+            <op id="vip-start" name="start" interval="0s" timeout="180s"/>
+            <op id="vip-stop" name="stop" interval="0s" timeout="30s"/>
+            <!-- Each monitor reads the routes. An outage of the AWS API does not stop the resource.
+                 監視のたびにルートを読み取る。
+                 AWS の API の障害では、リソースを停止しない。 -->
+            <op id="vip-monitor" name="monitor" interval="10s" timeout="30s"/>
+            <op id="vip-reload-agent" name="reload-agent" interval="0s" timeout="60s"/>
           </operations>
         </primitive>
         <!-- The cluster starts the NFS server instead of systemd.
@@ -203,6 +237,11 @@
                  開いているファイルを、もう一方のノードでも有効にする。
                  エクスポートごとに別の番号を付ける。 -->
             <nvpair id="export-fsid" name="fsid" value="1"/>
+            <!-- Only NFS 3 needs this copy. Each monitor would write it to DRBD, and fail while
+                 writes wait for the fencing of the other node.
+                 このコピーが必要なのは NFS 3 だけである。
+                 有効にすると監視のたびに DRBD に書き込むため、相手ノードのフェンシングを待つ間に監視が失敗する。 -->
+            <nvpair id="export-rmtab-backup" name="rmtab_backup" value="none"/>
           </instance_attributes>
           <meta_attributes id="export-meta">
             <nvpair id="export-failure" name="failure-timeout" value="5min"/>
@@ -213,30 +252,18 @@
             <op id="export-monitor" name="monitor" interval="10s" timeout="20s"/>
           </operations>
         </primitive>
-        <!-- The virtual IP address. The agent leads the routes of the VPC to the node that has it.
-             仮想 IP アドレス。
-             VPC のルートを、このリソースのあるノードに向ける。 -->
-        <primitive id="vip" class="ocf" provider="aws" type="route-table-vip">
-          <instance_attributes id="vip-attributes">
-            <!-- own: An address outside the networks of the VPC, for which the route tables have a
-                 route.
-                 要変更: VPC のネットワークに含まれないアドレス。
-                 ルートテーブルに、このアドレスへのルートを作成しておく。 -->
-            <nvpair id="vip-ip" name="ip" value="10.1.0.10"/>
-            <!-- The agent turns the source/destination check off. While it is on, AWS drops all
-                 packets to the address.
-                 エージェントが送信元/送信先チェックを無効にする。
-                 有効な間は、このアドレス宛のパケットを AWS がすべて破棄する。 -->
-            <nvpair id="vip-disable-source-dest-check" name="disable_source_dest_check" value="true"/>
+        <primitive id="address" class="ocf" provider="heartbeat" type="IPaddr2">
+          <instance_attributes id="address-attributes">
+            <!-- own: The address of `vip`.
+                 要変更: `vip` と同じアドレス。 -->
+            <nvpair id="address-ip" name="ip" value="10.1.0.10"/>
+            <nvpair id="address-cidr-netmask" name="cidr_netmask" value="32"/>
+            <nvpair id="address-nic" name="nic" value="lo"/>
           </instance_attributes>
           <operations>
-            <op id="vip-start" name="start" interval="0s" timeout="180s"/>
-            <op id="vip-stop" name="stop" interval="0s" timeout="30s"/>
-            <!-- Each monitor reads the routes. An outage of the AWS API does not stop the resource.
-                 監視のたびにルートを読み取る。
-                 AWS の API の障害では、リソースを停止しない。 -->
-            <op id="vip-monitor" name="monitor" interval="10s" timeout="30s"/>
-            <op id="vip-reload-agent" name="reload-agent" interval="0s" timeout="60s"/>
+            <op id="address-start" name="start" interval="0s" timeout="20s"/>
+            <op id="address-stop" name="stop" interval="0s" timeout="20s"/>
+            <op id="address-monitor" name="monitor" interval="10s" timeout="20s"/>
           </operations>
         </primitive>
       </group>
@@ -288,6 +315,7 @@
                       operation="not_defined"/>
           <expression id="server-seldom-failed" attribute="fail-count-server#monitor_10000"
                       operation="lt" value="3"/>
+          <expression id="server-unknown-vip" attribute="unknown-vip" operation="defined"/>
         </rule>
       </rsc_location>
       <rsc_location id="export-leaves-failing-node" rsc="export">
@@ -296,6 +324,7 @@
                       operation="not_defined"/>
           <expression id="export-seldom-failed" attribute="fail-count-export#monitor_10000"
                       operation="lt" value="3"/>
+          <expression id="export-unknown-vip" attribute="unknown-vip" operation="defined"/>
         </rule>
       </rsc_location>
     </constraints>

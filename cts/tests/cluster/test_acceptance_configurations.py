@@ -76,21 +76,15 @@ def postgresql_two_nodes(name, agents):
 
 
 @contextlib.contextmanager
-def drbd_postgresql(name, agents):
-    with replicated_disk.two_nodes(name, agents=agents) as lab:
-        replicated_disk.set_up_postgresql(lab)
+def drbd_postgresql(name, _agents):
+    with replicated_disk.postgresql(name) as lab:
         yield Prepared(lab, 10)
 
 
 @contextlib.contextmanager
-def nfs(name, agents):
-    with replicated_disk.two_nodes(name, agents=agents) as lab:
-        dummies = tuple(Agent("heartbeat", one, "Dummy") for one in ("nfsserver", "exportfs"))
-        stand_ins.install(lab, dummies)
-        serve_at_boot(lab, 2049)
-        replicated_disk.create_disk(lab, "nfs")
-        lab.exec("n1", "sh", "-ec", "umount /srv/nfs; drbdadm secondary nfs")
-        multi_region.load(lab, "nfs")
+def nfs(name, _agents):
+    """The server runs in the kernel, so it has no process to kill."""
+    with replicated_disk.nfs(name) as lab:
         yield Prepared(lab, 9, cases=tuple(WITHOUT_KILL))
 
 
@@ -218,6 +212,8 @@ CONFIGURATIONS = {
     "elastic-ip": by_agent(BY_ELASTIC_IP, 9, f"public_ip={PUBLIC_IP}"),
     "secondary-ip": by_agent(BY_SECONDARY_IP, 10, f"ip={SECONDARY} 2001:db8:100:2::6"),
 }
+# test_drbd.py and test_nfs.py ask ocf-aws on their own clusters.
+ON_MACHINES = ("drbd-postgresql", "nfs")
 
 
 def test_no_ready_configuration_is_left_out():
@@ -227,7 +223,9 @@ def test_no_ready_configuration_is_left_out():
     }
 
 
-@pytest.mark.parametrize("name", [one for one in CONFIGURATIONS if not one.endswith("-ip")])
+@pytest.mark.parametrize(
+    "name", [one for one in CONFIGURATIONS if not one.endswith("-ip") and one not in ON_MACHINES]
+)
 def test_ocf_aws_finds_no_problem(name, agents):
     with CONFIGURATIONS[name](lab_name(f"s{list(CONFIGURATIONS).index(name)}"), agents) as prepared:
         lab = prepared.lab
@@ -239,7 +237,13 @@ def test_ocf_aws_finds_no_problem(name, agents):
         status.record(lab, first, f"ready-{name}")
 
 
-@pytest.mark.parametrize("name", CONFIGURATIONS)
+@pytest.mark.parametrize(
+    "name",
+    [
+        pytest.param(one, marks=[pytest.mark.machines] if one in ON_MACHINES else [])
+        for one in CONFIGURATIONS
+    ],
+)
 def test_configuration(name, agents, tmp_path):
     with (
         CONFIGURATIONS[name](lab_name(f"a{list(CONFIGURATIONS).index(name)}"), agents) as prepared,

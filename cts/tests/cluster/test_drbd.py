@@ -1,26 +1,32 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""PostgreSQL on a replicated disk, with a stand-in for DRBD's kernel module: one failover.
-
-test_drbd_faults.py has the other failures.
-"""
-
-from pathlib import Path
+"""PostgreSQL on DRBD, set up as docs/drbd.md says, on machines. A client writes all the time."""
 
 import pytest
-from harness import replicated_disk
+from harness import ready_configurations, replicated_disk, status
 from harness.lab_names import lab_name
+from harness.replicated_disk import CASES, play
 from harness.replicated_postgresql import writing
 
-pytestmark = pytest.mark.skipif(
-    replicated_disk.unavailable() is not None, reason=str(replicated_disk.unavailable())
-)
+pytestmark = [pytest.mark.long, pytest.mark.machines]
 
 
-def test_standby_has_all_commits_of_a_killed_node(agents: Path, tmp_path: Path) -> None:
-    """The set-up is that of the manual. The killed node comes back as the standby."""
-    with replicated_disk.two_nodes(lab_name("drbd"), agents=agents) as lab:
-        replicated_disk.set_up_postgresql(lab)
-        with writing(lab, tmp_path / "client.jsonl", wait=replicated_disk.wait_healthy) as writer:
-            result = writer.observe("active node killed")
-    assert result.heir != result.victim
-    assert result.lost == []
+@pytest.fixture(scope="module")
+def cluster():
+    with replicated_disk.postgresql(lab_name("drbd")) as lab:
+        yield lab
+
+
+@pytest.fixture(scope="module")
+def client(cluster, tmp_path_factory):
+    with writing(cluster, tmp_path_factory.mktemp("client") / "client.jsonl") as writer:
+        yield writer
+
+
+def test_checks_find_nothing(cluster):
+    assert ready_configurations.findings(cluster) == []
+    status.wait_for(cluster, "n1", None)
+
+
+@pytest.mark.parametrize("name", CASES, ids=lambda name: name.replace(" ", "_"))
+def test_no_commit_is_lost(cluster, client, name):
+    play(cluster, client, CASES[name])

@@ -1,99 +1,73 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""The NFS server on a replicated disk, set up as docs/nfs.md says.
-
-The lab has no NFS server: example agents of Pacemaker stand in for nfsserver and exportfs. The
-disk has a stand-in for DRBD's kernel module.
-"""
+"""The NFS server on DRBD, set up as docs/nfs.md says, on machines. A client holds a lock and syncs."""
 
 import time
-from collections.abc import Iterator
-from pathlib import Path
 
 import pytest
-from harness import multi_region, ready_configurations, replicated_disk
+from harness import nfs_client, ready_configurations, replicated_disk, status
 from harness.lab_names import lab_name
-from harness.multi_region import ADDRESS
-from harness.pages import blocks, section
-from harness.replicated_disk import CASES, wait_healthy
-from harness.stand_ins import SETTLE_S, Agent, install
+from harness.machines import SETTLE_S, run
+from harness.replicated_disk import CASES, Case, play, wait_healthy
 from lab import history
-from lab.handle import Lab
-from lab.state import REPOSITORY, until
+from lab.state import until
 
-pytestmark = [
-    pytest.mark.long,
-    pytest.mark.manual,
-    pytest.mark.skipif(
-        replicated_disk.unavailable() is not None, reason=str(replicated_disk.unavailable())
-    ),
-]
+pytestmark = [pytest.mark.long, pytest.mark.machines]
 
-_DISABLE_UNIT, CREATE, ALTERNATIVES = blocks(section(REPOSITORY / "docs" / "nfs.md", "Set-up"))
-GROUP = ("filesystem", "server", "export", ADDRESS)
-FILE = "/srv/nfs/data/file"
+# Longer than the grace period of the server.
+THROTTLED_S = 100
 
 
 @pytest.fixture(scope="module")
-def cluster(agents: Path) -> Iterator[Lab]:
-    """Two nodes that pcs has configured."""
-    with replicated_disk.two_nodes(lab_name("nfs"), agents=agents) as lab:
-        install(lab, tuple(Agent("heartbeat", name, "Dummy") for name in ("nfsserver", "exportfs")))
-        replicated_disk.create_disk(lab, "nfs")
-        replicated_disk.run(lab, CREATE)
-        replicated_disk.load(lab, ALTERNATIVES, replicated_disk.BY_PCS)
-        wait_healthy(lab)
+def cluster():
+    with replicated_disk.nfs(lab_name("nfs"), machine_clients=[nfs_client.CLIENT]) as lab:
         yield lab
 
 
-def test_pcs_commands_create_the_ready_configuration(cluster: Lab) -> None:
-    assert multi_region.of_cluster(cluster) == multi_region.of_file("nfs")
+@pytest.fixture(scope="module")
+def client(cluster, tmp_path_factory):
+    with nfs_client.writing(cluster, tmp_path_factory.mktemp("client") / "written") as writer:
+        yield writer
 
 
-def test_settings_are_complete(cluster: Lab) -> None:
-    """Neither Pacemaker nor the address's agent finds anything to improve."""
-    checked = cluster.exec("n1", "crm_verify", "--live-check", "--verbose")
-    assert checked.stdout + checked.stderr == ""
+def test_checks_find_nothing(cluster):
     assert ready_configurations.findings(cluster) == []
+    status.wait_for(cluster, "n1", None)
 
 
-def times(
-    lab: Lab, action: str, resources: tuple[str, ...], node: str, since: float
-) -> list[float]:
-    """Return when an action has succeeded since a time, for each resource that it has."""
-    texts = (f"Result of {action} operation for {name} on {node}: ok" for name in resources)
-    return [t for text in texts for t, _node in history.messages(lab, text) if t >= since]
+@pytest.mark.parametrize("name", CASES, ids=lambda name: name.replace(" ", "_"))
+def test_no_write_and_no_lock_is_lost(cluster, client, name):
+    play(cluster, client, CASES[name])
 
 
-@pytest.mark.parametrize("fault", ["planned move", "active node killed"])
-def test_standby_takes_over(cluster: Lab, fault: str) -> None:
-    """The file is on the other node, and the address leaves first and comes last."""
-    active = wait_healthy(cluster)
-    (heir,) = set(cluster.topology.nodes) - {active}
-    cluster.exec(active, "sh", "-ec", f"echo {fault} >{FILE}; sync {FILE} $(dirname {FILE})")
-    began = time.monotonic()
-    CASES[fault].fault(cluster, active, [heir])
-    until(lambda: times(cluster, "start", (ADDRESS,), heir, began), SETTLE_S, "the address", 1)
-    assert wait_healthy(cluster) == heir
-    assert cluster.exec(heir, "cat", FILE).stdout == f"{fault}\n"
-    stops = times(cluster, "stop", GROUP[::-1], active, began)
-    starts = times(cluster, "start", GROUP, heir, began)
-    assert (len(stops), len(starts)) == (len(GROUP) if fault == "planned move" else 0, len(GROUP))
-    assert stops + starts == sorted(stops + starts)
-    assert cluster.cluster().findall("./failures/failure") == []
+def test_slow_ec2_does_not_use_up_the_grace_period(cluster, client):
+    def move_while_throttled(scene):
+        began = time.monotonic()
+        throttle = cluster.fault("ec2", "throttle", action="ReplaceRoute")
+        run(cluster, f"crm_standby --node {scene.active} --update on", scene.active)
+        start = f"Requesting local execution of start operation for vip on {scene.standby}"
+        until(
+            lambda: [t for t, _ in history.messages(cluster, start) if t > began],
+            SETTLE_S,
+            start,
+            2,
+        )
+        time.sleep(THROTTLED_S)
+        cluster.clear_faults(throttle)
+        client.wait_write()
+        run(cluster, f"crm_standby --node {scene.active} --delete", scene.active)
+
+    play(cluster, client, Case(move_while_throttled, heir="standby", fenced=None))
 
 
-def test_standby_is_fenced_when_the_nodes_lose_each_other(cluster: Lab) -> None:
-    active = wait_healthy(cluster)
-    (standby,) = set(cluster.topology.nodes) - {active}
-    began = time.monotonic()
-    CASES["network between the nodes cut"].fault(cluster, active, [standby])
-    assert wait_healthy(cluster) == active
-    assert {event.node for event in history.stops(cluster) if event.t >= began} == {standby}
-    assert cluster.cluster().findall("./failures/failure") == []
-
-
-def test_crm_creates_the_ready_configuration(cluster: Lab) -> None:
-    """This is the last test, because it loads the configuration anew."""
-    replicated_disk.load(cluster, ALTERNATIVES, replicated_disk.BY_CRM)
-    wait_healthy(cluster)
-    assert multi_region.of_cluster(cluster) == multi_region.of_file("nfs")
+def test_check_names_what_systemd_runs_beside_the_cluster(cluster):
+    """The operator has installed the server again, and then has only stopped it."""
+    (standby,) = set(cluster.topology.nodes) - {wait_healthy(cluster)}
+    run(cluster, "systemctl enable nfs-server; systemctl start nfsdcld", standby)
+    found = status.ask(cluster, standby, "check")
+    assert {"unit-enabled", "nfs-clients-kept-locally"} <= found.problems
+    for name in ("unit-enabled", "nfs-clients-kept-locally"):
+        run(cluster, found.finding(name)["command"], standby)
+    assert (
+        not {"unit-enabled", "nfs-clients-kept-locally"}
+        & status.ask(cluster, standby, "check").problems
+    )

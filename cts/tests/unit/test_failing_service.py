@@ -22,9 +22,7 @@ SERVICES = [
     for service in ET.parse(path).iterfind(".//resources/group/primitive")
     if service.get("type") in AGENTS
 ]
-BEHIND_AN_ADDRESS = [
-    one for one in SERVICES if not str(one.id).startswith(("drbd", "nfs", "watchdog"))
-]
+BEHIND_AN_ADDRESS = [one for one in SERVICES if not str(one.id).startswith(("drbd", "watchdog"))]
 DRBD_UP_TO_DATE = "10000"
 
 

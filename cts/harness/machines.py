@@ -1,0 +1,75 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""Labs whose nodes are machines, and an operator who follows the manual on them."""
+
+import contextlib
+import re
+import subprocess
+import xml.etree.ElementTree as ET
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+from typing import Any
+
+from lab.handle import Lab
+
+from harness.clusters import logged_lab
+from harness.manual import commands
+
+# A machine has one slow processor, and boots after it was fenced.
+SETTLE_S = 480
+STRETCH = 3
+_OWN_DIRECTORY = "/opt/scenarios"
+
+
+@contextlib.contextmanager
+def machines(name: str, **options: Any) -> Iterator[Lab]:
+    """Run a lab with the options of logged_lab(). Each node has its own copy of the ready files."""
+    with logged_lab(name, machines=True, **options) as lab:
+        for node in lab.topology.nodes:
+            lab.exec(node, "cp", "-r", "/usr/share/ocf-aws/scenarios", _OWN_DIRECTORY)
+        yield lab
+
+
+def run(lab: Lab, block: str, *nodes: str) -> None:
+    """Run a block of the manual among the ready files: on the node of its prompt, on the given
+    nodes, or on all at the same time.
+    """
+    prompts = set(re.findall(r"^(\w+)# ", block, flags=re.MULTILINE))
+    assert len(prompts) <= 1, block
+    script = f"cd {_OWN_DIRECTORY}\n" + re.sub(r"^\w+# ", "", block, flags=re.MULTILINE)
+    with ThreadPoolExecutor() as pool:
+        chosen = prompts or nodes or lab.topology.nodes
+        list(pool.map(lambda node: lab.exec(node, "sh", "-ec", script, timeout_s=SETTLE_S), chosen))
+
+
+def copy(lab: Lab, source: Path, node: str, target: str) -> None:
+    """Copy a file of this host to a machine."""
+    with open(source, "rb") as file:
+        subprocess.run(lab.command(node, "sh", "-c", 'cat >"$0"', target), stdin=file, check=True)
+
+
+def stretch_operations(lab: Lab, file: str) -> None:
+    """Lengthen the times of the shell agents in n1's copy of a ready configuration. Their monitors
+    would take all of a machine's processor.
+    """
+    cib = ET.fromstring(lab.exec("n1", "cat", f"{_OWN_DIRECTORY}/{file}").stdout)
+    for primitive in cib.iterfind(".//primitive[@class='ocf']"):
+        for op in [] if primitive.get("provider") == "aws" else primitive.iter("op"):
+            for name in ("interval", "timeout"):
+                op.set(name, f"{STRETCH * int(op.attrib[name].removesuffix('s'))}s")
+    text = ET.tostring(cib, encoding="unicode")
+    text = re.sub(r"#monitor_(\d+)", lambda found: f"#monitor_{STRETCH * int(found[1])}", text)
+    lab.exec("n1", "sh", "-c", 'printf %s "$1" >"$0"', f"{_OWN_DIRECTORY}/{file}", text)
+
+
+def as_installed(lab: Lab, *units: str) -> None:
+    """Enable and start units on all nodes, as Debian does when it installs their packages."""
+    run(lab, f"systemctl enable --now {' '.join(units)}")
+
+
+def keep_the_address(lab: Lab) -> None:
+    run(lab, commands("docs/operating-system.md", "Keep the address")[0])
+
+
+def boot_id(lab: Lab, node: str) -> str:
+    return lab.exec(node, "cat", "/proc/sys/kernel/random/boot_id").stdout
