@@ -30,14 +30,15 @@ def test_what_machines_cannot_have_is_refused(options, said):
     assert not Lab(name).files.exists
 
 
+@pytest.fixture(scope="module")
+def one():
+    with machines(lab_name("guest"), node_names=[NODE], with_cluster=False) as lab:
+        yield lab
+
+
 @pytest.mark.long
 @pytest.mark.machines
 class TestOneMachine:
-    @pytest.fixture(scope="class")
-    def one(self):
-        with machines(lab_name("guest"), node_names=[NODE], with_cluster=False) as lab:
-            yield lab
-
     def test_commands_get_their_arguments_unchanged(self, one):
         done = one.exec(
             NODE, "sh", "-c", 'uname -n; echo "$1" >&2; exit 3', "-", "a 'b' $c", check=False
