@@ -8,7 +8,7 @@
 #   make check       all tests but those marked `long`; SANITIZE=1 has ASan and UBSan in them
 #   make check-long  the slow tests: clusters over regions, outages, and the like
 #   make check-manual  the commands and examples of the manual, run in clusters
-#   make check-machines  DRBD, NFS and systemd on guests with their own kernel (root, Debian 12)
+#   make check-machines  DRBD, NFS, softdog, systemd and cloud-init on guests (root, Debian 12)
 #   make check-platforms  build, unit tests and a failover with the compilers and libraries nearest to
 #                    those of PLATFORM="rhel9 rhel10 sles15 ubuntu24" (micromamba; root, or NO_LAB=1)
 #   make check-arm64  a cross build, and its unit tests in an emulator (root)
@@ -417,12 +417,12 @@ check-manual: deps
 	$(SUBMAKE) all
 	$(CHECK) --mark manual $(PYTEST)
 
-# Each lab keeps two processors busy. `make check` has run the unit tests that a build of the package has.
+# Each lab keeps a processor busy. `make check` has run the unit tests that a build of the package has.
 .PHONY: check-machines
 check-machines: deps
 	DEB_BUILD_OPTIONS="nocheck parallel=$$(nproc)" $(MAKE) --no-print-directory deb
 	$(PYTHON_RUN) -m lab.machines.image
-	$(CHECK) --mark machines --at-once $$(( ($$(nproc) + 1) / 2 )) $(PYTEST)
+	$(CHECK) --mark machines --at-once $$(nproc) $(PYTEST)
 
 .PHONY: check-platforms check-arm64
 check-platforms: deps

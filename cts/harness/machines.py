@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import Any
 
 from lab.handle import Lab
+from lab.state import LabError
 
 from harness.clusters import logged_lab
 from harness.manual import commands
@@ -73,3 +74,9 @@ def keep_the_address(lab: Lab) -> None:
 
 def boot_id(lab: Lab, node: str) -> str:
     return lab.exec(node, "cat", "/proc/sys/kernel/random/boot_id").stdout
+
+
+def are_all_online(lab: Lab) -> bool:
+    with contextlib.suppress(LabError):  # a node is off
+        return lab.online() == set(lab.topology.nodes)
+    return False

@@ -14,6 +14,7 @@ from pathlib import Path
 
 from lab import netns
 from lab.handle import Lab
+from lab.machines import guest
 from lab.state import REPOSITORY, LabError, until
 
 PROGRAM = REPOSITORY / "cts" / "ocf-aws-acceptance"
@@ -33,6 +34,14 @@ if [ ! -d $home ]; then
     dropbearkey -t ed25519 -f /run/host-key >/dev/null
 fi
 exec dropbear -F -E -s -r /run/host-key -P /run/dropbear.pid
+"""
+# A machine has its own users, and OpenSSH's server.
+_ADD_USER = """
+useradd --create-home --shell /bin/bash --password '*' admin
+install -d -o admin ~admin/.ssh
+echo "$1" >~admin/.ssh/authorized_keys
+echo 'admin ALL=(ALL) NOPASSWD:ALL' >/etc/sudoers.d/admin
+sync
 """
 _SETTINGS = """
 Host *
@@ -187,11 +196,15 @@ def connected(
     listed = "".join(f"Host {name}\n    HostName {address}\n" for name, address in hosts.items())
     workstation.settings.write_text(listed + _SETTINGS.format(key=key))
     arguments, stop = [key.with_suffix(".pub").read_text(), at_boot], threading.Event()
+    machines = [name for name in names if guest.is_machine(lab.files, name)]
+    for name in machines:
+        lab.exec(name, "sh", "-ec", _ADD_USER, "sh", arguments[0])
     servers = [
         threading.Thread(
             target=_serve, args=(lab, name, arguments, directory / f"{name}.log", stop)
         )
         for name in names
+        if name not in machines
     ]
     try:
         for server in servers:

@@ -107,7 +107,7 @@ def _build(state: State, document: dict[str, Any], progress: Callable[[str], Non
     # The cluster is last: it looks for its quorum device when it starts.
     for member in sorted(booted.values(), key=lambda member: member.in_cluster):
         node.boot(state, member.name)
-    if "machines" in document:
+    if "machines" in document and not has_stack:
         progress("machines: systemd, and the package of ocf-aws")
         set_up.install(state, topology, document["machines"], document["cluster"])
     if has_stack:

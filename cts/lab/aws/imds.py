@@ -27,6 +27,8 @@ from lab.aws.sts import credential_document, role_principal
 from lab.aws.times import iso_time
 
 _MAX_TTL_S = 21600
+# cloud-init asks for the dated ones.
+_VERSIONS = ("2009-04-04", "2021-03-23", "latest")
 _TOKEN_PATH = "/latest/api/token"
 # Role credentials of an instance are replaced this long before they expire.
 _RENEW_S = 600.0
@@ -284,12 +286,13 @@ class Imds:
         latest: Tree = {"dynamic": dynamic, "meta-data": meta}
         if instance.user_data:
             latest["user-data"] = base64.b64decode(str(instance.user_data)).decode()
-        return {"latest": latest}
+        return dict.fromkeys(_VERSIONS, latest)
 
     def _network(self) -> Tree:
         instance = self.instance()
         backend = self._cloud.backend("ec2", self._region)
         primary = instance.nics[0]
+        host = f"ip-{primary.private_ip_address.replace('.', '-')}"
         nics = sorted(instance.nics.items())
         macs = {nic.mac_address: _interface(backend, nic, index) for index, nic in nics}
         meta: Tree = {
@@ -297,6 +300,7 @@ class Imds:
             "instance-id": instance.id,
             "instance-life-cycle": instance.__dict__.get("instance_lifecycle") or "on-demand",
             "instance-type": instance.instance_type,
+            "local-hostname": f"{host}.{self._region}.compute.internal",
             "local-ipv4": primary.private_ip_address,
             "mac": primary.mac_address,
             "network": {"interfaces": {"macs": macs}},

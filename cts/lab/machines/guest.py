@@ -11,7 +11,7 @@ from pathlib import Path
 from lab.process import PROC, Process
 from lab.state import CLEAN_ENV, State
 
-# The files in directory(). The image is a symbolic link, and ROOT has the changes to its disk.
+# The files in directory(). IMAGE is a symbolic link to a root disk, and ROOT has the changes to it.
 IMAGE, ROOT, DATA, SEED, CONNECTION = "image", "root", "data", "seed.tar", "ssh"
 KERNEL_NAME = "linux"
 # The machine's path of the package of ocf-aws.

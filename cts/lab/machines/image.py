@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""The kernel and the root disk that all machines start from: `python -m lab.machines.image` builds them."""
+"""The kernel and the root disks that all machines start from: `python -m lab.machines.image` builds them."""
 
 import fcntl
 import hashlib
@@ -12,7 +12,8 @@ from lab.state import REPOSITORY, LabError
 
 RECIPE = Path(__file__).with_name("build-image")
 CACHE = REPOSITORY / "build" / "machines"
-KERNEL, ROOT_DISK = "linux", "root.img"
+KERNEL, LIBRARIES = "linux", "libraries"
+NODE_DISK, EC2_DISK = "node.img", "ec2.img"
 
 
 def provide(progress: Callable[[str], None]) -> Path:

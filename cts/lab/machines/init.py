@@ -5,6 +5,7 @@ It runs the machine's kernel, its DHCP server and the connection for commands, i
 the kernel of the host ends them all when this process is killed, as for a node of lab.init.
 """
 
+import contextlib
 import os
 import resource
 import shutil
@@ -28,6 +29,9 @@ RETRY_S = 0.5
 # The directory of the kernel's management console, in guest.directory().
 CONSOLE = "console"
 _FIRST_WORDS = b"Core dump limits"
+# The kernel cannot start itself anew from the timer of softdog. It ends instead.
+_RESET_WORDS = b"softdog: Initiating system reboot"
+_WITH_LIBRARIES = 'mount --bind "$0" /usr/lib/x86_64-linux-gnu; exec "$@"'
 _SSH_OPTIONS = (
     "ControlMaster=yes",
     "BatchMode=yes",
@@ -43,11 +47,12 @@ _SSH_OPTIONS = (
 
 def _kernel(state: State, member: Member) -> list[str]:
     files = guest.directory(state, member.name)
-    built = (files / guest.IMAGE).resolve()
+    disk = (files / guest.IMAGE).resolve()
     return [
-        str(built / image.KERNEL),
+        *("unshare", "--mount", "sh", "-ec", _WITH_LIBRARIES, str(disk.with_name(image.LIBRARIES))),
+        str(disk.with_name(image.KERNEL)),
         f"mem={MEMORY}",
-        f"ubd0={files / guest.ROOT},{built / image.ROOT_DISK}",
+        f"ubd0={files / guest.ROOT},{disk}",
         f"ubd1={files / guest.DATA}",
         f"ubd2r={files / guest.SEED}",
         "root=/dev/ubda",
@@ -85,8 +90,10 @@ def _keep_connection(state: State, member: Member) -> None:
         time.sleep(RETRY_S)
 
 
-def _follow_console(state: State, name: str, console: Iterable[bytes]) -> None:
-    """Log the console, and record when the machine has reset itself: its kernel then starts anew."""
+def _follow_console(
+    state: State, name: str, console: Iterable[bytes], reset: threading.Event
+) -> None:
+    """Log the console. Record a reboot, for which the kernel starts itself anew, and a reset."""
     has_booted = False
     for line in console:
         if _FIRST_WORDS in line:
@@ -94,7 +101,33 @@ def _follow_console(state: State, name: str, console: Iterable[bytes]) -> None:
                 state.event("power", node=name, state="off")
                 state.event("boot", node=name)
             has_booted = True
+        if _RESET_WORDS in line:
+            reset.set()
         os.write(sys.stderr.fileno(), line)
+
+
+def _run_kernel(state: State, member: Member) -> str:
+    """Run the kernel until it ends. Returns why: "off", "panic" or "reset"."""
+    shutil.rmtree(guest.directory(state, member.name) / CONSOLE, ignore_errors=True)
+    # At its end the kernel signals its process group.
+    kernel = subprocess.Popen(
+        _kernel(state, member),
+        stdin=subprocess.DEVNULL,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        start_new_session=True,
+    )
+    reset = threading.Event()
+    arguments = (state, member.name, kernel.stdout, reset)
+    console = threading.Thread(target=_follow_console, args=arguments, daemon=True)
+    console.start()
+    if kernel.wait() == 0:
+        return "off"
+    # Its processes would keep the disks and the tap device.
+    with contextlib.suppress(ProcessLookupError):
+        os.killpg(kernel.pid, signal.SIGKILL)
+    console.join(RETRY_S)
+    return "reset" if reset.is_set() else "panic"
 
 
 def _press_power_button(files: Path) -> None:
@@ -111,27 +144,22 @@ def _press_power_button(files: Path) -> None:
 def _be_init(state: State, name: str) -> None:
     member = Topology.load(state).member(name)
     files = guest.directory(state, name)
-    shutil.rmtree(files / CONSOLE, ignore_errors=True)
     (files / guest.CONNECTION).unlink(missing_ok=True)
     card.connect(state, member)
     signal.signal(SHUTDOWN_SIGNAL, lambda *_: _press_power_button(files))
     console = sys.stderr.fileno()
     subprocess.Popen(card.dhcp_server(member), stdin=subprocess.DEVNULL, stdout=console)
     resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
-    # At its end the kernel signals its process group.
-    kernel = subprocess.Popen(
-        _kernel(state, member),
-        stdin=subprocess.DEVNULL,
-        stdout=subprocess.PIPE,
-        start_new_session=True,
-    )
     print("ready", flush=True)
     os.dup2(console, 1)
     threading.Thread(target=_keep_connection, args=(state, member), daemon=True).start()
-    threading.Thread(target=_follow_console, args=(state, name, kernel.stdout), daemon=True).start()
-    has_panicked = kernel.wait() != 0
-    state.event("power", node=name, state="off", panic=has_panicked)
-    if has_panicked:  # An instance then keeps running until somebody stops it.
+    while True:
+        end = _run_kernel(state, member)
+        state.event("power", node=name, state="off", panic=end == "panic")
+        if end != "reset":
+            break
+        state.event("boot", node=name)
+    if end == "panic":  # An instance then keeps running until somebody stops it.
         threading.Event().wait()
 
 

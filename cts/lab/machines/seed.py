@@ -8,6 +8,7 @@ from pathlib import Path
 from lab import netns
 from lab.machines import guest
 from lab.state import State
+from lab.topology import Topology
 
 DATA_BYTES = 256 << 20
 
@@ -15,33 +16,19 @@ DATA_BYTES = 256 << 20
 _FIRST_BOOT = """set -e
 cat /usr/local/share/ca-certificates/lab.crt >>/etc/ssl/certs/ca-certificates.crt
 ln -s /usr/local/share/ca-certificates/lab.crt /etc/ssl/certs/{subject_hash}.0
-chown -R hacluster:haclient /var/lib/pacemaker/cib
+[ ! -d /var/lib/pacemaker/cib ] || chown -R hacluster:haclient /var/lib/pacemaker/cib
 touch /etc/lab-seeded
 sync
 """
 
 
-def prepare(state: State, name: str, image: Path, package: Path) -> None:
+def prepare_node(state: State, name: str, disk: Path, package: Path) -> None:
     """Make a member a machine. It gets the files that the lab has written for it by now."""
-    if not guest.key(state).exists():
-        netns.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", str(guest.key(state))])
-    own, files = state.node(name), guest.directory(state, name)
-    files.mkdir()
-    (files / guest.IMAGE).symlink_to(image)
-    with open(files / guest.DATA, "wb") as data:
-        data.truncate(DATA_BYTES)
-    # The users of the machine have other numbers than those of this host.
-    (own / "log" / "pacemaker").chmod(0o777)
-    subject_hash = netns.run(
-        ["openssl", "x509", "-noout", "-subject_hash", "-in", str(state.ca_pem)]
-    )
+    own = state.node(name)
     hosts = (own / "hosts").read_text().splitlines(keepends=True)
     contents = {
-        "etc/lab-first-boot": _FIRST_BOOT.format(subject_hash=subject_hash.strip()).encode(),
         "etc/hosts": "".join(line for line in hosts if ":" not in line).encode(),
         "etc/hostname": (own / "hostname").read_bytes(),
-        "root/.ssh/authorized_keys": Path(f"{guest.key(state)}.pub").read_bytes(),
-        "usr/local/share/ca-certificates/lab.crt": state.ca_pem.read_bytes(),
         guest.PACKAGE.lstrip("/"): package.read_bytes(),
     }
     for source, target in (
@@ -50,8 +37,36 @@ def prepare(state: State, name: str, image: Path, package: Path) -> None:
     ):
         for file in filter(Path.is_file, (own / source).rglob("*")):
             contents[f"{target}/{file.relative_to(own / source)}"] = file.read_bytes()
+    _prepare(state, name, disk, contents)
+
+
+def prepare_instance(state: State, topology: Topology, name: str, disk: Path) -> None:
+    """Make an instance of a stack a machine. It knows only the endpoints of AWS."""
+    hosts = {"localhost": "127.0.0.1"} | topology.endpoints
+    lines = "".join(f"{address} {host}\n" for host, address in hosts.items())
+    _prepare(state, name, disk, {"etc/hosts": lines.encode()})
+
+
+def _prepare(state: State, name: str, disk: Path, contents: dict[str, bytes]) -> None:
+    if not guest.key(state).exists():
+        netns.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", str(guest.key(state))])
+    files = guest.directory(state, name)
+    files.mkdir()
+    (files / guest.IMAGE).symlink_to(disk)
+    with open(files / guest.DATA, "wb") as data:
+        data.truncate(DATA_BYTES)
+    # The users of the machine have other numbers than those of this host.
+    (state.node(name) / "log" / "pacemaker").chmod(0o777)
+    subject_hash = netns.run(
+        ["openssl", "x509", "-noout", "-subject_hash", "-in", str(state.ca_pem)]
+    )
+    common = {
+        "etc/lab-first-boot": _FIRST_BOOT.format(subject_hash=subject_hash.strip()).encode(),
+        "root/.ssh/authorized_keys": Path(f"{guest.key(state)}.pub").read_bytes(),
+        "usr/local/share/ca-certificates/lab.crt": state.ca_pem.read_bytes(),
+    }
     with tarfile.open(files / guest.SEED, "w") as archive:
-        for path, content in contents.items():
+        for path, content in (common | contents).items():
             entry = tarfile.TarInfo(path)
             entry.size, entry.mtime = len(content), int(state.lab_json.stat().st_mtime)
             archive.addfile(entry, io.BytesIO(content))

@@ -32,8 +32,10 @@ def add(document: dict[str, Any], clients: Collection[str], package: Path | None
     for key, option in _FOR_NAMESPACES.items():
         if document[key]:
             raise LabError(f"{option} is for namespaces only; leave out this or --machines")
-    if "stack" in document or "clusters" in document:
-        raise LabError("--machines needs a scenario with one cluster and without a stack")
+    if "clusters" in document:
+        raise LabError("--machines needs a scenario with one cluster")
+    if "stack" in document and clients:
+        raise LabError("--machine-client is not possible with a stack")
     if any("copy_of" in client for client in document["clients"].values()):
         raise LabError("--copies is for namespaces only; leave out this or --machines")
     possible = [name for name in document["clients"] if name != document["quorum_device"]]
@@ -55,7 +57,10 @@ def prepare(
             raise LabError(f"a machine has one interface, but '{name}' of this scenario has more")
     built = image.provide(progress)
     for name in document["machines"]:
-        seed.prepare(state, name, built, Path(document["package"]))
+        if "stack" in document:
+            seed.prepare_instance(state, topology, name, built / image.EC2_DISK)
+        else:
+            seed.prepare_node(state, name, built / image.NODE_DISK, Path(document["package"]))
 
 
 def install(state: State, topology: Topology, names: Collection[str], with_cluster: bool) -> None:

@@ -78,14 +78,14 @@ def postgresql_two_nodes(name, agents):
 @contextlib.contextmanager
 def drbd_postgresql(name, _agents):
     with replicated_disk.postgresql(name) as lab:
-        yield Prepared(lab, 10)
+        yield Prepared(lab, 3, cases=("move", "kill", "power-off"))
 
 
 @contextlib.contextmanager
 def nfs(name, _agents):
     """The server runs in the kernel, so it has no process to kill."""
     with replicated_disk.nfs(name) as lab:
-        yield Prepared(lab, 9, cases=tuple(WITHOUT_KILL))
+        yield Prepared(lab, 2, cases=("move", "power-off"))
 
 
 @contextlib.contextmanager

@@ -15,6 +15,9 @@ pytestmark = [pytest.mark.long, pytest.mark.machines]
 
 # Longer than the grace period of the server.
 THROTTLED_S = 100
+# These test the disk alone, so test_drbd.py is enough.
+OF_THE_DISK = {"nodes lose each other", *(name for name in CASES if name.startswith("volume"))}
+NAMES = [name for name in CASES if name not in OF_THE_DISK]
 
 
 @pytest.fixture(scope="module")
@@ -34,7 +37,7 @@ def test_checks_find_nothing(cluster):
     status.wait_for(cluster, "n1", None)
 
 
-@pytest.mark.parametrize("name", CASES, ids=lambda name: name.replace(" ", "_"))
+@pytest.mark.parametrize("name", NAMES, ids=lambda name: name.replace(" ", "_"))
 def test_no_write_and_no_lock_is_lost(cluster, client, name):
     play(cluster, client, CASES[name])
 

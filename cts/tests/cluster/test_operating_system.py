@@ -61,7 +61,7 @@ def assert_undisturbed(lab, client, commands):
 
 @pytest.mark.parametrize(
     "commands",
-    [RESTART_NETWORKD, "netplan apply", f"{APT} --reinstall /var/cache/systemd.deb"],
+    [RESTART_NETWORKD, "netplan apply", f"{APT} --reinstall systemd"],
     ids=["networkd", "netplan", "systemd"],
 )
 def test_database_keeps_its_process(cluster, client, commands):

@@ -43,7 +43,8 @@ def build(cloud: Cloud, topology: dict[str, Any]) -> tuple[Stack, Services]:
     """Create the stack. A parameter that is a list stands for the id of a VPC, subnet or route table
     of lab.json, such as ["main", "subnets", "private-a"]. Raises LabError.
     """
-    wanted, package = topology["stack"], _package()
+    wanted = topology["stack"]
+    package = Path(topology["package"]).read_bytes() if "package" in topology else _package()
     vpcs = topology["regions"][wanted["region"]]["vpcs"]
     parameters = {"Package": PACKAGE, "PackageSha256": hashlib.sha256(package).hexdigest()}
     for name, value in wanted["parameters"].items():
