@@ -128,7 +128,7 @@ install_files() {
     device=$(sed -n 's/^SBD_WATCHDOG_DEV=//p' "$sbd_file" | tail -n 1 | tr -d "\"'")
     device=$root${device:-/dev/watchdog}
     [ -n "$root" ] || [ -e "$device" ] ||
-        fail "there is no $device; load the driver of a watchdog, now and at each boot"
+        fail "there is no $device; load the driver of a watchdog, such as by: modprobe softdog"
 
     set_for_sbd SBD_PACEMAKER yes
     set_for_sbd SBD_WATCHDOG_TIMEOUT "$watchdog_timeout"
@@ -141,10 +141,11 @@ ExecStartPre=/bin/sleep $start_delay
 TimeoutStartSec=$((start_delay + 90))
 E
     # The start of sbd ends when it has found the cluster, and would time out during a long delay.
-    write_drop_in sbd.service <<E
-[Unit]
-After=corosync.service
-E
+    {
+        printf '[Unit]\nAfter=corosync.service\n'
+        # /etc/modules-load.d does not load softdog on Ubuntu, which has it on a deny list.
+        [ ! -d "$root/sys/module/softdog" ] || printf '[Service]\nExecStartPre=/sbin/modprobe softdog\n'
+    } | write_drop_in sbd.service
     if [ -z "$root" ]; then
         systemctl daemon-reload
         systemctl enable sbd
