@@ -4,7 +4,10 @@
 from typing import Any
 
 from lab.aws.client import Control
+from lab.handle import Lab
 from lab.topology import REGION, SCENARIOS
+
+SETUP_LOG = "/var/log/ocf-aws-setup.log"
 
 Parameter = str | list[str]
 # The parameters for the private subnets of the textbook VPC.
@@ -44,6 +47,12 @@ def scenario(**parameters: Parameter) -> dict[str, Any]:
         for table in lab["regions"][REGION]["vpcs"]["main"]["route_tables"].values():
             table["routes"] = {}
     return lab
+
+
+def answer(lab: Lab) -> str:
+    """Return the name of the node whose web server answers the client; empty if none does."""
+    url = lab.control.stack()["outputs"]["WebServer"]
+    return lab.exec("client", "curl", "-fs", "-m", "3", url, check=False).stdout.strip()
 
 
 def instances(control: Control) -> list[dict[str, Any]]:

@@ -490,6 +490,14 @@ Resources:
             }
             trap report EXIT
 
+            # The security group would keep the client out, and the stack would only time out.
+            client=${ClientInterface.PrimaryPrivateIpAddress}
+            inside='import ipaddress as ip, sys; sys.exit(ip.ip_address(sys.argv[1]) not in ip.ip_network(sys.argv[2], False))'
+            if ! python3 -c "$inside" "$client" ${VpcCidr}; then
+                echo "VpcCidr=${VpcCidr} does not contain the client $client; allowed is the network of the VPC"
+                exit 1
+            fi
+
             # Debian's daily jobs may hold the locks of apt, and a new role takes a while to work.
             retry() {
                 for pause in 2 5 15 30; do

@@ -9,6 +9,7 @@ ha_cluster_hacluster_password: "{{ vault_hacluster_password }}"
 ha_cluster_cluster_properties:
   - attrs:
       - {name: stonith-max-attempts, value: INFINITY}
+      - {name: node-health-strategy, value: migrate-on-red}
 ha_cluster_resource_defaults:
   meta_attrs:
     - attrs:

@@ -66,7 +66,7 @@ http {
     access_log off;
     server {
         listen $virtual_ip:80;
-        return 200 "$name\n";
+        return 200 "\$hostname\n";
     }
 }
 EOF
@@ -86,7 +86,7 @@ create_resources() {
     cib=$(mktemp)
     pcs cluster cib "$cib"
     cp "$cib" "$cib.before"
-    pcs -f "$cib" property set stonith-max-attempts=INFINITY
+    pcs -f "$cib" property set stonith-max-attempts=INFINITY node-health-strategy=migrate-on-red
     pcs -f "$cib" resource defaults update resource-stickiness=100 failure-timeout=60s
     pcs -f "$cib" stonith create fence fence_ec2_instance \
         pcmk_reboot_timeout=180s pcmk_delay_base="n1:5s;n2:0s" op monitor interval=60s

@@ -7,6 +7,7 @@ import pytest
 from harness import stack
 from harness.clusters import logged_lab, started_on
 from harness.lab_names import lab_name
+from harness.stack import SETUP_LOG, answer
 from lab.aws.cloudformation.template import load
 from lab.handle import Lab
 from lab.state import LabError, until
@@ -14,7 +15,6 @@ from lab.topology import TEMPLATE
 
 NAME = lab_name("stack")
 SETTLE_S = 180
-SETUP_LOG = "/var/log/ocf-aws-setup.log"
 # As if the security group lacked the port of Corosync.
 NO_COROSYNC = (
     "add table inet test; add chain inet test in { type filter hook input priority 0; }; "
@@ -22,11 +22,6 @@ NO_COROSYNC = (
 )
 
 pytestmark = pytest.mark.long
-
-
-def answer(lab):
-    url = lab.control.stack()["outputs"]["WebServer"]
-    return lab.exec("client", "curl", "-fs", "-m", "1", url, check=False).stdout.strip()
 
 
 def in_cib(element, sets):
@@ -118,6 +113,15 @@ def test_stack_fails_with_another_package(agents):
     scenario = stack.scenario(PackageSha256="0" * 64)
     with (
         pytest.raises(LabError, match=r"CREATE_FAILED.*checksum did NOT match"),
+        Lab.running(NAME, scenario=scenario, agents=agents),
+    ):
+        pass
+
+
+def test_stack_fails_with_the_network_of_another_vpc(agents):
+    scenario = stack.scenario(**stack.EXISTING_VPC, VpcCidr="172.16.0.0/16")
+    with (
+        pytest.raises(LabError, match=r"CREATE_FAILED.*VpcCidr=172.16.0.0/16 does not contain"),
         Lab.running(NAME, scenario=scenario, agents=agents),
     ):
         pass
