@@ -420,6 +420,7 @@ check-manual: deps
 # Each lab keeps a processor busy. `make check` has run the unit tests that a build of the package has.
 .PHONY: check-machines
 check-machines: deps
+	$(SUBMAKE) all
 	DEB_BUILD_OPTIONS="nocheck parallel=$$(nproc)" $(MAKE) --no-print-directory deb
 	$(PYTHON_RUN) -m lab.machines.image
 	$(CHECK) --mark machines --at-once $$(nproc) $(PYTEST)

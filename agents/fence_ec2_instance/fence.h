@@ -100,6 +100,9 @@ bool fence_may_start_later(const struct err *e);
 /*! \brief Start the instance, and wait until EC2 says that it is running. */
 int fence_start_and_wait(struct fence *f, struct err *e) OCF_MUST_CHECK;
 
+/*! \brief Whether the start of a reboot must wait until Corosync has given the node up. */
+bool fence_puts_off_start(const struct fence *f);
+
 /*! \brief Start a stopped instance, and return as soon as EC2 has accepted the request. */
 int fence_start_after_stop(struct fence *f, struct err *e) OCF_MUST_CHECK;
 

@@ -165,7 +165,7 @@ request_stop(struct fence *f, struct stop *s, struct err *e)
 /*
  * DescribeInstances may show the state `stopped` of an earlier stop while the node is running. The
  * answer to a request that changes the state is never out of date, so ask for one. A reboot uses
- * its StartInstances for that, which EC2 refuses while the instance is stopping. If EC2 accepts no
+ * its StartInstances for that if it may; EC2 refuses it while the instance stops. If EC2 accepts no
  * such request, the state counts when it has lasted longer than a read can lag.
  */
 static bool
@@ -182,7 +182,7 @@ is_really_stopped(struct fence *f, struct stop *s)
     if (s->is_confirmed || !s->accepted || (!is_first && now_ms < s->again_ms)) {
         return s->is_confirmed || now_ms >= s->trusted_ms;
     }
-    if (!s->has_tried_start && f->options->action == FENCE_REBOOT) {
+    if (!s->has_tried_start && f->options->action == FENCE_REBOOT && !fence_puts_off_start(f)) {
         f->is_started = fence_send_start(f, &before, &e) == 0 && before == EC2_INSTANCE_STOPPED;
     }
     s->has_tried_start = true;

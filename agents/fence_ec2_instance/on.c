@@ -8,6 +8,13 @@
  */
 #define START_MS 10000
 
+/*
+ * A start is not put off beyond this time after the action began, so that the action ends within
+ * Pacemaker's default timeout of 60 s. With a token of 30 s, the boot then has to take 21 s.
+ */
+#define MEMBER_MS      45000
+#define MEMBER_POLL_MS 200
+
 int
 fence_send_start(struct fence *f, enum ec2_instance_state *ret_before, struct err *e)
 {
@@ -36,9 +43,38 @@ fence_may_start_later(const struct err *e)
            strcmp(e->aws_code, "IncorrectInstanceState") == 0;
 }
 
+/* With a watchdog as the next level, each start of Corosync is delayed instead. */
+bool
+fence_puts_off_start(const struct fence *f)
+{
+    return fence_is_for_cluster(f) && f->target.node.is_member && !f->options->hands_over;
+}
+
+/*
+ * Pacemaker announces the result of a fencing only once Corosync has a new membership, so this wait
+ * does not delay the failover. A node that is back by then hears of its own fencing, and shuts its
+ * cluster down for good.
+ */
+static void
+wait_until_no_member(struct fence *f)
+{
+    struct deadline d =
+        deadline_in(f->deadline.ops, f->deadline.arg, MEMBER_MS, f->deadline.cancel_fd);
+
+    while (deadline_now_ms(d) < f->begun_ms + MEMBER_MS &&
+           cluster_node_is_still_member(&f->target.node, fence_cluster_deadline(f))) {
+        if (deadline_sleep(d, MEMBER_POLL_MS) < 0) {
+            return;
+        }
+    }
+}
+
 int
 fence_start_after_stop(struct fence *f, struct err *e)
 {
+    if (fence_puts_off_start(f)) {
+        wait_until_no_member(f);
+    }
     /* Set a new deadline, because the stop may have used up the action's time. */
     f->deadline = deadline_in(f->deadline.ops, f->deadline.arg, START_MS, f->deadline.cancel_fd);
     for (uint64_t retries = f->options->retry_on; fence_send_start(f, NULL, e) < 0; retries--) {

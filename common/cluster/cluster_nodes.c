@@ -87,6 +87,25 @@ find_addresses(const struct buf *cmap, unsigned i, struct deadline d, struct clu
  * Read the node list of corosync.conf. A node's name may be missing from this list, in which case
  * Pacemaker uses the host name.
  */
+static bool
+has_joined(const struct buf *cmap, uint64_t id)
+{
+    char status[CLUSTER_NODE_NAME_MAX];
+
+    return strcmp(cmap_value(cmap, "runtime.members", id, "status", status), "joined") == 0;
+}
+
+bool
+cluster_node_is_still_member(const struct cluster_node *node, struct deadline d)
+{
+    static const char *const argv[] = {"corosync-cmapctl", "runtime.members.", NULL};
+    OCF_BUF struct buf cmap = BUF_INIT(CIB_OUTPUT_MAX);
+    struct err e = {0};
+
+    buf_adds(&cmap, "\n");
+    return cib_ask(argv, d, &cmap, &e) == 0 && has_joined(&cmap, node->corosync_id);
+}
+
 static int
 read_members(struct deadline d, struct cluster_nodes *ret, struct err *e)
 {
@@ -98,14 +117,12 @@ read_members(struct deadline d, struct cluster_nodes *ret, struct err *e)
     for (unsigned i = 0; i < CLUSTER_NODES_MAX; i++) {
         struct cluster_node new = {0};
         char id[CLUSTER_NODE_NAME_MAX];
-        char status[CLUSTER_NODE_NAME_MAX];
 
         if (!parse_number(cmap_value(&cmap, "nodelist.node", i, "nodeid", id), &new.corosync_id)) {
             break;
         }
         (void)cmap_value(&cmap, "nodelist.node", i, "name", new.name);
-        (void)cmap_value(&cmap, "runtime.members", new.corosync_id, "status", status);
-        new.is_member = strcmp(status, "joined") == 0;
+        new.is_member = has_joined(&cmap, new.corosync_id);
         find_addresses(&cmap, i, d, &new);
         ARRAY_PUSH(&ret->items, &ret->n, &new);
     }

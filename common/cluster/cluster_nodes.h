@@ -50,6 +50,9 @@ struct cluster_nodes {
  */
 int cluster_nodes_read(struct deadline d, struct cluster_nodes *ret, struct err *e) OCF_MUST_CHECK;
 
+/*! \brief Ask Corosync again whether a node is a member; false if it does not answer. */
+bool cluster_node_is_still_member(const struct cluster_node *node, struct deadline d);
+
 void cluster_nodes_done(struct cluster_nodes *c);
 
 /*! \brief Find a node by its name. Returns NULL if the cluster has no such node. */

@@ -109,11 +109,29 @@ def test_node_that_does_not_start_is_shown_until_it_is_back(nodes: Lab) -> None:
     until(lambda: shown not in crm_mon(nodes, heir), gone, "the message to go away")
 
 
+@pytest.fixture
+def long_token(nodes: Lab) -> Iterator[None]:
+    """Corosync then needs longer to give a node up than the node needs to boot."""
+
+    def edit(script: str) -> None:
+        for node in nodes.topology.nodes:
+            nodes.exec(node, "sh", "-ec", f"sed -i '{script}' /etc/corosync/corosync.conf; sync")
+        nodes.exec("n1", "corosync-cfgtool", "-R")
+
+    edit("/^totem {/a token: 10000")
+    yield
+    edit("s/^token: 10000/token: 3000/")
+
+
 @pytest.mark.long
-def test_reboot_by_an_operator(nodes: Lab) -> None:
+@pytest.mark.usefixtures("long_token")
+def test_member_that_is_fenced_joins_again(nodes: Lab) -> None:
+    """A node that boots too early hears of its own fencing, and shuts its cluster down."""
     victim = started_on(nodes, "vip")
-    nodes.exec(other(nodes, victim), "stonith_admin", "--reboot", victim)
-    until(partial(is_on, nodes, other(nodes, victim)), SETTLE_S, "the address to move")
+    heir = other(nodes, victim)
+    nodes.exec(heir, "stonith_admin", "--reboot", victim)
+    until(partial(is_on, nodes, heir), SETTLE_S, "the address to move")
+    until(lambda: nodes.online() == {victim, heir}, SETTLE_S, f"{victim} to join again")
 
 
 @pytest.mark.long

@@ -76,7 +76,7 @@ class TestOneMachine:
             power.switch(one.files, one.topology, NODE, how)
             until(lambda: not one.is_running(NODE), SETTLE_S, "the machine to be off")
             power.switch(one.files, one.topology, NODE, "on")
-            return one.exec(NODE, "sh", "-c", "cat /srv/*").stdout
+            return one.exec(NODE, "sh", "-c", "cat /srv/[ab]").stdout
 
         no_writeback = "sysctl vm.dirty_writeback_centisecs=0"
         one.exec(NODE, "sh", "-ec", f"{no_writeback}; echo synced >/srv/a; sync; echo lost >/srv/b")
