@@ -50,14 +50,16 @@ PREFIX   ?= /usr
 OCF_ROOT ?= $(PREFIX)/lib/ocf
 BINDIR   ?= $(PREFIX)/bin
 SBINDIR  ?= $(PREFIX)/sbin
+LIBEXECDIR ?= $(PREFIX)/libexec
 DATADIR  ?= $(PREFIX)/share
 MANDIR   ?= $(DATADIR)/man
 DOCDIR   ?= $(DATADIR)/doc
 DESTDIR  ?=
 
 # A folder each: the operator's command, resource agents, and fence agents, whose names begin with fence_.
+# agents/programs has the shell programs.
 COMMAND      := ocf-aws
-ALL_AGENTS   := $(filter-out $(COMMAND),$(notdir $(patsubst %/,%,$(wildcard agents/*/))))
+ALL_AGENTS   := $(filter-out $(COMMAND) programs,$(notdir $(patsubst %/,%,$(wildcard agents/*/))))
 FENCE_AGENTS := $(filter fence_%,$(ALL_AGENTS))
 AGENTS       := $(filter-out fence_%,$(ALL_AGENTS))
 
@@ -198,6 +200,48 @@ $(TESTS) $(TOOLS): $(TEST_LIB) $(LIB)
 
 tests: $(TESTS) $(TOOLS)
 
+# --- shell programs --------------------------------------------------------------------------
+
+# They run in /usr/libexec/ocf-aws, the path by which configurations name them.
+SHELL_DIR := agents/programs
+LIBEXEC   := $(addprefix $(B)/libexec/,postgresql postgresql-psql postgresql-alert watchdog \
+             postgresql-rejoin.conf ocf-shellfuncs)
+# The agents of the provider ocf-aws, which wrap those of other packages.
+WRAPPERS  := $(B)/provider/pgsql
+# The same programs for operators who copy them to /srv and edit them.
+COPIES    := $(addprefix $(B)/scenarios/,postgresql-node.sh postgresql-two-nodes-psql.sh \
+             postgresql-two-nodes-alert.sh postgresql-rejoin.conf watchdog-node.sh)
+READY     := $(patsubst xml/%,$(B)/%,$(wildcard xml/scenarios/*))
+
+all: $(LIBEXEC) $(WRAPPERS) $(COPIES) $(READY)
+
+postgresql_parts  = $(patsubst %,$(SHELL_DIR)/postgresql/%.sh,$1)
+POSTGRESQL_SHARED := common set-up positions rejoin cluster guard resume commands
+
+$(B)/libexec/postgresql: $(call postgresql_parts,head $(POSTGRESQL_SHARED) main)
+$(B)/scenarios/postgresql-node.sh: $(call postgresql_parts,copy-head $(POSTGRESQL_SHARED) copy-main)
+$(filter-out %/postgresql,$(LIBEXEC)): $(B)/libexec/%: $(SHELL_DIR)/%
+$(WRAPPERS): $(B)/provider/%: $(SHELL_DIR)/%
+$(B)/scenarios/postgresql-two-nodes-psql.sh: $(SHELL_DIR)/postgresql-psql
+$(B)/scenarios/postgresql-two-nodes-alert.sh: $(SHELL_DIR)/postgresql-alert
+$(B)/scenarios/postgresql-rejoin.conf: $(SHELL_DIR)/postgresql-rejoin.conf
+$(B)/scenarios/watchdog-node.sh: $(SHELL_DIR)/watchdog
+
+$(COPIES): EDITS := -e 's|/usr/libexec/ocf-aws/postgresql\>|/srv/postgresql-node.sh|' \
+                    -e 's|^psql=.*|psql=/usr/lib/postgresql/15/bin/psql|'
+
+# Join the sources, and keep the licence line of the first one. A cluster may be running the old file.
+$(LIBEXEC) $(WRAPPERS) $(COPIES):
+	@mkdir -p $(@D)
+	$(QUIET) GEN $@
+	sed -e '3,$$s/^# SPDX-.*//' $(EDITS) $^ >$@.new
+	if head -n 1 $< | grep -q '^#!'; then chmod 755 $@.new; else chmod 644 $@.new; fi
+	@mv -f $@.new $@
+
+$(READY): $(B)/%: xml/%
+	@mkdir -p $(@D)
+	cp -P --preserve=mode --remove-destination $< $@
+
 # --- fuzzing ---------------------------------------------------------------------------------
 
 # Everything is built anew for libFuzzer, in directories of its own.
@@ -267,10 +311,16 @@ man: $(MANS)
 
 AGENT_DIR := $(DESTDIR)$(OCF_ROOT)/resource.d/aws
 FENCE_DIR := $(DESTDIR)$(SBINDIR)
+WRAPPER_DIR := $(DESTDIR)$(OCF_ROOT)/resource.d/ocf-aws
+PROGRAM_DIR := $(DESTDIR)$(LIBEXECDIR)/ocf-aws
 EXAMPLES  := $(wildcard xml/*/*)
 ACCEPTANCE := ocf-aws-acceptance
 COMPLETION := $(DESTDIR)$(DATADIR)/bash-completion/completions/$(COMMAND)
 DOCS      := README.md README.ja.md COPYING cts/README.md cts/lab/README.md $(wildcard docs/*.md docs/*/*.md docs/*/*/*.md docs/images/* docs/ja/images/*)
+
+# Installs the files $1 in the directory $2, each by a rename.
+install_renamed = install -d $2 && for f in $1; do if [ -x $$f ]; then mode=755; else mode=644; fi; \
+    install -m $$mode $$f $2/.new && mv -f $2/.new $2/$${f\#\#*/} || exit; done
 
 # Replace each program by a rename: a monitor may run it at any moment. A symbolic link lets the pages
 # refer to the files of xml/.
@@ -281,6 +331,9 @@ install: all man
 	    mv -f $(AGENT_DIR)/.$$a.new $(AGENT_DIR)/$$a || exit; done
 	for a in $(FENCE_AGENTS); do install -m 755 $(B)/fence/$$a $(FENCE_DIR)/.$$a.new && \
 	    mv -f $(FENCE_DIR)/.$$a.new $(FENCE_DIR)/$$a || exit; done
+	$(call install_renamed,$(LIBEXEC),$(PROGRAM_DIR))
+	$(call install_renamed,$(WRAPPERS),$(WRAPPER_DIR))
+	$(call install_renamed,$(COPIES),$(DESTDIR)$(DATADIR)/ocf-aws/scenarios)
 	install -m 755 $(B)/bin/$(COMMAND) $(DESTDIR)$(BINDIR)/.$(COMMAND).new
 	mv -f $(DESTDIR)$(BINDIR)/.$(COMMAND).new $(DESTDIR)$(BINDIR)/$(COMMAND)
 	install -D -m 644 agents/$(COMMAND)/$(COMMAND).1 $(DESTDIR)$(MANDIR)/man1/$(COMMAND).1
@@ -311,7 +364,7 @@ uninstall:
 	rm -f $(DESTDIR)$(BINDIR)/$(COMMAND) $(COMPLETION) $(DESTDIR)$(MANDIR)/man1/$(COMMAND).1 \
 	    $(DESTDIR)$(MANDIR)/ja/man1/$(COMMAND).1
 	rm -f $(DESTDIR)$(BINDIR)/$(ACCEPTANCE) $(DESTDIR)$(MANDIR)/man1/$(ACCEPTANCE).1
-	rm -rf $(DESTDIR)$(DATADIR)/ocf-aws $(DESTDIR)$(DOCDIR)/ocf-aws
+	rm -rf $(DESTDIR)$(DATADIR)/ocf-aws $(DESTDIR)$(DOCDIR)/ocf-aws $(PROGRAM_DIR) $(WRAPPER_DIR)
 	-rmdir $(AGENT_DIR)
 
 # --- packages --------------------------------------------------------------------------------
@@ -486,8 +539,10 @@ lint-cppcheck:
 	cppcheck --quiet --error-exitcode=1 --enable=warning,performance,portability --std=c11 \
 	    --inline-suppr -D_GNU_SOURCE -Icommon $(SOURCES)
 
-lint-shell:
-	git ls-files -z ':!*.md' | xargs -0 grep -lIE '^#! ?/bin/(ba|da)?sh' -- | xargs -r shellcheck
+# The parts of a program are checked when they are joined.
+lint-shell: $(B)/libexec/postgresql $(B)/scenarios/postgresql-node.sh $(B)/libexec/ocf-shellfuncs
+	git ls-files -z ':!*.md' ':!$(SHELL_DIR)/postgresql/' | xargs -0 grep -lIE '^#! ?/bin/(ba|da)?sh' -- | \
+	    xargs shellcheck $^
 
 lint-python:
 	.venv/bin/ruff check --quiet

@@ -65,6 +65,8 @@ All are native programs and need no AWS CLI.
 %doc %{_docdir}/%{name}
 %dir %{_prefix}/lib/ocf/resource.d/aws
 %{_prefix}/lib/ocf/resource.d/aws/*
+%{_prefix}/lib/ocf/resource.d/ocf-aws
+%{_prefix}/libexec/%{name}
 %{_bindir}/ocf-aws
 %{_bindir}/ocf-aws-acceptance
 %{_sbindir}/fence_ec2_instance

@@ -23,7 +23,7 @@ from harness.replicated_postgresql import Writer, sql, wait_healthy, writing
 from lab import volume
 from lab.aws.client import ControlError
 from lab.handle import Lab
-from lab.state import REPOSITORY, LabError, clean_up_on_sigterm
+from lab.state import LabError, clean_up_on_sigterm
 
 from chaos import options as common_options
 from chaos import postgresql_cluster
@@ -208,9 +208,11 @@ def main() -> int:
     try:
         volume.require(list(volume.KINDS))
         options.output.mkdir(parents=True, exist_ok=True)
-        # The agents of a release are in build/agents of its tree.
-        tree = options.agents.parents[1] if options.release else REPOSITORY
-        product = Product(tree / "xml" / "scenarios", options.agents)
+        # Up to 0.2.0 the ready files were not built.
+        files = options.agents.with_name("scenarios")
+        if options.release and not files.is_dir():
+            files = options.agents.parents[1] / "xml" / "scenarios"
+        product = Product(files, options.agents)
         run = Run(options.nodes, product, options.output, options.names, options.release)
         say(f"stories {seeds[0]} to {seeds[-1]} on {options.nodes} nodes; logs in {options.output}")
         with multiprocessing.Pool(labs, _leave_interrupt_to_parent) as pool:

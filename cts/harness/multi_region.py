@@ -10,14 +10,15 @@ from typing import Any
 
 from lab import cluster, history
 from lab.handle import Lab
-from lab.state import REPOSITORY, LabError, until
+from lab.state import LabError, until
 from lab.topology import VIP, VIP6
 
+from harness.agent_runner import BUILD
 from harness.ocf import DEGRADED
 from harness.service_watch import SETTLE_S, Watch, WatchedGroup
 from harness.services import WEB_PORT
 
-SCENARIOS = REPOSITORY / "xml" / "scenarios"
+SCENARIOS = BUILD / "scenarios"
 CLIENTS = ("tokyo", "osaka", "singapore")
 GROUP, ADDRESS, PROGRAM = "web", "vip", "service"
 AGENT = "transit-gateway-vip"

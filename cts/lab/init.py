@@ -33,6 +33,8 @@ PR_CAPBSET_DROP = 24
 OCF_AGENTS = Path("/usr/lib/ocf/resource.d")
 FENCE_AGENTS = Path("/usr/sbin")
 COMMANDS = Path("/usr/bin")
+LIBEXEC = Path("/usr/libexec")
+SETTINGS = Path("/etc/ocf-aws")
 # cts/deps puts the command `aws` here if the distribution has no package of it.
 OWN_AWS_CLI = REPOSITORY / ".venv" / "awscli" / "for-nodes"
 AWAITED = {signal.SIGCHLD, SHUTDOWN_SIGNAL}
@@ -68,6 +70,7 @@ BOOTHD = Path(__file__).with_name("boothd")
 ON_DISK = {
     "etc-booth": "/etc/booth",
     "etc-corosync": "/etc/corosync",
+    "etc-ocf-aws": str(SETTINGS),
     "etc-pacemaker": "/etc/pacemaker",
     "etc-swanctl": "/etc/swanctl",
     "etc-systemd-system": "/etc/systemd/system",
@@ -188,16 +191,29 @@ def _make_writable(directory: Path) -> None:
 
 
 def _combine_agents(directory: Path, agents: str | None) -> Path | None:
-    """Mount the host's OCF agents and add the provider `aws`, for this node only."""
+    """Mount the host's OCF agents and add the providers `aws` and `ocf-aws`, for this node only."""
     if agents is None or not OCF_AGENTS.is_dir():
         return None
     combined = directory / "resource.d"
-    providers = [path for path in OCF_AGENTS.iterdir() if path.is_dir() and path.name != "aws"]
-    for provider in [*providers, Path(agents)]:
-        target = combined / ("aws" if provider == Path(agents) else provider.name)
-        target.mkdir(parents=True, exist_ok=True)
-        _mount(provider, target, flags=MS_BIND | MS_REC)
+    providers = {path.name: path for path in OCF_AGENTS.iterdir()}
+    providers |= {"aws": Path(agents), "ocf-aws": Path(agents).with_name("provider")}
+    for name, provider in providers.items():
+        if name == "aws" or provider.is_dir():
+            (combined / name).mkdir(parents=True, exist_ok=True)
+            _mount(provider, combined / name, flags=MS_BIND | MS_REC)
     return combined
+
+
+def _add_shell_programs(directory: Path, agents: str | None) -> None:
+    """Show the build's shell programs in /usr/libexec/ocf-aws, for this node only."""
+    if agents is None or not (built := Path(agents).with_name("libexec")).is_dir():
+        return
+    layer, empty = directory / "libexec", directory / "empty"
+    for path in (layer / "ocf-aws", empty):
+        path.mkdir(parents=True, exist_ok=True)
+    _mount("overlay", LIBEXEC, "overlay", data=f"lowerdir={layer}:{LIBEXEC}")
+    # With a bind mount, a program that locks its own file would lock it on all nodes.
+    _mount("overlay", LIBEXEC / "ocf-aws", "overlay", data=f"lowerdir={built}:{empty}")
 
 
 def _add_programs(agents: str | None, has_watchdog: bool) -> None:
@@ -267,11 +283,14 @@ def _enter(state: State, node: str, options: dict[str, Any]) -> None:
 
     if "stack" in options:
         _make_writable(directory)
+    # The mount point of the node's settings stays on the host as an empty directory.
+    SETTINGS.mkdir(exist_ok=True)
     volumes = _mount_volumes(state, node)
     disk = volumes.get(volume.ROOT, directory)
     _make_directories(disk)
     has_watchdog = state.watchdog(node).exists()
     _add_programs(options["agents"], has_watchdog)
+    _add_shell_programs(directory, options["agents"])
     combined = _combine_agents(directory, options["agents"])
     agents_source = _Source(combined) if combined else None
     own_directories = {target: _Source(disk / name) for name, target in _on_disk().items()}

@@ -16,7 +16,7 @@ from lab import node, watchdog
 from lab.state import CLEAN_ENV, REPOSITORY, LabError, State
 
 SCENARIOS = REPOSITORY / "xml" / "scenarios"
-NODE_SCRIPT = SCENARIOS / "watchdog-node.sh"
+NODE_SCRIPT = REPOSITORY / "agents" / "programs" / "watchdog"
 COROSYNC_CONF = SCENARIOS / "watchdog-corosync.conf"
 BOTH_LEVELS = SCENARIOS / "watchdog-ec2.xml"
 # The node's /etc/systemd/system, in its directory.
@@ -35,13 +35,13 @@ class WatchdogFencing:
 
     @cached_property
     def values(self) -> dict[str, int]:
-        """The output of `watchdog-node.sh values`, such as start_delay."""
+        """The output of `watchdog values`, such as start_delay."""
         printed = re.findall(r"^(\w+)=(\d+)", self._run("values"), re.MULTILINE)
         return {name: int(value) for name, value in printed}
 
     @cached_property
     def properties(self) -> dict[str, str]:
-        """The cluster properties that `watchdog-node.sh values` decides."""
+        """The cluster properties that `watchdog values` decides."""
         printed = dict(re.findall(r"^(\w+)=(\w+)", self._run("values"), re.MULTILINE))
         names = ("stonith-watchdog-timeout", "stonith-timeout", "no-quorum-policy")
         return {name: printed[name.replace("-", "_")] for name in names}

@@ -54,7 +54,7 @@ def pytest_collection() -> Generator[None, object, object]:
 def agents(tmp_path_factory: pytest.TempPathFactory) -> Path:
     """Copy the agents to be tested, so that a build cannot replace them in the cluster."""
     place = tmp_path_factory.mktemp("build")
-    for programs in ("fence", "bin"):
+    for programs in ("fence", "bin", "libexec", "provider"):
         shutil.copytree(BUILD / programs, place / programs)
     return with_resource_usage(BUILD / "agents", place / "agents")
 

@@ -81,6 +81,12 @@ def names() -> list[str]:
     return sorted(path.stem for path in SCENARIOS.glob("*.xml"))
 
 
+def _source(file: str) -> Path:
+    if file == "postgresql-node.sh":
+        return REPOSITORY / "agents" / "programs" / "postgresql" / "set-up.sh"
+    return SCENARIOS / file
+
+
 def _about(name: str) -> dict[str, Any]:
     for pattern, found in SOURCE["configuration"].items():
         if _matches(name, pattern):
@@ -148,7 +154,7 @@ def all_settings(name: str) -> Iterator[Setting]:
     """Yield the settings of a configuration's CIB, and those of its other files that have a reason."""
     yield from settings((SCENARIOS / f"{name}.xml").read_text())
     for file in _about(name).get("files", []):
-        for _line, _indent, item, value in _LINE.findall((SCENARIOS / file).read_text()):
+        for _line, _indent, item, value in _LINE.findall(_source(file).read_text()):
             if _find_reason(name, f"{file}:{item}"):
                 yield Setting(file, f"{file}:{item}", item, value)
 
@@ -215,7 +221,7 @@ def commented_file(file: str) -> str:
         # A shell would run what stands between backticks in a here-document.
         return "".join(f"{indent}# {each}\n" for each in lines).replace("`", "") + line
 
-    return _LINE.sub(replace, (SCENARIOS / file).read_text())
+    return _LINE.sub(replace, _source(file).read_text())
 
 
 # --- pages ---------------------------------------------------------------------------------------
@@ -255,7 +261,7 @@ def outputs() -> dict[Path, str]:
     for name in names():
         found[SCENARIOS / f"{name}.xml"] = commented_cib(name)
         for file in _about(name).get("files", []):
-            found[SCENARIOS / file] = commented_file(file)
+            found[_source(file)] = commented_file(file)
         for language, place in PLACES.items():
             found[place / "sheets" / f"{name}.md"] = sheet(name, language)
     return found

@@ -47,7 +47,7 @@ def _databases(name: str, nodes: int) -> Iterator[Lab]:
     say(f"starting a lab with {nodes} nodes, each in another zone")
     running = replicated_postgresql.three_zones(name, nodes, agents=AGENTS, progress=say)
     with running as lab, logs_kept_on_error(lab, OUTPUT):
-        say("creating the databases with xml/scenarios/postgresql-node.sh")
+        say("creating the databases")
         replicated_postgresql.prepare(lab)
         say(f"loading the configuration xml/scenarios/{replicated_postgresql.scenario(lab)}.xml")
         replicated_postgresql.load(lab)

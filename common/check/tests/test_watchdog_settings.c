@@ -31,6 +31,7 @@ static const char *
 check(struct fake *f, const char *changes)
 {
     static const char form[] =
+        "W=$PWD/agents/programs/watchdog\n"
         "set -e; S=$PWD/xml/scenarios R=$PWD/common/check/tests/watchdog-node; cd %s; rm -rf etc\n"
         "install -Dm644 $R/sbd etc/default/sbd; cd etc\n"
         "install -Dm644 $R/corosync.conf corosync/corosync.conf\n"
@@ -150,13 +151,13 @@ each_wrong_setting_is_named_with_its_value_and_limit(void **state)
     }
 }
 
-/* Set a node up with the ready files and the values of watchdog-node.sh, after `change` to them. */
+/* Set a node up with the ready files and the values of `watchdog`, after `change` to them. */
 static const char *
 check_ready(struct fake *f, const char *settings, const char *change)
 {
     static const char form[] =
-        "set -- %s; eval \"$@\"; rm " DROP_IN "; DESTDIR=$PWD/.. $S/watchdog-node.sh install $@\n"
-        "eval \"$($S/watchdog-node.sh values $@)\"; installed=$start_delay; %s\n"
+        "set -- %s; eval \"$@\"; rm " DROP_IN "; DESTDIR=$PWD/.. $W install $@\n"
+        "eval \"$($W values $@)\"; installed=$start_delay; %s\n"
         "sed -i \"s/sleep $installed/sleep $start_delay/\" systemd/system/corosync.service.d/*\n"
         "sed -e \"s/token: .*/token: $token/; s/timeout: .*/timeout: $device_timeout_ms/\" "
         "$S/watchdog-corosync.conf >corosync/corosync.conf\n"

@@ -8,7 +8,7 @@ import pytest
 from harness.agent_runner import BUILD
 from lab.state import REPOSITORY
 
-FOLDERS = [REPOSITORY / "common", *sorted(REPOSITORY.glob("agents/*"))]
+FOLDERS = [REPOSITORY / "common", *sorted({c.parent for c in REPOSITORY.glob("agents/*/*.c")})]
 KNOWN_CIRCLES = [
     {"common/aws/anonymize.c", "common/aws/call.c", "common/aws/recording.c", "common/aws/sts.c"},
     {"common/aws/credential_providers.c", "common/aws/credentials.c"},

@@ -10,9 +10,10 @@ from harness.agent_runner import BUILD
 from lab.state import REPOSITORY
 
 PACEMAKER = re.compile(r"lib(crm|cib|lrmd|pacemaker|pe_|stonith)")
+FOLDERS = sorted({source.parent for source in REPOSITORY.glob("agents/*/*.c")})
 
 
-@pytest.mark.parametrize("folder", sorted(REPOSITORY.glob("agents/*")), ids=lambda path: path.name)
+@pytest.mark.parametrize("folder", FOLDERS, ids=lambda path: path.name)
 def test_program_needs_no_library_of_pacemaker(folder: Path) -> None:
     (program,) = (
         path for kind in ("agents", "fence", "bin") for path in (BUILD / kind).glob(folder.name)

@@ -18,7 +18,7 @@ from lab.state import REPOSITORY
 AGENTS = sorted(
     path.name
     for path in (REPOSITORY / "agents").iterdir()
-    if not path.name.startswith("fence_") and path.name != "ocf-aws"
+    if not path.name.startswith("fence_") and path.name not in ("ocf-aws", "programs")
 )
 PARAMETER_ROW = re.compile(r"\| `([a-z0-9_]+)` \|")
 # Where the pages of a language are, and its first page.

@@ -1,0 +1,16 @@
+#!/bin/sh
+# SPDX-License-Identifier: GPL-2.0-or-later
+# Prepares a replicated PostgreSQL database on a node, repairs it after the node was fenced, and decides
+# whether it has all commits. Run it as root; usage() lists the commands, and docs/postgresql.md explains them.
+#
+# make joins this program from the files in agents/programs/postgresql.
+set -eu
+
+settings=/etc/ocf-aws/postgresql.conf
+password_file=/etc/ocf-aws/postgresql.password
+
+# The settings, with their defaults.
+agent='' nodes='' network='' active='' programs=''
+data=/srv/postgresql
+# shellcheck source=/dev/null
+[ ! -e "$settings" ] || . "$settings"

@@ -1,0 +1,51 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+# --- resume ---------------------------------------------------------------------------------------
+
+refuse() {
+    fail "This database may lack commits: $1. Start the other nodes, and run resume on the one with" \
+        "the newest data. If that is lost for good, accept the loss with: $0 resume --force"
+}
+
+resume_pgsqlms() {
+    is_running || fail "The database is not running. Let the cluster start it: pcs resource cleanup db"
+    report_position
+    [ "$1" != --force ] || publish db-forced "$name" "$end"
+    judge || refuse "$reason"
+    set_score "$name" 1000
+}
+
+# See postgresql-alert for db-position.
+resume_pgsql() {
+    record_end
+    other=$(values db-position | awk -v node="$name" 'tolower($1) != tolower(node) { print $2, $3 }')
+    case $1:$other in
+    --force:*) ;;
+    *:) [ ! -e "$replicated" ] || [ -n "$(value db-complete "$name")" ] ||
+        refuse "the other node does not say what it has" ;;
+    *alone)
+        # Of two databases that were alone, one was restored. It does not have the later timeline.
+        if [ -e "$replicated" ] || reaches "${other%-*}" "${end%-*}"; then
+            refuse "the other node was active alone"
+        fi
+        ;;
+    *) reaches "$end" "${other% *}" || refuse "the other node has newer data" ;;
+    esac
+    for node in $nodes; do
+        if is_own "${node#*=}"; then status=LATEST; else status=DISCONNECT; fi
+        crm_attribute --node "${node%%=*}" --name db-data-status --update "$status"
+        # The agent would prefer the other database for the LSN that it has reported.
+        [ "$status" = LATEST ] || withdraw db-xlog-loc "${node%%=*}"
+    done
+    attrd_updater --name db-complete --update resumed
+    remove_durably "$lock"
+    crm_resource --resource db --cleanup
+}
+
+# Lets the cluster promote the database of this node.
+resume() {
+    case $1 in '' | --force) ;; *) fail "resume does not know \"$1\"; allowed is --force" ;; esac
+    require_usable_data
+    ! has_promoted || fail "A database is active already. To make this one its standby, use rejoin."
+    name=$(own_name)
+    "resume_$agent" "$1"
+}

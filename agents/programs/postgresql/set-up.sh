@@ -1,0 +1,183 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+# --- set-up ---------------------------------------------------------------------------------------
+
+check_settings() {
+    for node in $nodes; do
+        # PostgreSQL cuts longer names.
+        echo "$node" | LC_ALL=C grep -qEx '[A-Za-z0-9._-]{1,63}=[0-9A-Fa-f.:]+' ||
+            fail "nodes= has \"$node\"; allowed is NAME=ADDRESS, with a name of up to 63 letters," \
+                "digits, dots, hyphens and underscores"
+    done
+    if [ -z "$password" ] || [ "$(printf %s "$password" | wc -l)" != 0 ]; then
+        fail "password= is empty or has a line break; allowed is one line of any characters"
+    fi
+}
+
+check_agent() {
+    functions=/usr/lib/ocf/lib/heartbeat/ocf-shellfuncs
+    if [ "$agent" = pgsql ] && grep -qF 'crm_attribute -p $@' "$functions"; then
+        echo "ocf:heartbeat:pgsql of resource-agents 4.12 cannot start a database. Correct it:" \
+            "sed -i 's/crm_attribute -p /crm_attribute --promotion /' $functions" >&2
+        return 1
+    fi
+}
+
+# The agent pgsql writes these files at each start. PostgreSQL does not run without them.
+empty_files_of_agent() {
+    as_postgres truncate --size=0 "$own/recovery.conf" "$own/rep_mode.conf"
+}
+
+own_name() {
+    for node in $nodes; do
+        if is_own "${node#*=}"; then
+            echo "${node%%=*}"
+            return 0
+        fi
+    done
+    fail "nodes=\"$nodes\" has no address of this node"
+}
+
+# Installs a script from standard input. The agent may be running the previous one.
+install_program() {
+    cat >"$guarded/new"
+    chmod 755 "$guarded/new"
+    cmp -s "$guarded/new" "$guarded/$1" || { sync "$guarded/new" && mv "$guarded/new" "$guarded/$1"; }
+    rm -f "$guarded/new"
+}
+
+# The agent pgsqlms has no hooks. It reads one setting as root before each action, which runs the guard.
+install_guard() {
+    install -d -m 755 "$guarded"
+    for program in psql pg_controldata pg_isready pg_waldump; do
+        ln -sf "$programs/$program" "$guarded"
+    done
+    install_program postgres <<E
+#!/bin/sh
+[ "\$1 \$2" != "-C recovery_target_timeline" ] || '$(realpath "$0")' guard >&2
+exec '$programs/postgres' "\$@"
+E
+    install_program pg_ctl <<E
+#!/bin/sh
+case \$* in
+*" promote") [ -e '$permit' ] || exit 1 ;;
+*" start" | *" start "*) [ ! -e '$diverged' ] || exit 1 ;;
+esac
+exec '$programs/pg_ctl' "\$@"
+E
+    sync "$guarded"
+}
+
+write_own_settings() {
+    check_settings
+    name=$(own_name) names='' count=0
+    for node in $nodes; do
+        names="$names${names:+, }\"${node%%=*}\"" count=$((count + 1))
+    done
+    [ "$agent" = pgsqlms ] || [ "$count" = 2 ] ||
+        fail "nodes=\"$nodes\" has $count nodes, but agent=pgsql needs exactly two"
+    [ "$agent" = pgsql ] || [ "$count" -ge 3 ] ||
+        fail "nodes=\"$nodes\" has $count nodes, but agent=pgsqlms needs three; use agent=pgsql for two"
+    check_agent
+    ! is_running || fail "A database is running in $data. Stop it first."
+    install -d -o postgres -g postgres -m 700 "$data" "$own"
+    echo "cluster_name = '$name'" >"$own/node.conf"
+    if [ "$agent" = pgsql ]; then
+        # The alert agent runs in the group haclient.
+        install -d -o postgres -g haclient -m 770 "$state"
+        empty_files_of_agent
+    else
+        install_guard
+        # Commits wait for the first standby after a failover, and connect_timeout has no effect here.
+        # tcp_user_timeout ends a connection attempt that gets no answer. The keepalives end one that
+        # the kernel of a frozen node has accepted, once that node is off.
+        tcp="tcp_user_timeout=2000 keepalives_idle=1 keepalives_interval=1"
+        cat >>"$own/node.conf" <<E
+# Standbys replicate through the virtual IP address. Commits wait for them after a failover, so the
+# settings of TCP end an attempt to connect to a node that is off or was frozen.
+# 待機系は仮想 IP アドレス経由でレプリケーションする。
+# フェイルオーバー後のコミットは待機系の再接続を待つため、停止またはフリーズしたノードへの接続は TCP の設定で打ち切る。
+primary_conninfo = 'host=$active user=replicator application_name=$name passfile=$own/pgpass $tcp'
+# A commit waits for one standby. All nodes have the same list, because the active one is never its
+# own standby.
+# コミットは、いずれか 1 台の待機系を待つ。
+# 稼働系が自分の待機系になることはないため、全ノードで同じ一覧を使う。
+synchronous_standby_names = 'ANY 1 ($names)'
+E
+    fi
+    printf '*:*:*:replicator:%s\n' "$(printf %s "$password" | sed 's/[\\:]/\\&/g')" >"$own/pgpass"
+    chown postgres: "$own"/*
+    chmod 600 "$own"/*
+}
+
+# Starts the database with options of postgres, and shows the reason of a failure. The logging collector
+# would write that reason to another file.
+start_database() {
+    log=$own/start.log
+    as_postgres truncate --size=0 "$log"
+    as_postgres "$programs/pg_ctl" -D "$data" -l "$log" -w -t "$recovery_s" \
+        -o "-c logging_collector=off $1" start >/dev/null ||
+        fail "The database does not start: $(cat "$log")"
+}
+
+create_database() {
+    as_postgres "$programs/initdb" -D "$data" --data-checksums -E UTF8 --locale=C.UTF-8 \
+        --auth-local=peer --auth-host=scram-sha-256
+    cat >>"$data/postgresql.conf" <<E
+# The virtual IP address arrives after the start.
+# 仮想 IP アドレスは、データベースの起動後に付く。
+listen_addresses = '*'
+# The agent connects here. The directory exists without the unit of PostgreSQL.
+# エージェントの接続先。
+# PostgreSQL の systemd ユニットを使わなくても存在するディレクトリにする。
+unix_socket_directories = '/tmp'
+# The log is outside the data directory, which pg_rewind copies.
+# データディレクトリは pg_rewind が複製するため、ログはその外に置く。
+logging_collector = on
+log_directory = '/var/log/postgresql'
+# The cluster restarts the database.
+# 再起動はクラスターが行う。
+restart_after_crash = off
+# A standby may miss this much and still catch up.
+# 待機系の遅れがこの量までなら、再同期せずに追い付ける。
+wal_keep_size = 1GB
+# The active database ends the connection of a silent standby after this time.
+# 稼働系は、応答しない待機系との接続をこの時間で切る。
+wal_sender_timeout = 10s
+# A standby soon gives up a silent connection, and looks for the new active database.
+# 待機系は、応答しない接続を早めに切り、新しい稼働系に接続し直す。
+wal_receiver_timeout = 5s
+wal_retrieve_retry_interval = 500ms
+include_if_exists '$own/node.conf'
+E
+    # The agent would append these lines without a sync, and a power loss could then damage the file.
+    [ "$agent" != pgsql ] || cat >>"$data/postgresql.conf" <<E
+include '$own/recovery.conf' # added by pgsql RA
+include '$own/rep_mode.conf' # added by pgsql RA
+E
+    # Only $network may replicate, not $active: a demoted node still has that address for a moment,
+    # and must not replicate from itself.
+    cat >"$data/pg_hba.conf" <<E
+local  all          all                      peer
+host   replication  replicator  $network  scram-sha-256
+host   all          all         $network  scram-sha-256
+E
+    start_database ''
+    # There is no standby yet that could confirm a commit. The functions are for pg_rewind.
+    as_postgres "$programs/psql" -X -h /tmp -q -v ON_ERROR_STOP=1 <<E
+\\set password '$(printf %s "$password" | sed "s/['\\\\]/&&/g")'
+set synchronous_commit = local;
+create role replicator replication login password :'password';
+grant execute on function pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean),
+    pg_read_binary_file(text), pg_read_binary_file(text, bigint, bigint, boolean) to replicator;
+grant pg_checkpoint to replicator;
+E
+}
+
+copy_database() {
+    as_postgres "$programs/pg_basebackup" -h "$1" -U replicator -D "$data" -c fast
+    if [ "$agent" = pgsql ]; then
+        record_end
+        create_durably "$replicated"
+    fi
+    rm -f "$lock" "$rewinding" "$confirmed" "$state/alone"
+}
