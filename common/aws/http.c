@@ -44,6 +44,7 @@ struct transfer {
     CURL *easy; /* NULL after the exchange has ended */
     struct address_use addresses;
     struct curl_slist *headers;
+    struct curl_slist *connect_to;
     char detail[CURL_ERROR_SIZE];
     size_t head_len;
     const char *ca_directory; /* value of h->ca_directory when the transfer began */
@@ -223,6 +224,20 @@ set_timeout(struct transfer *t, struct deadline d)
 }
 
 static void
+set_local_server(struct transfer *t)
+{
+    char rule[HTTP_HOST_MAX];
+
+    (void)snprintf(rule, sizeof(rule), "::%s", t->x->request.local_server);
+    t->connect_to = must_have(curl_slist_append(NULL, rule));
+    SET(CURLOPT_CONNECT_TO, t->connect_to);
+    SET(CURLOPT_SSL_VERIFYPEER, 0L);
+    SET(CURLOPT_SSL_VERIFYHOST, 0L);
+    /* There is no other address to try, so a busy server gets the whole time to accept. */
+    SET(CURLOPT_OPENSOCKETFUNCTION, (curl_opensocket_callback)NULL);
+}
+
+static void
 begin_transfer(struct transfer *t, struct http *h, struct http_exchange *x, struct deadline d)
 {
     const struct http_request *q = &x->request;
@@ -249,6 +264,9 @@ begin_transfer(struct transfer *t, struct http *h, struct http_exchange *x, stru
     }
     set_security(t);
     set_timeout(t, d);
+    if (q->local_server != NULL) {
+        set_local_server(t);
+    }
     SET(CURLOPT_WRITEFUNCTION, on_body);
     SET(CURLOPT_WRITEDATA, t);
     SET(CURLOPT_HEADERFUNCTION, on_header);
@@ -266,6 +284,7 @@ end_transfer(struct transfer *t)
     (void)curl_multi_remove_handle(t->h->multi, t->easy);
     curl_easy_cleanup(OCF_STEAL(t->easy));
     curl_slist_free_all(t->headers);
+    curl_slist_free_all(t->connect_to);
 }
 
 /* --- why there is no answer ------------------------------------------------------------------ */

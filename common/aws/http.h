@@ -9,10 +9,10 @@
 /*
  * Sends one or more HTTP requests in parallel, each only once; http_retry.h adds retries.
  *
- * Redirects are never followed. Certificates and host names are always checked, and TLS is 1.2 or
- * newer, even when connecting to a proxy. The headers and body of an answer are limited in size.
- * HTTP/2, compression, cookies, netrc, HSTS and alternative services are not used, so a request
- * goes only to the host in its URL.
+ * Redirects are never followed. Certificates and host names of other hosts are always checked, and
+ * TLS is 1.2 or newer, even when connecting to a proxy. The headers and body of an answer are
+ * limited in size. HTTP/2, compression, cookies, netrc, HSTS and alternative services are not used,
+ * so a request goes only to the host in its URL.
  */
 
 #define HTTP_HEADERS_MAX    8
@@ -49,6 +49,11 @@ struct http_request {
     size_t max_answer;
     uint64_t attempt_ms; /* request timeout, unless the deadline comes first */
     bool direct;         /* never use a proxy; for link-local services such as IMDS */
+    /*
+     * "ADDRESS:PORT" of this node, to connect to instead of the URL's host; NULL for other
+     * requests. The certificate is not checked, because the connection does not leave the node.
+     */
+    const char *local_server;
     /*
      * Open a new connection, and discard unsent data if the request is abandoned. Set this flag for
      * every write. Otherwise AWS could carry out the write twice, because libcurl silently repeats

@@ -72,7 +72,7 @@ remove_wrong_tuning(const struct ocf_ctx *ctx)
 
 /*
  * Read and check the parameters. A stop skips the agent's check(), because a stop must work even if
- * the parameters contradict each other.
+ * the parameters contradict each other; see runs_user_commands for the exception.
  *
  * Sets *ret_usable to true if every value could be parsed, even if the values contradict each
  * other.
@@ -90,8 +90,8 @@ load_params(struct ocf_ctx *ctx, bool *ret_usable, struct err *e)
     }
     rc = param_load(ctx->agent->metadata.tables, ctx->params, e);
     *ret_usable = rc == 0 || rc == -ERR_PARAM_DOUBTFUL;
-    if (*ret_usable && ctx->operation != OCF_OP_STOP && ctx->agent->check != NULL &&
-        ctx->agent->check(ctx, &misfit) < 0) {
+    if (*ret_usable && (ctx->operation != OCF_OP_STOP || ctx->agent->runs_user_commands) &&
+        ctx->agent->check != NULL && ctx->agent->check(ctx, &misfit) < 0) {
         *e = misfit;
         return e->code;
     }
@@ -332,7 +332,9 @@ ocf_main_on(const struct ocf_agent *agent, const struct clock_ops *clock, void *
     }
     for (enum ocf_operation op = 0; op < ARRAY_LEN(actions); op++) {
         if (op != OCF_OP_PROBE && strcmp(action, ocf_operation_name(op)) == 0) {
-            process_protect_secrets();
+            if (!agent->runs_user_commands) {
+                process_protect_secrets();
+            }
             return run_action(agent, op, (struct deadline){.ops = clock, .arg = arg});
         }
     }

@@ -28,6 +28,12 @@ struct ocf_agent {
     size_t aws_offset;              /* offset of struct aws_params in the parameter struct */
     const struct link_ops *links;   /* NULL if the agent changes nothing at AWS */
     bool has_no_clients;            /* no fault of the resource affects clients */
+    /*
+     * The agent runs commands of the user and handles no credentials. The commands may gain
+     * privileges and write core files. A stop also calls check(), and uses the last valid
+     * parameters if that fails.
+     */
+    bool runs_user_commands;
 
     /*!
      * Check that the parameters fit together, and call ocf_check_interface() for the network
