@@ -42,6 +42,7 @@ When a service moves to another node of a Pacemaker cluster, these resource
 agents redirect its clients there with a VPC route, an Elastic IP, a secondary
 private address, a Route 53 record or a Network Load Balancer. The fence agent
 stops lost EC2 instances, and a command shows whether a failover would work.
+One agent runs a service of your own, from a systemd unit or from scripts.
 All are native programs and need no AWS CLI.
 
 %prep

@@ -65,9 +65,9 @@ static bool
 is_of_own_agent(const char *line)
 {
     static const char *const agents[] = {
-        " elastic-ip(",     " fence_ec2_instance", " instance-health(",
-        " ipsec-tunnel(",   " nlb-health-probe(",  " route-table-vip(",
-        " route53-record(", " secondary-ip(",      " transit-gateway-vip("};
+        " elastic-ip(",   " fence_ec2_instance",  " generic-service(", " instance-health(",
+        " ipsec-tunnel(", " nlb-health-probe(",   " route-table-vip(", " route53-record(",
+        " secondary-ip(", " transit-gateway-vip("};
     const char *message = strchr(line, '[');
 
     for (size_t i = 0; message != NULL && i < ARRAY_LEN(agents); i++) {
@@ -91,7 +91,11 @@ add_log(struct terminal *t)
         const char *line = strsep(&rest, "\n");
 
         if (is_of_own_agent(line)) {
-            BUF_CAT(&own, line, "\n");
+            /* generic-service quotes the output of the user's scripts. */
+            bool is_secret =
+                strstr(line, " generic-service(") != NULL && snapshot_is_secret("", line);
+
+            BUF_CAT(&own, is_secret ? "****" : line, "\n");
         }
     }
     tail = own.len <= LOG_SHOWN ? buf_str(&own) : strchrnul(own.data + own.len - LOG_SHOWN, '\n');

@@ -66,7 +66,8 @@ add_failure(const struct cib *c, const char *node, const struct xml_node *resour
             const struct xml_node *op, struct deadline d, struct findings *ret)
 {
     const char *id = resource_id(resource);
-    bool is_start = cib_is(op, "operation", "start") && !resource_is_own(c, resource) &&
+    bool is_start = cib_is(op, "operation", "start") &&
+                    (!resource_is_own(c, resource) || resource_is_generic_service(c, resource)) &&
                     strcmp(resource_agent(c, resource, "class"), "stonith") != 0;
     struct finding *f = is_start ? FINDING(ret, "start-failed") : FINDING(ret, "failed-earlier");
     char digest[REPORT_DIGEST_SIZE];

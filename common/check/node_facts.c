@@ -95,9 +95,10 @@ add_owner(const struct cib *c, const struct xml_node *resource, struct findings 
 {
     static const char *const owners[][3] = {
         /* the agent, its parameter, and the default of that */
-        {"pgsql", "pgdba", "postgres"}, {"mysql", "user", "mysql"}, {"mariadb", "user", "mysql"},
-        {"oracle", "user", NULL},       {"db2", "instance", NULL},  {"tomcat", "tomcat_user", NULL},
-        {"anything", "user", NULL},
+        {"pgsql", "pgdba", "postgres"}, {"mysql", "user", "mysql"},
+        {"mariadb", "user", "mysql"},   {"oracle", "user", NULL},
+        {"db2", "instance", NULL},      {"tomcat", "tomcat_user", NULL},
+        {"anything", "user", NULL},     {"generic-service", "user", NULL},
     };
     const char *instance = resource_parameter(c, resource, "InstanceName", "");
 
@@ -121,6 +122,22 @@ add_owner(const struct cib *c, const struct xml_node *resource, struct findings 
     }
 }
 
+/* Add the programs with which the command lines of generic-service begin. */
+static void
+add_scripts(const struct cib *c, const struct xml_node *resource, struct findings *ret)
+{
+    static const char *const commands[] = {"start", "stop", "check"};
+
+    for (size_t i = 0; i < ARRAY_LEN(commands); i++) {
+        const char *line = resource_parameter(c, resource, commands[i], "");
+        OCF_FREE char *program = must_have(strndup(line, strcspn(line, " ;&|<>")));
+
+        if (is_installed(c, commands[i], program)) {
+            add_file(program, resource_id(resource), ret);
+        }
+    }
+}
+
 /* The agents of ocf-aws check their own files, some of which have secrets. */
 static void
 add_resource(const struct cib *c, const struct xml_node *resource, struct findings *ret)
@@ -129,6 +146,10 @@ add_resource(const struct cib *c, const struct xml_node *resource, struct findin
     const char *root = getenv("OCF_ROOT");
     char agent[PATH_MAX];
 
+    if (resource_is_generic_service(c, resource)) {
+        add_scripts(c, resource, ret);
+        add_owner(c, resource, ret);
+    }
     if (resource_is_own(c, resource) || strcmp(resource_agent(c, resource, "class"), "ocf") != 0) {
         return;
     }

@@ -78,6 +78,7 @@ snapshot_is_secret(const char *name, const char *value)
                                         "auth", "community", "external_id", "conninfo"};
     /* The command line of a program may have a password after any option. */
     static const char *const free_text[] = {"opt", "arg", "param", "cmd", "command"};
+    static const char *const commands[] = {"start", "stop", "check"}; /* of generic-service */
     const char *host = strstr(value, "://");
 
     for (size_t i = 0; i < ARRAY_LEN(words); i++) {
@@ -87,6 +88,11 @@ snapshot_is_secret(const char *name, const char *value)
     }
     for (size_t i = 0; i < ARRAY_LEN(free_text); i++) {
         if (strcasestr(name, free_text[i]) != NULL && strpbrk(value, " /") != NULL) {
+            return true;
+        }
+    }
+    for (size_t i = 0; i < ARRAY_LEN(commands); i++) {
+        if (strcmp(name, commands[i]) == 0 && strchr(value, ' ') != NULL) {
             return true;
         }
     }

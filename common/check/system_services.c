@@ -21,12 +21,22 @@ static const struct {
 static bool
 is_enabled(const char *root, const char *unit)
 {
-    char path[PATH_MAX];
-    struct stat status;
+    static const char *const targets[] = {"multi-user", "default", "graphical"};
+    static const char *const suffixes[] = {".service", ""};
 
-    (void)snprintf(path, sizeof(path), "%s/etc/systemd/system/multi-user.target.wants/%s.service",
-                   root, unit);
-    return lstat(path, &status) == 0;
+    for (size_t i = 0; i < ARRAY_LEN(targets); i++) {
+        for (size_t k = 0; k < ARRAY_LEN(suffixes); k++) {
+            char path[PATH_MAX];
+            struct stat status;
+
+            (void)snprintf(path, sizeof(path), "%s/etc/systemd/system/%s.target.wants/%s%s", root,
+                           targets[i], unit, suffixes[k]);
+            if (lstat(path, &status) == 0) {
+                return true;
+            }
+        }
+    }
+    return false;
 }
 
 /* Whether the process with the directory `process` in /proc has a regular file of `device` open. */
@@ -84,6 +94,12 @@ void
 system_services_check(const struct cib *c, const struct xml_node *resource, const char *root,
                       struct findings *ret)
 {
+    const char *own_unit =
+        resource_is_generic_service(c, resource) ? resource_parameter(c, resource, "unit", "") : "";
+
+    if (own_unit[0] != '\0' && is_enabled(root, own_unit)) {
+        FINDING(ret, "unit-enabled", "unit", own_unit, "resource", resource_id(resource));
+    }
     for (size_t i = 0; i < ARRAY_LEN(units); i++) {
         if (!resource_has_type(c, resource, units[i].agent) || !is_enabled(root, units[i].unit)) {
             continue;

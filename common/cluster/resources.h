@@ -28,6 +28,9 @@ bool resource_has_type(const struct cib *c, const struct xml_node *resource, con
 /*! \brief Whether the agent of a primitive is a resource agent of ocf-aws. */
 bool resource_is_own(const struct cib *c, const struct xml_node *resource);
 
+/*! \brief Whether a primitive is of ocf-aws and runs a service of the user. */
+bool resource_is_generic_service(const struct cib *c, const struct xml_node *resource);
+
 /*! \brief Whether a primitive is of ocf-aws and leads clients to the active node. */
 bool resource_is_address(const struct cib *c, const struct xml_node *resource);
 

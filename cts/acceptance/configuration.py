@@ -31,7 +31,7 @@ class Resource:
     id: str
     standard: str  # such as ocf or systemd
     agent: str  # the type alone, such as route-table-vip
-    is_ours: bool
+    is_ours: bool  # of ocf-aws; generic-service counts as the server of another agent
     is_fence_device: bool
     is_cloned: bool
     parents: list[str]  # its group and its clone
@@ -153,7 +153,7 @@ class Configuration:
             id=element.attrib["id"],
             standard=element.get("class", ""),
             agent=element.get("type", ""),
-            is_ours=element.get("provider") == "aws",
+            is_ours=element.get("provider") == "aws" and element.get("type") != "generic-service",
             is_fence_device=element.get("class") == "stonith",
             is_cloned=any(parent.tag in ("clone", "master", "bundle") for parent in parents),
             parents=[parent.attrib["id"] for parent in parents[:-1]],

@@ -18,6 +18,11 @@ TEN_SCRIPTS = "\u00e9\u03b1\u0436\u05d0\u0639\u0939\u0e44\u6f22\u3042\ud55c"
 # Sufficient parameters that match the lab: the required ones, and one of each choice.
 REQUIRED = {
     "elastic-ip": {"public_ip": PUBLIC_IP},
+    "generic-service": {
+        "start": "touch /run/service-up",
+        "stop": "rm -f /run/service-up",
+        "check": "test -e /run/service-up",
+    },
     "instance-health": {},
     "ipsec-tunnel": {"connection": "osaka"},
     "nlb-health-probe": {"port": "9000"},
@@ -27,7 +32,7 @@ REQUIRED = {
     "transit-gateway-vip": {"ip": VIP},
 }
 # Agents that do not call AWS.
-WITHOUT_POLICY = {"instance-health", "ipsec-tunnel"}
+WITHOUT_POLICY = {"generic-service", "instance-health", "ipsec-tunnel"}
 
 # Keeps agents away from the host's own state directory and from Pacemaker's log.
 HERE = {"HA_RSCTMP": "/proc/none", "PCMK_logfile": "none", "PCMK_logfacility": "none"}

@@ -37,8 +37,9 @@ def _pid_file(resource: Resource) -> str:
 
 def _has_mark(pid: str, resource: Resource) -> bool:
     parameters = resource["parameters"]
-    if resource["standard"] != "ocf":
-        unit = re.escape(re.sub(r"\.service$", "", resource["agent"]))
+    name = parameters.get("unit") if resource["agent"] == "generic-service" else None
+    if name or resource["standard"] != "ocf":
+        unit = re.escape(re.sub(r"\.service$", "", name or resource["agent"]))
         return bool(re.search(rf"/{unit}\.service(/|$)", read(f"/proc/{pid}/cgroup"), re.MULTILINE))
     entries = read(f"/proc/{pid}/environ").split("\0")
     environment = {name: value for name, _, value in (one.partition("=") for one in entries)}

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""instance-health and ipsec-tunnel under the faults that can affect them.
+"""generic-service, instance-health and ipsec-tunnel under the faults that can affect them.
 
-They do not call AWS, so they are not in the fault matrix. test_instance_health.py and test_vpn.py in
-cluster/ test what they do.
+They do not call AWS, so they are not in the fault matrix. test_generic_service.py, and
+test_instance_health.py and test_vpn.py in cluster/, test what they do.
 """
 
 from collections.abc import Iterator
@@ -60,7 +60,7 @@ def runner(machines: Lab, request: pytest.FixtureRequest) -> Iterator[Runner]:
 
 def healthy(runner: Runner) -> int:
     """Return the monitor's exit code without a fault. There is no IPsec daemon."""
-    return OK if runner.agent == HEALTH else DEGRADED
+    return DEGRADED if runner.agent == TUNNEL else OK
 
 
 @pytest.mark.parametrize("limit", LIMITS)

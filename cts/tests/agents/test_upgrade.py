@@ -41,7 +41,8 @@ def local_agent(name: str) -> Agent:
     )
 
 
-LOCAL_AGENTS = [local_agent(name) for name in sorted(WITHOUT_POLICY)]
+# No release has generic-service.
+LOCAL_AGENTS = [local_agent(name) for name in sorted(WITHOUT_POLICY - {"generic-service"})]
 
 
 def install(source: dict[str, Path], target: Path) -> None:

@@ -1,0 +1,63 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Run the checks of the service within check_timeout. */
+#include "checks.h"
+
+#include "command.h"
+#include "local_server.h"
+#include "params.h"
+
+#include <sys/param.h>
+
+#define KILL_MS 2000 /* time for killing a check that hangs */
+
+static int
+run_command(const struct ocf_ctx *ctx, struct deadline d, struct err *e)
+{
+    const struct params *p = ctx->params;
+    OCF_COMMAND struct command check = {
+        .resource = ctx->instance, .name = "check", .line = p->check, .user = p->user};
+    int rc = command_run(&check, d, e);
+
+    command_kill(&check, deadline_cap(ctx->deadline, KILL_MS));
+    return rc;
+}
+
+static int
+run_all(const struct ocf_ctx *ctx, struct deadline d, bool *ret_has_port, struct err *e)
+{
+    const struct params *p = ctx->params;
+    struct local_server server;
+
+    if (p->check_port == NULL && p->check_url == NULL && p->check == NULL) {
+        return err_of(e, -ERR_PARAM); /* a probe and a stop also run with wrong parameters */
+    }
+    if (p->check_port != NULL) {
+        TRY(local_server_of_port(p->check_port, &server, e));
+        TRY(local_server_ask(&server, d, e));
+        *ret_has_port = true;
+    }
+    if (p->check_url != NULL) {
+        TRY(local_server_of_url(p->check_url, &server, e));
+        TRY(local_server_ask(&server, d, e));
+    }
+    return p->check == NULL ? 0 : run_command(ctx, d, e);
+}
+
+void
+checks_run(const struct ocf_ctx *ctx, struct checks_result *ret)
+{
+    const struct params *p = ctx->params;
+    uint64_t left_ms = deadline_left_ms(ctx->deadline);
+    uint64_t limit_ms = MIN(p->check_timeout_ms, left_ms - MIN(KILL_MS, left_ms / 4));
+
+    *ret = (struct checks_result){0};
+    if (run_all(ctx, deadline_cap(ctx->deadline, limit_ms), &ret->is_running, &ret->why) == 0) {
+        ret->is_running = true;
+    }
+}
+
+bool
+checks_have_failed(const struct checks_result *r)
+{
+    return r->why.code == -ERR_SERVICE || r->why.code == -ERR_DEADLINE;
+}

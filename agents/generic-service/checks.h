@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#ifndef OCF_AWS_CHECKS_H
+#define OCF_AWS_CHECKS_H
+
+#include "ocf/agent.h"
+
+struct checks_result {
+    /*
+     * The first check that has not passed; code 0 if all have. -ERR_SERVICE: it has failed.
+     * -ERR_DEADLINE: it hangs. Any other code: it could not be run.
+     */
+    struct err why;
+    bool is_running; /* all checks have passed, or at least check_port has */
+};
+
+/*! \brief Run check_port, check_url and check, in this order, until one does not pass. */
+void checks_run(const struct ocf_ctx *ctx, struct checks_result *ret);
+
+/*! \brief Whether the service is known not to work, as opposed to a check that could not be run. */
+bool checks_have_failed(const struct checks_result *r);
+
+#endif

@@ -1,0 +1,202 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Starts, checks and stops a service of the user: a systemd unit, or shell commands. */
+#include "check/check.h"
+#include "checks.h"
+#include "command.h"
+#include "ocf/active_marker.h"
+#include "params.h"
+#include "stop.h"
+#include "unit.h"
+
+#include <sys/param.h>
+
+/* While a start waits for the checks, the pause between them doubles. */
+#define PAUSE_FIRST_MS 100
+#define PAUSE_MAX_MS   1000
+
+/* --- monitor ---------------------------------------------------------------------------------- */
+
+/* Return the state of a service that has been started on this node. */
+static enum ocf_state
+state_of_started(const struct checks_result *r)
+{
+    if (r->why.code == 0) {
+        return OCF_ACTIVE;
+    }
+    return checks_have_failed(r) ? OCF_FAILED : OCF_UNKNOWN;
+}
+
+/*
+ * If the agent has not started the service, a failed check means that it does not run: a standby
+ * may lack even the script. A check that hangs proves nothing, so the cluster must stop the
+ * service.
+ */
+static void
+probe_commands(const struct ocf_ctx *ctx, struct ocf_probe *ret)
+{
+    bool was_started = active_marker_state(ctx, &ret->why) == OCF_ACTIVE;
+    struct checks_result r;
+
+    checks_run(ctx, &r);
+    ret->why = r.why;
+    if (was_started || r.is_running || r.why.code == -ERR_DEADLINE) {
+        ret->local = OCF_ACTIVE;
+        ret->state = state_of_started(&r);
+    } else if (r.why.code != -ERR_SYSTEM && r.why.code != -ERR_CANCELLED) {
+        ret->local = ret->state = OCF_INACTIVE;
+    }
+}
+
+/* The checks run only if the unit is active, so that they cannot activate it through a socket. */
+static void
+probe_unit(const struct ocf_ctx *ctx, const char *unit, struct ocf_probe *ret)
+{
+    enum unit_state state = unit_state(unit, ctx->deadline, &ret->why);
+    struct checks_result r;
+
+    if (state == UNIT_STOPPED) {
+        ret->local = ret->state = OCF_INACTIVE;
+    } else if (state == UNIT_BETWEEN) {
+        ret->local = OCF_ACTIVE;
+        ret->state = OCF_FAILED;
+    } else if (state == UNIT_ACTIVE || ocf_is_active_monitor(ctx)) {
+        /* While systemd does not answer, as during its upgrade, the checks alone decide. */
+        checks_run(ctx, &r);
+        ret->local = OCF_ACTIVE;
+        ret->state = state_of_started(&r);
+        ret->why = r.why;
+    }
+}
+
+static void
+probe(struct ocf_ctx *ctx, struct ocf_probe *ret)
+{
+    const struct params *p = ctx->params;
+
+    if (p->has_started) {
+        ret->local = ret->state = OCF_ACTIVE;
+    } else if (p->unit != NULL) {
+        probe_unit(ctx, p->unit, ret);
+    } else {
+        probe_commands(ctx, ret);
+    }
+    /* Take over a service that was started outside the cluster. */
+    if (ret->state == OCF_ACTIVE &&
+        (ctx->operation == OCF_OP_START || ocf_is_active_monitor(ctx))) {
+        (void)!active_marker_set(ctx, &(struct err){0});
+    }
+}
+
+/* --- start ------------------------------------------------------------------------------------ */
+
+static int
+wait_for_checks(const struct ocf_ctx *ctx, struct err *e)
+{
+    const struct params *p = ctx->params;
+    struct checks_result r = {0};
+    struct err why = {0};
+    int rc = 0;
+
+    for (uint64_t pause_ms = PAUSE_FIRST_MS; rc == 0; pause_ms = MIN(2 * pause_ms, PAUSE_MAX_MS)) {
+        if (p->unit != NULL && unit_state(p->unit, ctx->deadline, e) == UNIT_STOPPED) {
+            return e->code;
+        }
+        checks_run(ctx, &r);
+        if (r.why.code == 0) {
+            return 0;
+        }
+        /* If the deadline has cut this round short, an earlier error explains more. */
+        if (why.code == 0 || r.why.code != -ERR_DEADLINE) {
+            why = r.why;
+        }
+        rc = deadline_sleep(ctx->deadline, pause_ms);
+    }
+    if (rc == -ERR_CANCELLED) {
+        return err_of(e, rc);
+    }
+    return err_set(e, ERR_SERVICE, "%s", why.text);
+}
+
+static int
+start_by_command(const struct ocf_ctx *ctx, struct err *e)
+{
+    const struct params *p = ctx->params;
+    OCF_COMMAND struct command start = {.resource = ctx->instance,
+                                        .name = "start",
+                                        .line = p->start,
+                                        .user = p->user,
+                                        .is_logged = true};
+    int rc = command_run(&start, ctx->deadline, e);
+
+    if (rc == -ERR_DEADLINE) {
+        return err_advise(e, "run daemons with &");
+    }
+    TRY(rc);
+    rc = wait_for_checks(ctx, e);
+    if (rc == -ERR_SERVICE) {
+        command_add_last_line(&start, e); /* a daemon may have said why it gave up */
+    }
+    return rc;
+}
+
+/* After a failed start Pacemaker runs the stop, which ends the processes. */
+static int
+start_service(const struct ocf_ctx *ctx, struct err *e)
+{
+    const struct params *p = ctx->params;
+
+    TRY(active_marker_set(ctx, e));
+    if (p->unit == NULL) {
+        return start_by_command(ctx, e);
+    }
+    TRY(unit_start(p->unit, ctx->deadline, e));
+    return wait_for_checks(ctx, e);
+}
+
+static enum ocf_acquired
+acquire(struct ocf_ctx *ctx, bool rewrite, struct err *e)
+{
+    struct params *p = ctx->params;
+
+    (void)rewrite;
+    /* A reload whose new checks fail must not start the running service a second time. */
+    p->has_started = (ctx->operation == OCF_OP_START
+                          ? start_service(ctx, e)
+                          : err_set(e, ERR_SERVICE, "the new checks do not pass")) == 0;
+    return p->has_started ? OCF_ACQUIRE_ACCEPTED : OCF_ACQUIRE_FAILED;
+}
+
+int
+main(int argc, char **argv)
+{
+    static const struct metadata_action actions[] = {
+        {.name = "start", .timeout_s = 120},
+        {.name = "stop", .timeout_s = 120},
+        {.name = "monitor", .timeout_s = 30, .interval_s = 10},
+        {.name = "reload-agent", .timeout_s = 60},
+        {.name = "validate-all", .timeout_s = 30},
+        {.name = "meta-data", .timeout_s = 5},
+        {0},
+    };
+    static const struct ocf_agent agent = {
+        .metadata = {.name = "generic-service",
+                     .shortdesc = "Runs a service of your own",
+                     .longdesc = "Starts and stops a systemd unit, or runs your start and stop "
+                                 "commands. A command, a TCP port or a URL shows whether the "
+                                 "service works. A stop leaves no process behind.",
+                     .tables = params_tables,
+                     .actions = actions},
+        .params_size = sizeof(struct params),
+        .aws_offset = offsetof(struct params, aws),
+        .runs_user_commands = true,
+        .check = params_check,
+        .probe = probe,
+        .acquire = acquire,
+        .release_local = stop_service,
+        .check_cluster = check_resource_alone};
+
+    if (argc == 1 && strcmp(argv[0], KEEPER_NAME) == 0) {
+        return keeper_main();
+    }
+    return ocf_main(&agent, argc, argv);
+}

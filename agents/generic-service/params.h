@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#ifndef OCF_AWS_GENERIC_SERVICE_PARAMS_H
+#define OCF_AWS_GENERIC_SERVICE_PARAMS_H
+
+#include "ocf/agent.h"
+
+/* A text is NULL if its parameter is not set. */
+struct params {
+    struct aws_params aws; /* the framework requires this member in every agent */
+    const char *unit;
+    const char *start;
+    const char *stop;
+    const char *check;
+    const char *check_port;
+    const char *check_url;
+    const char *user;
+    uint64_t check_timeout_ms;
+    bool has_started; /* no parameter: this action has started the service */
+};
+
+extern const struct param_table params_tables[];
+
+/*! \brief Check that the parameters fit together and fit this node; check() of struct ocf_agent. */
+int params_check(struct ocf_ctx *ctx, struct err *e) OCF_MUST_CHECK;
+
+#endif

@@ -1,0 +1,258 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Find the processes of a resource in /proc, and end them. Source: proc(5). */
+#include "processes.h"
+
+#include "base/buffer.h"
+#include "base/log.h"
+#include "base/parse.h"
+#include "base/text.h"
+#include "keeper.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <signal.h>
+#include <stdio.h>
+#include <sys/stat.h>
+#include <sys/syscall.h>
+
+#define POLL_MS         100
+#define ENVIRONMENT_MAX (1024 * 1024)
+
+/* Numbers of fields in /proc/PID/stat. */
+enum { FIELD_STATE = 3, FIELD_PARENT = 4, FIELD_THREADS = 20, FIELD_START = 22 };
+
+struct process {
+    uint64_t pid;
+    uint64_t parent;
+    uint64_t start_ticks; /* distinguishes the process from a later one with the same pid */
+    char name[16];
+    bool is_zombie;
+    bool is_member;
+};
+
+struct process_list {
+    struct process *items;
+    size_t n;
+};
+
+static void
+process_list_done(struct process_list *list)
+{
+    free(list->items);
+}
+
+char *
+processes_mark(const char *resource, const char *command)
+{
+    OCF_BUF struct buf mark = BUF_INIT(ENVIRONMENT_MAX);
+    struct stat pid_namespace = {0};
+
+    /* A container on this node may run a resource with the same name. */
+    (void)stat("/proc/self/ns/pid", &pid_namespace);
+    buf_addf(&mark, "OCF_AWS_SERVICE=%llu/%s/", (unsigned long long)pid_namespace.st_ino, resource);
+    if (command != NULL) {
+        buf_addf(&mark, "%s.%d/", command, (int)getpid());
+    }
+    return must_have(strdup(buf_str(&mark)));
+}
+
+/* --- find ------------------------------------------------------------------------------------- */
+
+static int
+open_process(uint64_t pid)
+{
+    char path[32];
+
+    (void)snprintf(path, sizeof(path), "/proc/%llu", (unsigned long long)pid);
+    return open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+}
+
+/* Returns false, with errno set, if the file cannot be read. A file may be cut short. */
+static bool
+read_file(int process_fd, const char *name, struct buf *ret)
+{
+    OCF_CLOSE int fd = openat(process_fd, name, O_RDONLY | O_CLOEXEC);
+
+    return fd >= 0 && buf_read(ret, fd) != -ERR_SYSTEM;
+}
+
+/* Parse "PID (NAME) STATE PARENT ...". The name may contain blanks and parentheses. */
+static bool
+read_stat(int process_fd, struct process *ret)
+{
+    OCF_BUF struct buf text = BUF_INIT(4096);
+    const char *fields[FIELD_START + 1] = {NULL};
+    const char *name = NULL;
+    char *rest = NULL;
+
+    if (!read_file(process_fd, "stat", &text)) {
+        return false;
+    }
+    errno = ESRCH;
+    name = strchr(buf_str(&text), '(');
+    rest = name == NULL ? NULL : strrchr(text.data, ')');
+    if (rest == NULL) {
+        return false;
+    }
+    (void)snprintf(ret->name, sizeof(ret->name), "%.*s", (int)(rest - name - 1), name + 1);
+    for (size_t i = FIELD_STATE - 1; i <= FIELD_START; i++) {
+        fields[i] = strsep(&rest, " ");
+    }
+    if (fields[FIELD_START] == NULL) {
+        return false;
+    }
+    /* The state is also Z if only the first of several threads has ended. */
+    ret->is_zombie = fields[FIELD_STATE][0] == 'Z' && strcmp(fields[FIELD_THREADS], "1") == 0;
+    return parse_number(fields[FIELD_PARENT], &ret->parent) &&
+           parse_number(fields[FIELD_START], &ret->start_ticks);
+}
+
+/* The process has just ended, is a thread of the kernel, or is hidden from the agent. */
+static bool
+is_out_of_reach(int error)
+{
+    return error == ENOENT || error == ESRCH || error == EACCES || error == EPERM;
+}
+
+static bool
+read_process(const char *mark, struct process *p)
+{
+    OCF_CLOSE int fd = open_process(p->pid);
+    OCF_BUF struct buf environment = BUF_INIT_SECRET(ENVIRONMENT_MAX);
+
+    if (fd < 0 || !read_stat(fd, p)) {
+        return false;
+    }
+    if (!read_file(fd, "environ", &environment)) {
+        return is_out_of_reach(errno);
+    }
+    for (size_t i = 0; i < environment.len; i += strlen(environment.data + i) + 1) {
+        p->is_member = p->is_member || text_begins_with(environment.data + i, mark);
+    }
+    return true;
+}
+
+/* Move the members to the beginning of the list, add their descendants, and drop the rest. */
+static void
+keep_members(struct process_list *list)
+{
+    size_t n_members = 0;
+
+    for (size_t parent = 0; parent <= n_members; parent++) {
+        for (size_t i = n_members; i < list->n; i++) {
+            const struct process p = list->items[i];
+            /* The first round takes the marked processes, each later one a member's children. */
+            const struct process *up = parent == 0 ? NULL : &list->items[parent - 1];
+
+            if (up == NULL ? p.is_member
+                           : p.parent == up->pid && p.start_ticks >= up->start_ticks) {
+                list->items[i] = list->items[n_members];
+                list->items[n_members++] = p;
+            }
+        }
+    }
+    list->n = n_members;
+}
+
+static int
+find_members(const char *mark, struct process_list *list, struct err *e)
+{
+    DIR *proc = opendir("/proc");
+    int error = proc == NULL ? errno : 0;
+    const struct dirent *entry = NULL;
+
+    while (proc != NULL && error == 0 && (entry = readdir(proc)) != NULL) {
+        struct process p = {0};
+
+        if (!parse_number(entry->d_name, &p.pid) || p.pid == (uint64_t)getpid()) {
+            continue;
+        }
+        if (!read_process(mark, &p)) {
+            error = is_out_of_reach(errno) ? 0 : errno;
+        } else if (!p.is_zombie) {
+            list->items = must_have(reallocarray(list->items, list->n + 1, sizeof(p)));
+            list->items[list->n++] = p;
+        }
+    }
+    if (proc != NULL) {
+        (void)closedir(proc);
+    }
+    keep_members(list);
+    return error == 0 ? 0 : err_set(e, ERR_SYSTEM, "cannot read /proc: %s", strerror(error));
+}
+
+/* --- end -------------------------------------------------------------------------------------- */
+
+/* The descriptor of /proc/PID never refers to a later process. Source: pidfd_send_signal(2). */
+static void
+send_signal(const struct process *p, int signal_number)
+{
+    OCF_CLOSE int fd = open_process(p->pid);
+    struct process now = {0};
+
+    if (fd >= 0 && read_stat(fd, &now) && now.start_ticks == p->start_ticks) {
+        (void)syscall(SYS_pidfd_send_signal, fd, signal_number, NULL, 0);
+        (void)syscall(SYS_pidfd_send_signal, fd, SIGCONT, NULL, 0);
+    }
+}
+
+/*
+ * Signal all processes except keepers, which end by themselves. Killing a keeper would lose its
+ * descendants. Returns one of the other processes, or NULL if there are only keepers.
+ */
+static const struct process *
+signal_members(const struct process_list *list, int signal_number, bool is_logged)
+{
+    const struct process *one = NULL;
+
+    for (size_t i = 0; i < list->n; i++) {
+        const struct process *p = &list->items[i];
+
+        if (strcmp(p->name, KEEPER_NAME) == 0) {
+            continue;
+        }
+        one = p;
+        if (signal_number != 0 && is_logged) {
+            log_info("sending %s to process %llu (%s)",
+                     signal_number == SIGKILL ? "SIGKILL" : "SIGTERM", (unsigned long long)p->pid,
+                     p->name);
+        }
+        if (signal_number != 0) {
+            send_signal(p, signal_number);
+        }
+    }
+    return one;
+}
+
+int
+processes_end(const char *mark, int signal_number, struct deadline d, struct err *e)
+{
+    unsigned n_idle = 0; /* rounds in a row that have found only keepers */
+
+    for (bool is_first = true;; is_first = false) {
+        OCF_CLEANUP(process_list_done) struct process_list list = {0};
+        const struct process *left = NULL;
+        int rc = 0;
+
+        TRY(find_members(mark, &list, e));
+        if (list.n == 0) {
+            return 0;
+        }
+        left = signal_members(&list, is_first || signal_number == SIGKILL ? signal_number : 0,
+                              is_first);
+        n_idle = left == NULL ? n_idle + 1 : 0;
+        left = left == NULL ? &list.items[0] : left;
+        if (signal_number == SIGKILL && n_idle > 2) {
+            send_signal(left, SIGKILL); /* the keeper is stopped, or waits for syslog */
+        }
+        rc = deadline_sleep(d, POLL_MS);
+        if (rc == -ERR_DEADLINE) {
+            return err_set(e, ERR_DEADLINE, "process %llu (%s) survives the signals",
+                           (unsigned long long)left->pid, left->name);
+        }
+        if (rc < 0) {
+            return err_of(e, rc);
+        }
+    }
+}

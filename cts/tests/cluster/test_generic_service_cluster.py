@@ -1,0 +1,171 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""The examples of the page of generic-service: scripts in a cluster, and a unit of a real systemd."""
+
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+from harness import machines, status
+from harness.agent_runner import INSTALLED, INTERVAL_MS, Outcome, ocf_environment
+from harness.clusters import logged_lab, started_on
+from harness.lab_names import lab_name
+from harness.manual import commands, run
+from harness.ocf import FAILED, NOT_RUNNING, OK
+from harness.service_watch import SETTLE_S
+from lab.handle import Lab
+from lab.state import until
+from lab.topology import VIP
+
+AGENT, WRONG_HERE = "generic-service", 2
+# The server logs each request to the output of start.sh. stop.sh forgets the helper.
+SCRIPTS = """
+install -d -o nobody /srv/shop
+cd /srv/shop
+uname -n >index.html
+cat >start.sh <<'END'
+#!/bin/sh
+cd /srv/shop
+[ ! -e broken ] || { echo "the licence has expired"; exit 1; }
+(setsid sleep 6000 &)
+python3 -m http.server 8080 &
+echo $! >pid
+END
+printf '#!/bin/sh\\nkill $(cat /srv/shop/pid)\\n' >stop.sh
+chmod 755 start.sh stop.sh
+"""
+
+
+def processes(lab: Lab, node: str) -> str:
+    return lab.exec(node, "pgrep", "-u", "nobody", "-r", "R,S,D,T", check=False).stdout
+
+
+def wait_served(lab: Lab, node: str) -> None:
+    def is_served() -> bool:
+        page = lab.exec("client", "curl", "-sm2", f"http://{VIP}:8080/", check=False).stdout
+        return page.strip() == node == started_on(lab, "server")
+
+    until(is_served, SETTLE_S, f"{node} to serve the client")
+
+
+@pytest.fixture(scope="module")
+def cluster(agents: Path) -> Iterator[Lab]:
+    with logged_lab(lab_name("ownservice"), agents=agents) as lab:
+        for node in lab.topology.nodes:
+            run(lab, node, SCRIPTS)
+        run(lab, "n1", "crm_attribute -t rsc_defaults -n resource-stickiness -v 100")
+        run(lab, "n1", *commands("docs/agents/generic-service.md", "Example"))
+        yield lab
+
+
+def serving_node(lab: Lab) -> str:
+    node = until(lambda: started_on(lab, "server"), SETTLE_S, "the service to start")
+    wait_served(lab, node)
+    return node
+
+
+@pytest.mark.long
+def test_restart_of_pacemaker_leaves_the_service_running(cluster: Lab) -> None:
+    active = serving_node(cluster)
+    before = processes(cluster, active)
+    run(cluster, active, "crm_attribute -n maintenance-mode -v true; crm_resource --wait")
+    run(cluster, active, "systemctl restart pacemaker")
+    until(lambda: cluster.online() == {"n1", "n2"}, SETTLE_S, "the node to join")
+    run(cluster, active, "crm_resource --wait; crm_attribute -n maintenance-mode -D")
+    run(cluster, active, "crm_resource --wait")
+    wait_served(cluster, active)
+    assert processes(cluster, active) == before
+
+
+def test_service_that_cannot_restart_fails_over(cluster: Lab) -> None:
+    active = serving_node(cluster)
+    (standby,) = set(cluster.topology.nodes) - {active}
+    run(cluster, active, "touch /srv/shop/broken; kill -KILL $(cat /srv/shop/pid)")
+    wait_served(cluster, standby)
+    assert processes(cluster, active) == ""
+    shown = cluster.exec(standby, "crm_mon", "-1").stdout
+    assert "start exited with 1: the licence has expired" in shown
+
+
+@pytest.mark.long
+def test_check_names_an_enabled_unit_and_a_script_that_differs(cluster: Lab) -> None:
+    (create,) = commands("docs/agents/generic-service.md", "A systemd unit")
+    create = create.replace("create server", "create other").replace("--group shop", "--disabled")
+    wants = "/etc/systemd/system/multi-user.target.wants"
+    run(cluster, "n2", f"install -D /dev/null {wants}/shop.service; echo >>/srv/shop/stop.sh")
+    run(cluster, "n1", create + status.ADD_HEALTH + "crm_resource --wait")
+    found = status.ask(cluster, "n1", "check")
+    enabled = found.finding("unit-enabled")
+    assert (enabled["on"], enabled["command"]) == ("n2", "systemctl disable shop.service")
+    assert "/srv/shop/stop.sh" in str(found.finding("file-differs"))
+
+
+# --- a real systemd --------------------------------------------------------------------------------
+
+# Ends at once unless /srv/up exists, and has a process that ignores SIGTERM.
+DAEMON = "test -e /srv/up || exit 3; (trap '' TERM; exec sleep 6000) & exec sleep 6001"
+
+
+@pytest.fixture(scope="module")
+def machine() -> Iterator[Lab]:
+    with machines.machines(lab_name("unit"), nodes=1, with_cluster=False) as lab:
+        yield lab
+
+
+def act(lab: Lab, action: str, *, interval_ms: int | None = None, **more: str) -> Outcome:
+    given = {"instance": "shop", "unit": "shop", "check": "test -e /srv/up"} | more
+    variables = ocf_environment(AGENT, action, timeout_ms=40000, interval_ms=interval_ms, **given)
+    words = [f"{name}={value}" for name, value in variables.items()]
+    program = f"{INSTALLED}/{AGENT}"
+    done = lab.exec("n1", "env", *words, program, action, check=False, timeout_s=machines.SETTLE_S)
+    return Outcome(action, done.returncode, done.stdout, done.stderr)
+
+
+def install_unit(lab: Lab, *settings: str) -> None:
+    unit = "\n".join(["[Service]", f'ExecStart=/bin/sh -c "{DAEMON}"', "User=nobody", *settings])
+    write = 'echo "$0" >/etc/systemd/system/shop.service; touch /srv/up; systemctl daemon-reload'
+    lab.exec("n1", "sh", "-ec", write, unit)
+
+
+@pytest.mark.long
+@pytest.mark.machines
+class TestUnit:
+    def test_missing_unit_is_named(self, machine: Lab) -> None:
+        refused = act(machine, "validate-all", unit="none")
+        assert refused.code == WRONG_HERE
+        assert 'unit="none": systemd reports not-found' in refused.reason
+        assert act(machine, "monitor", unit="none").code == NOT_RUNNING
+        assert act(machine, "stop", unit="none").code == OK
+
+    def test_failures_of_the_check_and_of_the_unit(self, machine: Lab) -> None:
+        install_unit(machine, "KillMode=mixed")
+        assert act(machine, "monitor").code == NOT_RUNNING
+        assert act(machine, "start").code == OK
+        assert act(machine, "monitor", interval_ms=INTERVAL_MS).code == OK
+        run(machine, "n1", "rm /srv/up")
+        assert act(machine, "monitor", interval_ms=INTERVAL_MS).code == FAILED
+        assert act(machine, "stop").code == OK
+        failed = act(machine, "start")
+        assert failed.code == FAILED
+        assert "unit shop is in state failed (exit-code)" in failed.reason
+        assert (act(machine, "stop").code, act(machine, "monitor").code) == (OK, NOT_RUNNING)
+
+    def test_output_of_a_daemon_is_in_the_journal(self, machine: Lab) -> None:
+        given = {
+            "unit": "",
+            "start": "(sleep 1; echo hello; touch /srv/up) &",
+            "stop": "rm /srv/up",
+        }
+        run(machine, "n1", "rm -f /srv/up")
+        assert act(machine, "start", **given).code == OK
+        until(lambda: "hello" in run(machine, "n1", "journalctl -t shop"), SETTLE_S, "the line")
+        assert act(machine, "stop", **given).code == OK
+
+    @pytest.mark.parametrize("setting", ["KillMode=process", "ExecStop=/bin/sleep 6002"])
+    def test_stop_leaves_no_process(self, machine: Lab, setting: str) -> None:
+        install_unit(machine, setting, "Restart=always")
+        run(machine, "n1", "systemctl start shop")
+        until(lambda: len(processes(machine, "n1").split()) == 2, SETTLE_S, "both processes")
+        assert act(machine, "monitor").code == OK
+        assert act(machine, "stop").code == OK
+        assert processes(machine, "n1") == ""
+        assert act(machine, "monitor").code == NOT_RUNNING
