@@ -218,7 +218,8 @@ all: $(LIBEXEC) $(WRAPPERS) $(COPIES) $(READY)
 postgresql_parts  = $(patsubst %,$(SHELL_DIR)/postgresql/%.sh,$1)
 POSTGRESQL_SHARED := common set-up positions rejoin cluster guard resume commands
 
-$(B)/libexec/postgresql: $(call postgresql_parts,head $(POSTGRESQL_SHARED) main)
+$(B)/libexec/postgresql: $(call postgresql_parts,head $(POSTGRESQL_SHARED) \
+                         import prepare switchover migrate main)
 $(B)/scenarios/postgresql-node.sh: $(call postgresql_parts,copy-head $(POSTGRESQL_SHARED) copy-main)
 $(filter-out %/postgresql,$(LIBEXEC)): $(B)/libexec/%: $(SHELL_DIR)/%
 $(WRAPPERS): $(B)/provider/%: $(SHELL_DIR)/%

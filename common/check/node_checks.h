@@ -17,6 +17,10 @@ void node_check(const struct cib *c, struct deadline d, struct findings *ret);
 void system_services_check(const struct cib *c, const struct xml_node *resource, const char *root,
                            struct findings *ret);
 
+/*! \brief Check that a replicated PostgreSQL uses the installed programs, and no copies of them. */
+void script_copies_check(const struct cib *c, const struct xml_node *resource,
+                         struct findings *ret);
+
 /*! \brief Whether database_check() knows the database of a primitive. */
 bool database_is_known(const struct cib *c, const struct xml_node *resource);
 

@@ -11,7 +11,7 @@ import xml.etree.ElementTree as ET
 from collections import Counter
 from collections.abc import Callable
 
-from harness.replicated_postgresql import RESOURCE, SCRIPT, healthy_active_node, promoted
+from harness.replicated_postgresql import RESOURCE, healthy_active_node, promoted, script_of
 from lab import cluster
 from lab.handle import Lab
 from lab.state import LabError
@@ -21,7 +21,7 @@ from chaos.postgresql_cluster import address, answer, is_idle, view
 RECOVERY_S = 300
 # How long an idle cluster may leave something undone before the operator acts.
 _PATIENCE_S = 20
-_ADVICE_TO_COPY = f"{SCRIPT} standby"
+_ADVICE_TO_COPY = "standby ADDRESS-OF-THE-ACTIVE-NODE"
 _STREAMING = "SELECT application_name FROM pg_stat_replication WHERE state = 'streaming'"
 
 
@@ -39,12 +39,12 @@ def make_standby(lab: Lab, node: str) -> str:
     """Repair the database of a node; returns what the script says. On the active one of two nodes,
     this is the planned move.
     """
-    return _in_standby_mode(lab, node, [SCRIPT, "rejoin"])
+    return _in_standby_mode(lab, node, [script_of(lab, node), "rejoin"])
 
 
-def _copying(lab: Lab, active: str) -> list[list[str]]:
+def _copying(lab: Lab, node: str, active: str) -> list[list[str]]:
     empty = ["find", "/srv/postgresql", "-mindepth", "1", "-delete"]
-    return [empty, [SCRIPT, "standby", address(lab, active)]]
+    return [empty, [script_of(lab, node), "standby", address(lab, active)]]
 
 
 class Operator:
@@ -125,7 +125,7 @@ class Operator:
                 raise
             self._note(f"operator: {error}")
             self._act(f"copy the database to {node}")
-            for command in _copying(self._lab, active):
+            for command in _copying(self._lab, node, active):
                 self._lab.exec(node, *command)
 
     def _end_planned_work(self, asked: str, status: ET.Element) -> bool:
@@ -153,7 +153,7 @@ class Operator:
                 return
             self._repairs[node] += 1
         self._act(f"copy the database to {node}")
-        _in_standby_mode(self._lab, node, *_copying(self._lab, active))
+        _in_standby_mode(self._lab, node, *_copying(self._lab, node, active))
 
     def _resume(self) -> None:
         """Ask for the promotion of a database, which the script refuses if it may lack commits."""
@@ -162,7 +162,7 @@ class Operator:
         last = self._last_active()
         for node in sorted(self._nodes, key=lambda node: node != last):
             self._act(f"resume on {node}")
-            done = self._lab.exec(node, SCRIPT, "resume", check=False)
+            done = self._lab.exec(node, script_of(self._lab, node), "resume", check=False)
             if done.returncode == 0:
                 return
             self._note(done.stderr.strip())

@@ -23,7 +23,6 @@ from harness.replicated_postgresql import (
     Fault,
     active_node,
     healthy_active_node,
-    install,
     promoted,
     sql,
     until_it_boots,
@@ -159,14 +158,12 @@ def wait_offered(lab: Lab, node: str) -> None:
 
 
 @contextlib.contextmanager
-def _alert_agent(lab: Lab, command: str) -> Iterator[None]:
-    """Damage the alert agent on both nodes for the duration of a with statement."""
-    for node in lab.topology.nodes:
-        lab.exec(node, "sh", "-ec", f"{command}; sync --file-system /srv")
+def _alert_agent(lab: Lab, survivor: str, path: str) -> Iterator[None]:
+    """Replace the alert agent for the duration of a with statement, from a node that stays on."""
+    change = ["cibadmin", "--modify", "--xml-text"]
+    lab.exec(survivor, *change, f'<alert id="db-alert" path="{path}"/>')
     yield
-    for node in lab.topology.nodes:
-        install(lab, node, ALERT)
-        lab.exec(node, "sync", ALERT, "/srv")
+    lab.exec(survivor, *change, f'<alert id="db-alert" path="{ALERT}"/>')
 
 
 def _set(lab: Lab, active: str, setting: str) -> None:
@@ -179,6 +176,10 @@ def _stop_processes(lab: Lab, node: str, pids: str) -> None:
 
 
 # --- cases ---------------------------------------------------------------------------------------
+
+
+def switch_over(lab: Lab, active: str, others: list[str]) -> None:
+    lab.exec(active, SCRIPT, "switchover", others[0], timeout_s=SETTLE_S)
 
 
 def _move_by_standby(lab: Lab, active: str, _others: list[str]) -> None:
@@ -249,7 +250,7 @@ def _isolate_active(lab: Lab, active: str, others: list[str]) -> None:
 
 def _isolate_active_without_alert(lab: Lab, active: str, others: list[str]) -> None:
     _set(lab, active, "SET wal_sender_timeout = '20s'")
-    with _alert_agent(lab, f"rm {ALERT}"):
+    with _alert_agent(lab, others[0], "/missing"):
         _isolate_active(lab, active, others)
         until(lambda: active_node(lab) == others[0], SETTLE_S, f"{others[0]} to be promoted", 1)
     # The former active node gets its settings from pg_rewind.
@@ -258,14 +259,14 @@ def _isolate_active_without_alert(lab: Lab, active: str, others: list[str]) -> N
 
 def _kill_standby_without_alert(lab: Lab, active: str, others: list[str]) -> None:
     _set(lab, active, "SET wal_sender_timeout = '20s'")
-    with _alert_agent(lab, f"rm {ALERT}"):
+    with _alert_agent(lab, active, "/missing"):
         kill_standby(lab, active, others)
         wait_alone(lab, active)
     _set(lab, active, "RESET wal_sender_timeout")
 
 
 def _cut_with_failing_alert(lab: Lab, active: str, others: list[str]) -> None:
-    with _alert_agent(lab, f"sed -i '2i exit 1' {ALERT}"):
+    with _alert_agent(lab, active, "/bin/false"):
         _cut(lab, active, others)
         wait_alone(lab, active)
 
@@ -345,6 +346,7 @@ class Case:
 
 CASES = {
     "planned move": Case(_move_by_standby, True),
+    "switchover": Case(switch_over, True),
     "active node killed": Case(FAULTS["active node killed"], True),
     "active node frozen until it is off": Case(_freeze_active, True),
     "standby killed": Case(kill_standby, False),

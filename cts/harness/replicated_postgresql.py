@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""PostgreSQL on two or three nodes, with the files of xml/scenarios, and faults while a client writes.
+"""PostgreSQL on two or three nodes, with its ready configuration, and faults while a client writes.
 
 with three_zones(name, nodes=2, agents=agents) as lab:
     prepare(lab)
@@ -33,9 +33,13 @@ from harness.multi_region import SCENARIOS
 
 CLONE, RESOURCE = "db-clone", "db"
 SETTLE_S = 180
-SCRIPT = "/srv/postgresql-node.sh"
-ALERT = "/srv/postgresql-two-nodes-alert.sh"
-_PSQL = "/srv/postgresql-two-nodes-psql.sh"
+SCRIPT = "/usr/libexec/ocf-aws/postgresql"
+ALERT = "/usr/libexec/ocf-aws/postgresql-alert"
+SETTINGS = "/etc/ocf-aws/postgresql.conf"
+PASSWORD_FILE = "/etc/ocf-aws/postgresql.password"
+# The scripts as operators copied them up to 0.2.0.
+COPY = "/srv/postgresql-node.sh"
+_HELPER_COPIES = ("/srv/postgresql-two-nodes-alert.sh", "/srv/postgresql-two-nodes-psql.sh")
 _DROP_IN = "/etc/systemd/system/corosync.service.d/postgresql.conf"
 _CORRECT_OCF_FUNCTIONS = """
 sed -i 's/crm_attribute -p /crm_attribute --promotion /' /usr/lib/ocf/lib/heartbeat/ocf-shellfuncs
@@ -55,6 +59,7 @@ _CLIENT = "host={} dbname=postgres user=app password=app target_session_attrs=re
 _ON_MACHINES = ["0.5", "15"]
 _TABLE = """
 SET synchronous_commit = local;
+SET password_encryption = 'scram-sha-256';
 CREATE ROLE app LOGIN PASSWORD 'app';
 CREATE TABLE written (number bigint PRIMARY KEY);
 GRANT ALL ON written TO app;
@@ -102,44 +107,65 @@ def scenario(lab: Lab) -> str:
     return "postgresql-two-nodes" if len(lab.topology.nodes) == 2 else "postgresql"
 
 
-def prepare(lab: Lab, files: Path = SCENARIOS, password: str | None = None) -> None:
-    """Create the databases, as the manual says, with the files of a directory."""
+def prepare(lab: Lab, password: str = "password-of-the-lab", **settings: str) -> None:
+    """Create the databases with the installed program, and hand them over to the cluster."""
     first, *others = lab.topology.nodes
     for node in lab.topology.nodes:
-        install_scripts(lab, node, files, password)
+        configure(lab, node, password, **settings)
+    lab.exec(first, SCRIPT, "prepare", timeout_s=SETTLE_S)
+    create_table(lab, first)
+    for node in others:
+        lab.exec(node, SCRIPT, "prepare", timeout_s=SETTLE_S)
+    lab.exec(first, SCRIPT, "hand-over")
+
+
+def configure(lab: Lab, node: str, password: str = "password-of-the-lab", **settings: str) -> None:
+    """Write the settings and the password of a node. Arguments replace the lab's settings."""
+    usual = {"network": "10.0.0.0/16", "active": VIP, "programs": "/usr/lib/postgresql/15/bin"}
+    pairs = (usual | _settings_for_nodes(lab) | settings).items()
+    text = "".join(f"{name}={shlex.quote(value)}\n" for name, value in pairs)
+    _write(lab, node, SETTINGS, "644", text)
+    _write(lab, node, PASSWORD_FILE, "600", f"{password}\n")
+
+
+def _settings_for_nodes(lab: Lab) -> dict[str, str]:
+    nodes = lab.topology.nodes
+    return {
+        "agent": "pgsql" if len(nodes) == 2 else "pgsqlms",
+        "nodes": " ".join(f"{name}={each.enis[0].ip}" for name, each in nodes.items()),
+    }
+
+
+def prepare_with_copies(lab: Lab, files: Path = SCENARIOS) -> None:
+    """Create the databases as the manual of 0.2.0 says, with the scripts of a directory."""
+    first, *others = lab.topology.nodes
+    for node in lab.topology.nodes:
+        install_copies(lab, node, files)
         if len(others) == 1:
             mount_own_ocf_functions(lab, node)
             lab.exec(node, "sh", "-ec", _CORRECT_OCF_FUNCTIONS)
-    lab.exec(first, SCRIPT, "first")
+    lab.exec(first, COPY, "first")
     create_table(lab, first)
     for node in others:
-        lab.exec(node, SCRIPT, "standby", lab.topology.nodes[first].enis[0].ip)
-    lab.exec(first, SCRIPT, "stop")
+        lab.exec(node, COPY, "standby", lab.topology.nodes[first].enis[0].ip)
+    lab.exec(first, COPY, "stop")
 
 
-def install_scripts(
-    lab: Lab, node: str, files: Path = SCENARIOS, password: str | None = None
-) -> None:
-    """Copy the scripts of a directory to a node, with the settings for the lab's nodes."""
-    nodes = lab.topology.nodes
-    settings = {"nodes": " ".join(f"{name}={each.enis[0].ip}" for name, each in nodes.items())}
-    if password is not None:
-        settings["password"] = password
-    if len(nodes) == 2:
-        settings["agent"] = "pgsql"
-        install(lab, node, ALERT, files=files)
-        install(lab, node, _PSQL, files=files)
-    lines = (files / Path(SCRIPT).name).read_text().splitlines()
-    for name, value in settings.items():
+def install_copies(lab: Lab, node: str, files: Path = SCENARIOS) -> None:
+    """Copy the scripts of a directory to /srv of a node, with the settings for the lab's nodes."""
+    for target in _HELPER_COPIES if len(lab.topology.nodes) == 2 else ():
+        _write(lab, node, target, "755", (files / Path(target).name).read_text())
+    lines = (files / Path(COPY).name).read_text().splitlines()
+    for name, value in _settings_for_nodes(lab).items():
         (index,) = (index for index, line in enumerate(lines) if line.startswith(f"{name}="))
         lines[index] = f"{name}={shlex.quote(value)}"
-    _write(lab, node, SCRIPT, "700", "\n".join(lines) + "\n")
+    _write(lab, node, COPY, "700", "\n".join(lines) + "\n")
     _write(lab, node, _DROP_IN, "644", (files / "postgresql-rejoin.conf").read_text())
 
 
-def install(lab: Lab, node: str, target: str, mode: str = "755", files: Path = SCENARIOS) -> None:
-    """Copy the script with the name of the target to a node."""
-    _write(lab, node, target, mode, (files / Path(target).name).read_text())
+def script_of(lab: Lab, node: str) -> str:
+    """Return the path of the program that a node uses: its copy, or else the installed one."""
+    return COPY if lab.exec(node, "test", "-e", COPY, check=False).returncode == 0 else SCRIPT
 
 
 def _write(lab: Lab, node: str, target: str, mode: str, text: str) -> None:

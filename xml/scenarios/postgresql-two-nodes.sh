@@ -32,8 +32,8 @@ change resource create volume ocf:heartbeat:Filesystem \
     op monitor interval=5s timeout=40s on-fail=fence OCF_CHECK_LEVEL=20 \
     clone
 
-change resource create db ocf:heartbeat:pgsql \
-    pgctl=/usr/lib/postgresql/15/bin/pg_ctl psql=/srv/postgresql-two-nodes-psql.sh \
+change resource create db ocf:ocf-aws:pgsql \
+    pgctl=/usr/lib/postgresql/15/bin/pg_ctl psql=/usr/libexec/ocf-aws/postgresql-psql \
     pgdata=/srv/postgresql socketdir=/tmp tmpdir=/srv/postgresql-node \
     rep_mode=sync node_list="n1 n2" master_ip=10.0.2.10,10.0.4.10 repuser=replicator \
     primary_conninfo_opt="passfile=/srv/postgresql-node/pgpass target_session_attrs=read-write tcp_user_timeout=2000 keepalives_idle=1 keepalives_interval=1" \
@@ -53,7 +53,7 @@ change constraint order promote db-clone "then" start vip
 change constraint location db-clone rule role=Promoted score=-INFINITY \
     not_defined db-complete and master-db ne 100 and db-status ne PRI
 
-change alert create id=db-alert path=/srv/postgresql-two-nodes-alert.sh
+change alert create id=db-alert path=/usr/libexec/ocf-aws/postgresql-alert
 
 change property set node-health-strategy=migrate-on-red
 change resource create health ocf:aws:instance-health clone

@@ -124,7 +124,7 @@
         </meta_attributes>
         <!-- The scripts and the rule `only-complete-data` depend on the name `db`.
              スクリプトとルール `only-complete-data` は、リソース名 `db` を前提とする。 -->
-        <primitive id="db" class="ocf" provider="heartbeat" type="pgsql">
+        <primitive id="db" class="ocf" provider="ocf-aws" type="pgsql">
           <instance_attributes id="db-attributes">
             <!-- own: The paths of PostgreSQL, as in `postgresql-node.sh`.
                  要変更: PostgreSQL のパス。
@@ -137,7 +137,7 @@
                  alone as soon as the standby's connection ends, and a failover loses them.
                  必須。
                  通常の `psql` では、待機系との接続が切れた時点で単独稼働に移行し、その後のコミットがフェイルオーバーで失われる。 -->
-            <nvpair id="db-psql" name="psql" value="/srv/postgresql-two-nodes-psql.sh"/>
+            <nvpair id="db-psql" name="psql" value="/usr/libexec/ocf-aws/postgresql-psql"/>
             <!-- Required: a promoted database acknowledges commits alone at first. This command
                  records that on disk, with the agent's lock file, before the first commit.
                  必須。
@@ -277,7 +277,7 @@
     <alerts>
       <!-- This agent sets `db-complete`, and reports fencing to the active database.
            属性 `db-complete` を設定し、フェンシングの完了を稼働系のデータベースに伝える。 -->
-      <alert id="db-alert" path="/srv/postgresql-two-nodes-alert.sh"/>
+      <alert id="db-alert" path="/usr/libexec/ocf-aws/postgresql-alert"/>
     </alerts>
 
     <rsc_defaults>

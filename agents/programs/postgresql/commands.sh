@@ -1,16 +1,20 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # --- the commands of the installed program and of its copy ----------------------------------------
 
-run_command() {
+require_known_agent() {
     case $agent in
     pgsqlms | pgsql) ;;
     *) fail "agent=$agent is not supported; allowed are pgsqlms and pgsql" ;;
     esac
+}
 
+run_command() {
     case ${1-} in
     first)
         write_own_settings
         create_database
+        start_database ''
+        create_replicator
         sync_set_up
         ;;
     standby)

@@ -25,6 +25,8 @@ run=/run/postgresql-node
 permit=$run/permit
 # It does not start the database while this file exists.
 diverged=$run/diverged
+# Without a virtual IP address, a standby reads its password through this link, and cannot connect without it.
+admission=$run/pgpass
 
 fail() {
     echo "$*" >&2
@@ -37,6 +39,14 @@ as_postgres() {
 
 is_own() {
     [ -n "$(ip -o address show to "$1")" ]
+}
+
+other_addresses() {
+    hosts=''
+    for node in $nodes; do
+        is_own "${node#*=}" || hosts=$hosts${hosts:+,}${node#*=}
+    done
+    echo "$hosts"
 }
 
 # A file is only certain to survive a power loss, or to stay removed, once its directory is on disk.

@@ -130,6 +130,10 @@ leave_comparison() {
 # the end of these records as flushed, and PostgreSQL then acknowledges all commits up to that LSN at once.
 may_follow() {
     has_promoted || return 0
+    has_only_shared_records && admit
+}
+
+has_only_shared_records() {
     end=$(wal_end) || return 1
     read -r latest promoted _ <<E
 $(last_seen)
@@ -149,6 +153,7 @@ E
 
 guard_start() {
     touch "$diverged"
+    rm -f "$admission"
     leave_comparison
     may_follow || exit 1
     rm "$diverged"
@@ -160,7 +165,12 @@ guard_stop() {
     if is_running; then withdraw db-waiting "$name"; fi
 }
 
-# The standbys connect after this notification, when the address has started.
+guard_before_promotion() {
+    rm -f "$admission"
+    report_position
+}
+
+# The standbys connect after this notification, when the address has started or they are admitted.
 guard_new_timeline() {
     leave_comparison
     in_recovery=$(sql "SELECT pg_is_in_recovery()")
@@ -175,8 +185,13 @@ guard_monitor() {
         leave_comparison
         watch_standbys
     elif has_promoted; then
-        leave_comparison
-        watch_replication
+        if [ -n "$active" ] || [ -e "$admission" ]; then
+            leave_comparison
+            watch_replication
+        else
+            # The notification came before crm_mon showed the promotion, or was missed.
+            guard_new_timeline
+        fi
     else
         report_position
         # The cluster tries a database with a positive score by itself. A change would delay the failover.
@@ -202,7 +217,7 @@ guard() {
     rm -f "$permit" "$diverged"
     exec 9>"$run/lock"
     case ${OCF_RESKEY_CRM_meta_notify_type-}-${OCF_RESKEY_CRM_meta_notify_operation-}:${OCF_RESKEY_CRM_meta_name-} in
-    pre-promote:*) in_turn report_position ;;
+    pre-promote:*) in_turn guard_before_promotion ;;
     -:promote) in_turn guard_promotion ;;
     post-promote:*) in_turn guard_new_timeline ;;
     -:start) in_turn guard_start ;;

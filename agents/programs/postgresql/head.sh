@@ -6,11 +6,10 @@
 # make joins this program from the files in agents/programs/postgresql.
 set -eu
 
+libexec=/usr/libexec/ocf-aws
 settings=/etc/ocf-aws/postgresql.conf
 password_file=/etc/ocf-aws/postgresql.password
 
 # The settings, with their defaults.
-agent='' nodes='' network='' active='' programs=''
+agent='' nodes='' network='' active='' programs='' import=''
 data=/srv/postgresql
-# shellcheck source=/dev/null
-[ ! -e "$settings" ] || . "$settings"

@@ -1,11 +1,78 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # --- main -----------------------------------------------------------------------------------------
 
+# ocf:ocf-aws:pgsql works with each version of resource-agents.
+check_agent() {
+    return 0
+}
+
+help() {
+    cat <<E
+usage: $0 COMMAND
+
+  prepare                  on each node: create, import or copy the database
+  hand-over                then on the first node: stop the database, for the cluster to start
+  switchover [NODE]        on the active node: make another node the active one
+  rejoin                   repair the stopped database of this node; runs before the cluster starts
+  standby ADDRESS          copy the active database into the empty data directory
+  resume [--force]         promote this database if none is; --force gives up commits that it lacks
+  migrate                  on each node: replace the scripts in /srv by the installed programs
+  copy-data SOURCE TARGET  copy a stopped database with its configuration; needs no settings
+
+The settings are in $settings.
+E
+}
+
 usage() {
-    echo "usage: $0 first | standby ADDRESS | stop | rejoin | resume [--force]" >&2
+    help >&2
     exit 2
 }
 
-[ -e "$settings" ] || fail "There is no $settings. The node.sh of ocf-aws setup writes it."
-case ${1-} in first | standby) password=$(cat "$password_file") ;; esac
-run_command "$@"
+read_settings() {
+    if [ ! -e "$settings" ]; then
+        ! is_copy "$copy" || fail "This node still uses $copy. Run that instead, or: $0 migrate"
+        fail "There is no $settings. Run the node.sh that ocf-aws setup writes."
+    fi
+    # shellcheck source=/dev/null
+    . "$settings"
+    require_known_agent
+    if [ -z "$nodes" ] || [ -z "$network" ]; then fail "$settings must set nodes= and network="; fi
+    # These paths are written into scripts.
+    for path in "$programs" "$data"; do
+        case $path in
+        /*[!A-Za-z0-9._/+@-]* | [!/]* | '' | /)
+            fail "programs= or data= in $settings is \"$path\"; allowed is an absolute path of letters, digits and ._+@-"
+            ;;
+        esac
+    done
+    data=${data%/}
+}
+
+read_password() {
+    [ -s "$password_file" ] || fail "$password_file is missing or empty. It needs the same password on all nodes."
+    case $(stat -L -c %U:%a "$password_file") in
+    root:[46]00) password=$(cat "$password_file") ;;
+    *) fail "Others than root can read $password_file. Run: chown root $password_file; chmod 600 $password_file" ;;
+    esac
+}
+
+case $#:${1-} in
+1:--help | 1:help)
+    help
+    exit 0
+    ;;
+1:prepare | 1:hand-over | [12]:switchover | 1:rejoin | 2:standby | [12]:resume | 1:migrate | 3:copy-data) ;;
+1:first | 1:stop | 1:guard) ;;
+*) usage ;;
+esac
+[ "$(id -u)" = 0 ] || fail "Run $0 as root."
+case $1 in copy-data | migrate) ;; *) read_settings ;; esac
+case $1 in prepare | hand-over | first | standby) read_password ;; esac
+case $1 in
+prepare) prepare ;;
+hand-over) hand_over ;;
+switchover) switchover "${2-}" ;;
+migrate) migrate ;;
+copy-data) copy_data "$2" "$3" ;;
+*) run_command "$@" ;;
+esac

@@ -31,11 +31,7 @@ others() {
 
 # Prints the connection string of the active database. The virtual IP address may not have reached it yet.
 primary() {
-    hosts=''
-    for node in $nodes; do
-        is_own "${node#*=}" || hosts=$hosts${hosts:+,}${node#*=}
-    done
-    echo "host=$hosts user=replicator dbname=postgres connect_timeout=2 target_session_attrs=read-write"
+    echo "host=$(other_addresses) user=replicator dbname=postgres connect_timeout=2 target_session_attrs=read-write"
 }
 
 ask_primary() {
@@ -88,6 +84,11 @@ shared_end() {
 
 # See may_follow() for why a database must not connect before it has been compared with the active one.
 offline="-c primary_conninfo="
+
+admit() {
+    install -d -m 755 "$run"
+    ln -sf "$own/pgpass" "$admission"
+}
 
 # Leaves a database that has crashed as one that was shut down. As a standby it writes no record, which
 # could differ from the one that another node has at that position. The argument has further options.
@@ -169,6 +170,7 @@ rejoin_pgsqlms() {
     options=$offline
     if wait_for_primary; then
         follow_primary
+        admit
         options=''
     fi
     # The agent would have the node fenced for a database that has crashed.

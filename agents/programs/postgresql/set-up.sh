@@ -8,17 +8,12 @@ check_settings() {
             fail "nodes= has \"$node\"; allowed is NAME=ADDRESS, with a name of up to 63 letters," \
                 "digits, dots, hyphens and underscores"
     done
+    for range in $network $active; do
+        echo "$range" | LC_ALL=C grep -qEx '[0-9A-Fa-f.:]+(/[0-9]+)?' ||
+            fail "network= or active= has \"$range\"; allowed are addresses such as 10.0.0.0/16 and 10.1.0.10"
+    done
     if [ -z "$password" ] || [ "$(printf %s "$password" | wc -l)" != 0 ]; then
         fail "password= is empty or has a line break; allowed is one line of any characters"
-    fi
-}
-
-check_agent() {
-    functions=/usr/lib/ocf/lib/heartbeat/ocf-shellfuncs
-    if [ "$agent" = pgsql ] && grep -qF 'crm_attribute -p $@' "$functions"; then
-        echo "ocf:heartbeat:pgsql of resource-agents 4.12 cannot start a database. Correct it:" \
-            "sed -i 's/crm_attribute -p /crm_attribute --promotion /' $functions" >&2
-        return 1
     fi
 }
 
@@ -67,6 +62,29 @@ E
     sync "$guarded"
 }
 
+write_replication_settings() {
+    # Commits wait for the first standby after a failover, and connect_timeout has no effect here.
+    # tcp_user_timeout ends a connection attempt that gets no answer. The keepalives end one that
+    # the kernel of a frozen node has accepted, once that node is off.
+    tcp="tcp_user_timeout=2000 keepalives_idle=1 keepalives_interval=1"
+    host=$active passfile=$own/pgpass
+    # Without a virtual IP address, standbys try the other nodes. They get the password only when their data
+    # has been compared with the active database; see may_follow().
+    [ -n "$active" ] || host="$(other_addresses) target_session_attrs=read-write" passfile=$admission
+    cat >>"$own/node.conf" <<E
+# Standbys replicate through the virtual IP address. Commits wait for them after a failover, so the
+# settings of TCP end an attempt to connect to a node that is off or was frozen.
+# 待機系は仮想 IP アドレス経由でレプリケーションする。
+# フェイルオーバー後のコミットは待機系の再接続を待つため、停止またはフリーズしたノードへの接続は TCP の設定で打ち切る。
+primary_conninfo = 'host=$host user=replicator application_name=$name passfile=$passfile $tcp'
+# A commit waits for one standby. All nodes have the same list, because the active one is never its
+# own standby.
+# コミットは、いずれか 1 台の待機系を待つ。
+# 稼働系が自分の待機系になることはないため、全ノードで同じ一覧を使う。
+synchronous_standby_names = 'ANY 1 ($names)'
+E
+}
+
 write_own_settings() {
     check_settings
     name=$(own_name) names='' count=0
@@ -87,22 +105,7 @@ write_own_settings() {
         empty_files_of_agent
     else
         install_guard
-        # Commits wait for the first standby after a failover, and connect_timeout has no effect here.
-        # tcp_user_timeout ends a connection attempt that gets no answer. The keepalives end one that
-        # the kernel of a frozen node has accepted, once that node is off.
-        tcp="tcp_user_timeout=2000 keepalives_idle=1 keepalives_interval=1"
-        cat >>"$own/node.conf" <<E
-# Standbys replicate through the virtual IP address. Commits wait for them after a failover, so the
-# settings of TCP end an attempt to connect to a node that is off or was frozen.
-# 待機系は仮想 IP アドレス経由でレプリケーションする。
-# フェイルオーバー後のコミットは待機系の再接続を待つため、停止またはフリーズしたノードへの接続は TCP の設定で打ち切る。
-primary_conninfo = 'host=$active user=replicator application_name=$name passfile=$own/pgpass $tcp'
-# A commit waits for one standby. All nodes have the same list, because the active one is never its
-# own standby.
-# コミットは、いずれか 1 台の待機系を待つ。
-# 稼働系が自分の待機系になることはないため、全ノードで同じ一覧を使う。
-synchronous_standby_names = 'ANY 1 ($names)'
-E
+        write_replication_settings
     fi
     printf '*:*:*:replicator:%s\n' "$(printf %s "$password" | sed 's/[\\:]/\\&/g')" >"$own/pgpass"
     chown postgres: "$own"/*
@@ -119,9 +122,7 @@ start_database() {
         fail "The database does not start: $(cat "$log")"
 }
 
-create_database() {
-    as_postgres "$programs/initdb" -D "$data" --data-checksums -E UTF8 --locale=C.UTF-8 \
-        --auth-local=peer --auth-host=scram-sha-256
+add_cluster_settings() {
     cat >>"$data/postgresql.conf" <<E
 # The virtual IP address arrives after the start.
 # 仮想 IP アドレスは、データベースの起動後に付く。
@@ -154,19 +155,46 @@ E
 include '$own/recovery.conf' # added by pgsql RA
 include '$own/rep_mode.conf' # added by pgsql RA
 E
-    # Only $network may replicate, not $active: a demoted node still has that address for a moment,
-    # and must not replicate from itself.
-    cat >"$data/pg_hba.conf" <<E
-local  all          all                      peer
-host   replication  replicator  $network  scram-sha-256
-host   all          all         $network  scram-sha-256
-E
-    start_database ''
+}
+
+# Prints the lines of pg_hba.conf that the cluster needs.
+access_for_cluster() {
+    echo "local  all          postgres    peer"
+    # A demoted node still has the virtual IP address for a moment, and must not replicate from itself.
+    case $active in
+    *:*) echo "host   replication  replicator  $active/128  reject" ;;
+    ?*) echo "host   replication  replicator  $active/32  reject" ;;
+    esac
+    for range in $network; do
+        echo "host   replication  replicator  $range  scram-sha-256"
+        echo "host   postgres     replicator  $range  scram-sha-256"
+    done
+}
+
+access_for_clients() {
+    echo "local  all          all         peer"
+    for range in $network; do
+        echo "host   all          all         $range  scram-sha-256"
+    done
+}
+
+create_database() {
+    as_postgres "$programs/initdb" -D "$data" --data-checksums -E UTF8 --locale=C.UTF-8 \
+        --auth-local=peer --auth-host=scram-sha-256
+    add_cluster_settings
+    { access_for_cluster && access_for_clients; } >"$data/pg_hba.conf"
+}
+
+# Imported data may have the role already.
+create_replicator() {
     # There is no standby yet that could confirm a commit. The functions are for pg_rewind.
     as_postgres "$programs/psql" -X -h /tmp -q -v ON_ERROR_STOP=1 <<E
 \\set password '$(printf %s "$password" | sed "s/['\\\\]/&&/g")'
 set synchronous_commit = local;
-create role replicator replication login password :'password';
+set password_encryption = 'scram-sha-256';
+set log_statement = none;
+select 'create role replicator' where to_regrole('replicator') is null \\gexec
+alter role replicator replication login inherit password :'password' valid until 'infinity';
 grant execute on function pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean),
     pg_read_binary_file(text), pg_read_binary_file(text, bigint, bigint, boolean) to replicator;
 grant pg_checkpoint to replicator;

@@ -72,7 +72,7 @@ def postgresql_two_nodes(name, agents):
     with replicated_postgresql.three_zones(name, nodes=2, agents=agents) as lab:
         replicated_postgresql.prepare(lab)
         replicated_postgresql.load(lab)
-        yield Prepared(lab, 10, options=("--rejoin=/srv/postgresql-node.sh rejoin",))
+        yield Prepared(lab, 10, options=(f"--rejoin={replicated_postgresql.SCRIPT} rejoin",))
 
 
 @contextlib.contextmanager

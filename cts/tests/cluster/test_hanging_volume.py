@@ -247,7 +247,7 @@ def lasting_files(lab: Lab) -> set[tuple[str, str]]:
 @pytest.mark.long
 @pytest.mark.parametrize("nodes", [2, 3])
 def test_prepared_databases_survive_a_power_loss(agents: Path, nodes: int) -> None:
-    """All nodes lose their power right after postgresql-node.sh has prepared them."""
+    """All nodes lose their power right after `postgresql prepare` has prepared them."""
     options = {"nodes": nodes, "agents": agents, "volumes": ["data", "root"]}
     with three_zones(lab_name(f"hangprepared{nodes}"), **options) as lab:
         replicated_postgresql.prepare(lab)

@@ -5,13 +5,12 @@ Each test commits numbered rows at chosen moments, and ends with the check that 
 all rows of its cluster.
 """
 
+import re
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
-from typing import Any
 
 import pytest
-from harness import manual, release
 from harness import postgresql_two_nodes as two_nodes
 from harness.clusters import attribute
 from harness.lab_names import lab_name
@@ -20,7 +19,6 @@ from harness.replicated_postgresql import (
     SCRIPT,
     SETTLE_S,
     active_node,
-    install_scripts,
     load,
     prepare,
     sql,
@@ -35,7 +33,6 @@ from lab.state import LabError, until
 
 pytestmark = pytest.mark.long
 
-RELEASE = "58382189"
 CRASH = "kill -QUIT $(head -n 1 /srv/postgresql/postmaster.pid)"
 
 
@@ -98,9 +95,9 @@ class Cluster:
 
 
 @contextmanager
-def running(name: str, nodes: int, agents: Path, **options: Any) -> Iterator[Cluster]:
-    with three_zones(lab_name(name), nodes, agents=agents, **options) as lab:
-        prepare(lab)
+def running(name: str, nodes: int, agents: Path, **settings: str) -> Iterator[Cluster]:
+    with three_zones(lab_name(name), nodes, agents=agents) as lab:
+        prepare(lab, **settings)
         load(lab)
         yield Cluster(lab)
 
@@ -321,47 +318,28 @@ def test_names_and_password_may_have_special_characters(agents: Path, nodes: int
         cluster.roles()
 
 
-def test_set_up_shows_why_it_fails(agents: Path) -> None:
-    listen = "python3 -m http.server --bind :: 5432 >/dev/null 2>&1 &"
-    mistakes = {
-        f"sed -i 's/^password=.*/password=/' {SCRIPT}": "password= is empty",
-        f"""sed -i 's/^nodes=./&a,b/' {SCRIPT}""": '"a,bn1=10.0.2.10"; allowed is NAME=ADDRESS',
-        f"{listen} until ss -Hltn sport 5432 | grep -q .; do sleep 0.1; done": "already in use",
-    }
-    with Lab.running(lab_name("pgreason"), agents=agents, with_cluster=False, nodes=3) as lab:
-        for mistake, message in mistakes.items():
-            install_scripts(lab, "n1")
-            lab.exec("n1", "sh", "-ec", mistake)
-            refused = lab.exec("n1", SCRIPT, "first", check=False)
-            assert refused.returncode == 1
-            assert message in refused.stderr
-
-
-@pytest.mark.parametrize("nodes", [2, 3])
-def test_scripts_are_upgraded_while_the_database_runs(
-    agents: Path, tmp_path: Path, nodes: int
+def test_standby_with_other_records_never_connects_by_the_addresses_of_the_nodes(
+    agents: Path,
 ) -> None:
-    """The files and the CIB of the release go on working, also for a node that boots with them."""
-    for name in ("", "-two-nodes"):
-        for suffix in (".xml", "-node.sh", "-rejoin.conf", "-psql.sh", "-alert.sh"):
-            file = f"postgresql{name}{suffix}"
-            if text := release.file(RELEASE, f"xml/scenarios/{file}"):
-                (tmp_path / file).write_text(text)
-    with three_zones(lab_name(f"pgupgrade{nodes}"), nodes, agents=agents) as lab:
-        prepare(lab, tmp_path)
-        load(lab, tmp_path)
-        cluster = Cluster(lab)
-        active, *_others = cluster.roles()
-        started = sql(lab, active, "SELECT pg_postmaster_start_time()")
-        for node in lab.topology.nodes:
-            install_scripts(lab, node)
-            lab.exec(node, SCRIPT, "rejoin")
-        if nodes == 3:
-            manual.run(lab, active, manual.commands("docs/postgresql.md", "Update the scripts")[1])
+    """It runs before the promotion, when no database can say that its records are wrong."""
+    with running("pgadmit", 3, agents, active="") as cluster:
+        lab, (diverged, *others) = cluster.lab, cluster.roles()
+        with stalled(lab, others[0]), stalled(lab, others[1]):
+            cluster.patch(diverged)
+        heir = cluster.check()
+        cluster.commit(heir)
+        for node in others:
+            sql(lab, node, "ALTER SYSTEM SET log_connections = on")
+        lab.exec(heir, "pcs", "resource", "disable", "db-clone", "--wait")
+        lab.exec(heir, "pcs", "node", "unstandby", diverged)
+        lab.exec(heir, "pcs", "resource", "enable", "db-clone")
+        active = cluster.check()
+
+        def is_refused() -> bool:
+            return "has records that the active" in waiting(lab.cluster()).get(diverged, "")
+
+        until(is_refused, SETTLE_S, f"{diverged} to give a reason", 1)
         cluster.commit(active)
-        cluster.wait_recorded(active)
-        assert sql(lab, active, "SELECT pg_postmaster_start_time()") == started
-        with until_it_boots(lab, active):
-            lab.kill(active)
-        assert cluster.check() != active
-        cluster.roles()
+        log = lab.exec(active, "sh", "-c", "cat /var/log/postgresql/*.log").stdout
+        connected = set(re.findall(r"replication connection authorized: .*_name=(\S+)", log))
+        assert connected == set(others) - {active}

@@ -115,7 +115,7 @@ def run_where_the_prompts_say(lab: Lab, block: str) -> None:
     for line in block.splitlines():
         machine, command = re.split("[#$] ", line, maxsplit=1)
         run(lab, machine, command)
-        if command.endswith(" first"):
+        if (machine, command.split()[-1]) == ("n1", "prepare"):
             replicated_postgresql.create_table(lab, machine)
 
 
@@ -148,11 +148,9 @@ def test_three_nodes(agents: Path, tmp_path: Path) -> None:
 
 
 def test_two_nodes(agents: Path, tmp_path: Path) -> None:
-    _disable, correct, files, create, load, _crm, check = commands(PAGES[2], "Set-up")
+    _disable, files, create, load, _crm, check = commands(PAGES[2], "Set-up")
     with first_cluster(2, agents) as lab:
         for node in lab.topology.nodes:
-            replicated_postgresql.mount_own_ocf_functions(lab, node)
-            run(lab, node, correct)
             install_files(lab, node, files)
         run_where_the_prompts_say(lab, create)
         run(lab, "n1", load)
@@ -162,26 +160,9 @@ def test_two_nodes(agents: Path, tmp_path: Path) -> None:
             assert "HS:sync" in run(lab, "n1", check)
             check_commits_survive_the_active_node(lab, writer)
             assert writer.observe("planned move", CASES["planned move"].fault).lost == []
-
-
-def test_script_refuses_what_cannot_work_on_two_nodes(agents: Path) -> None:
-    """The messages name the remedy, and no database is created."""
-    _disable, _correct, files, *_rest = commands(PAGES[2], "Set-up")
-    script, functions = replicated_postgresql.SCRIPT, "/usr/lib/ocf/lib/heartbeat/ocf-shellfuncs"
-    mistakes = {
-        f"echo '# crm_attribute -p $@' >>{functions}": "--promotion",
-        f"sed -i 's/^nodes=\"/&n3=10.0.6.10 /' {script}": "needs exactly two",
-        f"sed -i 's/^agent=.*/agent=paf/' {script}": "allowed are pgsqlms and pgsql",
-    }
-    with Lab.running(lab_name("pgrefuse"), agents=agents, with_cluster=False) as lab:
-        replicated_postgresql.mount_own_ocf_functions(lab, "n1")
-        install_files(lab, "n1", files)
-        for mistake, message in mistakes.items():
-            run(lab, "n1", mistake)
-            refused = lab.exec("n1", script, "first", check=False)
-            assert refused.returncode == 1
-            assert message in refused.stderr
-        lab.exec("n1", "test", "!", "-e", "/srv/postgresql")
+            (switchover,) = commands(PAGES[3], "Switchover")
+            assert "n2 is the active node" in run(lab, "n1", switchover)
+            assert writer.losses("n2") == []
 
 
 def test_pcs_and_crm_create_the_ready_configuration_of_two_nodes(agents: Path) -> None:

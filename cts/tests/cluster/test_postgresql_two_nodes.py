@@ -56,7 +56,7 @@ def test_database_starts_although_its_old_process_id_is_in_use(agents: Path) -> 
     as_postgres = "setpriv --reuid=postgres --regid=postgres --clear-groups"
     start = f"cd /; {as_postgres} /usr/lib/postgresql/15/bin/pg_ctl -D /srv/postgresql -l /dev/null start"
     reuse = f"{as_postgres} sleep 600 >/dev/null 2>&1 & echo $! >/tmp/.s.PGSQL.5432.lock"
-    with Lab.running(lab_name("pgpid"), agents=agents, with_cluster=False) as lab:
+    with Lab.running(lab_name("pgpid"), agents=agents) as lab:
         prepare(lab)
         lab.exec("n1", "sh", "-ec", f"{reuse}; chown postgres /tmp/.s.PGSQL.5432.lock")
         assert lab.exec("n1", "sh", "-ec", start, check=False).returncode == 1

@@ -1,0 +1,115 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+# --- from copies in /srv to the installed programs ------------------------------------------------
+
+copy=/srv/postgresql-node.sh
+# The copies are kept here, because operators may have changed more than the settings.
+former=/etc/ocf-aws/former-copies
+
+is_copy() {
+    [ -f "$1" ] && [ ! -L "$1" ]
+}
+
+print_setting() {
+    printf "%s='%s'\n" "$1" "$(printf %s "$2" | sed "s/'/'\\\\''/g")"
+}
+
+# Writes the settings and the password of the copy, which assigns them before its first function.
+take_settings() (
+    places="$own $replicated $guarded"
+    eval "$(sed '/^[a-z_]*() {$/,$d' "$copy")"
+    [ "$own $replicated $guarded" = "$places" ] ||
+        fail "Nothing was changed. $copy uses \"$own $replicated $guarded\", but the installed program uses \"$places\"."
+    require_known_agent
+    # The database uses the password in this file, which may be newer than that of the copy.
+    in_use=$(sed -n 's/^\*:\*:\*:replicator://p' "$own/pgpass" | sed 's/\\\(.\)/\1/g')
+    password=${in_use:-$password}
+    check_settings
+    [ "$agent" != pgsql ] || [ -x "$(dirname "$(parameter pgctl)")/psql" ] ||
+        fail "Nothing was changed. The resource db needs the parameter pgctl=$programs/pg_ctl."
+    install -d -m 755 "${settings%/*}"
+    printf '%s\n' "$password" | write_file 600 "$password_file"
+    for variable in agent nodes network active programs data promotion_s recovery_s; do
+        eval "print_setting $variable \"\$$variable\""
+    done | write_file 644 "$settings"
+    [ "$password" != secret-of-replication ] ||
+        echo "note: the role replicator has the password of the manual's example; change it"
+)
+
+# A link keeps the path working for the cluster and for the operators' own procedures.
+replace_by_link() {
+    is_copy "$1" || return 0
+    install -d -m 700 "$former"
+    write_file 600 "$former/${1##*/}" <"$1"
+    ln -sfn "$libexec/$2" "$1.new"
+    mv -T "$1.new" "$1"
+    sync "${1%/*}"
+}
+
+parameter() {
+    crm_resource --resource db --get-parameter "$1" 2>/dev/null
+}
+
+uses_installed_programs() {
+    if [ "$agent" = pgsql ]; then
+        [ "$(parameter psql)" = "$libexec/postgresql-psql" ] && [ -z "$(maintenance)" ]
+    else
+        [ "$(parameter bindir)" = "$guarded" ]
+    fi
+}
+
+# Prints the attribute by which this program keeps the cluster from managing the database, if it is set.
+maintenance() {
+    cibadmin --query --xpath "//*[@id='db-clone-migrate']" 2>/dev/null || true
+}
+
+# The agent reloads for this change, and the database goes on running.
+configure_pgsqlms() {
+    crm_resource --resource db --meta --set-parameter migration-threshold --parameter-value 3 >/dev/null
+    crm_resource --resource db --set-parameter bindir --parameter-value "$guarded" >/dev/null
+}
+
+# The cluster would restart both databases for these changes. It does not if it finds them running with the
+# new parameters, so they are probed again while they are in maintenance.
+configure_pgsql() {
+    trap 'echo "The resource db-clone may be in maintenance. Do not end that; run again: $0 migrate" >&2' EXIT
+    trap 'exit 1' HUP INT TERM
+    cibadmin --modify --xml-text '<clone id="db-clone"><meta_attributes id="db-clone-migrate" score="INFINITY">
+        <nvpair id="db-clone-migrate-maintenance" name="maintenance" value="true"/></meta_attributes></clone>'
+    settle
+    cibadmin --modify --xml-text "<alert id=\"db-alert\" path=\"$libexec/postgresql-alert\"/>"
+    cibadmin --modify --xml-text '<primitive id="db" provider="ocf-aws"/>'
+    crm_resource --resource db --set-parameter psql --parameter-value "$libexec/postgresql-psql" >/dev/null
+    crm_resource --resource db --refresh --force >/dev/null
+    settle
+    cibadmin --delete --xml-text '<meta_attributes id="db-clone-migrate"/>'
+    trap - EXIT
+}
+
+migrate() {
+    run_alone
+    is_copy "$copy" || [ -e "$settings" ] || fail "There is nothing to migrate: this node has no $copy."
+    if ! cluster_runs || ! is_managed; then
+        fail "Nothing was changed. migrate needs the running cluster with the resource db; start it on this node."
+    fi
+    if is_copy "$copy"; then take_settings; fi
+    read_settings
+    name=$(own_name)
+    [ "$agent" != pgsqlms ] || install_guard
+    install_drop_in
+    replace_by_link /srv/postgresql-two-nodes-psql.sh postgresql-psql
+    replace_by_link /srv/postgresql-two-nodes-alert.sh postgresql-alert
+    replace_by_link "$copy" postgresql
+    if ! uses_installed_programs; then
+        publish db-migrated "$name" true
+        missing=$(for node in $nodes; do [ -n "$(value db-migrated "${node%%=*}")" ] || printf ' %s' "${node%%=*}"; done)
+        if [ -n "$missing" ]; then
+            echo "$name uses the installed programs; to finish, run the same command on:$missing"
+            return 0
+        fi
+        settle
+        [ -n "$(active_node)" ] || fail "No database is active, so the resource db is unchanged. Run migrate again later."
+        "configure_$agent"
+        settle
+    fi
+    echo "$name and the resource db use the installed programs"
+}

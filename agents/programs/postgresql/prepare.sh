@@ -1,0 +1,256 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+# --- prepare and hand over ------------------------------------------------------------------------
+
+# This file identifies the database that prepare has made, and the settings that it has used.
+prepared=$own/prepared
+# This file exists on the first node from the creation of the database until the hand-over.
+before_hand_over=$own/before-hand-over
+# This file exists on a standby that has reported its copy.
+reported=$own/reported
+# A standby reports its copy by a replication slot with this prefix and its place in $nodes. The slot keeps
+# no WAL, and its creation does not wait for a synchronous standby.
+slot_prefix=ocf_aws_has_copy_
+# How long a standby waits for the first node, which may be importing.
+first_node_s=3600
+# How long the cluster may take for one step.
+step_s=600
+
+# Replaces the file $2 by standard input, with the mode $1.
+write_file() {
+    (umask 077 && cat >"$2.new")
+    chmod "$1" "$2.new"
+    sync "$2.new"
+    mv -f "$2.new" "$2"
+    sync "${2%/*}"
+}
+
+# A database that is started meanwhile must not inherit the descriptor 8.
+run_alone() {
+    exec 8>/run/ocf-aws-postgresql.lock
+    flock --nonblock 8 || fail "Another command of $0 is running on this node. Wait until it has ended."
+}
+
+install_drop_in() {
+    install -d -m 755 /etc/systemd/system/corosync.service.d
+    write_file 644 /etc/systemd/system/corosync.service.d/postgresql.conf <"$libexec/postgresql-rejoin.conf"
+    systemctl daemon-reload
+}
+
+# Waits until a command succeeds. The first argument says what has not happened otherwise.
+await() {
+    complaint=$1 limit=$(($(date +%s) + step_s))
+    shift
+    until "$@"; do
+        [ "$(date +%s)" -le "$limit" ] || fail "$complaint after $step_s s. See: ocf-aws status"
+        sleep 1
+    done
+}
+
+settle() {
+    crm_resource --wait --timeout="${step_s}s" >/dev/null ||
+        fail "The cluster is still busy after $step_s s. See: ocf-aws status"
+}
+
+cluster_runs() {
+    cibadmin --query --scope crm_config >/dev/null 2>&1
+}
+
+# Returns whether the cluster has the resource db. A node whose cluster is stopped has the CIB on disk.
+is_managed() {
+    { cibadmin --query 2>/dev/null || cat /var/lib/pacemaker/cib/cib.xml 2>/dev/null; } | grep -q '<primitive [^>]*\bid="db"'
+}
+
+is_first() {
+    for node in $nodes; do
+        is_own "${node#*=}"
+        return $?
+    done
+}
+
+system_identifier() {
+    as_postgres LC_ALL=C "$programs/pg_controldata" -D "$data" | sed -n 's/^Database system identifier: *//p'
+}
+
+settings_digest() {
+    printf '%s\n' "$agent" "$nodes" "$network" "$active" "$programs" "$password" | sha256sum | cut -d ' ' -f 1
+}
+
+record_prepared() {
+    identifier=$(system_identifier)
+    rm -f "$prepared"
+    overwrite "$prepared" "$identifier $(settings_digest)"
+    sync "$own"
+}
+
+require_prepared() {
+    case $(cat "$prepared" 2>/dev/null) in
+    "$(system_identifier 2>/dev/null) $(settings_digest)") ;;
+    "$(system_identifier 2>/dev/null) "*)
+        fail "The database in $data was prepared with other settings or another password. Restore $settings and" \
+            "$password_file. To begin again, stop the database, and move $data away on all nodes."
+        ;;
+    *)
+        fail "$data has files that prepare has not created; they are unchanged. Move them away. To take a" \
+            "database over, name its new place in import= of $settings on the first node."
+        ;;
+    esac
+}
+
+# Runs a function with the new directory as $data, and renames that directory if the function succeeds.
+build_data() {
+    complete=$data
+    begin_directory "$complete"
+    data=$incomplete
+    "$@"
+    record_prepared
+    data=$complete
+    finish_directory "$data"
+    sync_set_up
+}
+
+stop_database() {
+    as_postgres "$programs/pg_ctl" -D "$data" -w -t "$recovery_s" stop >/dev/null
+}
+
+# No standby may connect yet, because the next attempt would erase what it has copied.
+build_first() {
+    if [ -n "$import" ]; then import_database; else create_database >/dev/null; fi
+    start_database '-c listen_addresses= -c archive_mode=off' 8>&-
+    [ -z "$import" ] || describe_import
+    create_replicator
+    stop_database
+    rm -f "$lock" "$rewinding" "$confirmed" "$replicated" "$state/alone" "$state/end"
+    create_durably "$before_hand_over"
+}
+
+start_first() {
+    if is_running; then
+        [ "$(sql "SELECT current_setting('ocf_aws.awaits_copies', true)")" != on ] || return 0
+        stop_database
+    fi
+    # After a power loss, rejoin has left the database as a standby.
+    rm -f "$data/standby.signal"
+    start_database '-c ocf_aws.awaits_copies=on' 8>&-
+}
+
+# Waits for the active database, and sets $address to that of its node.
+await_primary() {
+    began=$(date +%s) told=''
+    until address=$(ask_primary 'SELECT host(inet_server_addr())' 2>&1); do
+        case $address in
+        *"authentication failed"* | *pg_hba.conf*)
+            fail "The database of another node refuses this one. $password_file must be the same on all nodes," \
+                "and network= must include their addresses: $address"
+            ;;
+        esac
+        [ $(($(date +%s) - began)) -le "$first_node_s" ] ||
+            fail "No other node has an active database. Run prepare on the first node, and allow TCP 5432: $address"
+        [ -n "$told" ] || echo "waiting for the active database on $(other_addresses), TCP 5432"
+        told=yes
+        sleep 1
+    done
+}
+
+build_copy() {
+    rm -f "$reported" "$before_hand_over"
+    copy_database "$address"
+}
+
+# Prints each node but the first, with the name of its slot.
+standby_slots() {
+    place=0
+    for node in $nodes; do
+        place=$((place + 1))
+        [ "$place" = 1 ] || echo "${node%%=*} $slot_prefix$place"
+    done
+}
+
+report_copy() {
+    [ ! -e "$reported" ] || has_primary || return 0
+    await_primary
+    [ "$(ask_primary 'SELECT system_identifier FROM pg_control_system()')" = "$(system_identifier)" ] ||
+        fail "The data in $data is a copy of another database than that on $address. Move it away, and run prepare again."
+    slot=$(standby_slots | awk -v node="$name" '$1 == node { print $2 }')
+    # A replaced node that has not joined its cluster yet finds a database that is handed over already.
+    ask_primary "SELECT pg_create_physical_replication_slot('$slot')
+        WHERE current_setting('ocf_aws.awaits_copies', true) = 'on' AND '$slot' NOT IN (SELECT slot_name FROM pg_replication_slots)" >/dev/null
+    create_durably "$reported"
+}
+
+has_quorum() {
+    crm_mon --output-as=xml 2>/dev/null | grep -q '<current_dc present="true".* with_quorum="true"'
+}
+
+# Returns whether this node must create the database. Only a cluster with quorum can tell a new first node
+# from one that has replaced a lost one.
+is_founder() {
+    if ! is_first || is_managed || has_primary; then return 1; fi
+    cluster_runs || fail "The cluster does not run on this node, so no new database is created. Start it."
+    await "No new database is created, because the cluster has no quorum" has_quorum
+    ! is_managed
+}
+
+fill_empty_node() {
+    write_own_settings
+    if is_founder; then
+        [ -z "$import" ] || check_import
+        build_data build_first
+        return 0
+    fi
+    await_primary
+    build_data build_copy
+    if is_managed && cluster_runs; then crm_resource --resource db --node "$name" --refresh >/dev/null; fi
+}
+
+prepare() {
+    run_alone
+    check_settings
+    name=$(own_name)
+    [ -x "$programs/pg_ctl" ] || fail "There is no $programs/pg_ctl. Install PostgreSQL, or correct programs= in $settings."
+    [ "$("$programs/pg_ctl" --version | sed 's/^[^0-9]*\([0-9]*\).*/\1/')" -ge 15 ] ||
+        fail "$programs has a PostgreSQL older than 15. Install a newer one."
+    if is_empty "$data"; then
+        fill_empty_node
+    elif ! is_managed; then
+        require_prepared
+    fi
+    [ "$agent" != pgsqlms ] || install_guard
+    install_drop_in
+    if is_managed; then
+        echo "$name has its data, and the cluster runs the database"
+    elif [ -e "$before_hand_over" ]; then
+        start_first
+        echo "the database runs on $name; prepare the other nodes, and then run here: $0 hand-over"
+    elif is_first; then
+        echo "the database on $name is ready for the cluster"
+    else
+        report_copy
+        echo "$name has a copy of the database"
+    fi
+}
+
+hand_over() {
+    run_alone
+    if is_managed; then
+        echo "the cluster has the database already"
+        return 0
+    fi
+    is_first || fail "hand-over is for the first node, ${nodes%%=*}. Run it there."
+    ! is_empty "$data" || fail "There is no database in $data. Run on each node: $0 prepare"
+    require_prepared
+    if [ -e "$before_hand_over" ]; then
+        start_first
+        slots=$(sql 'SELECT slot_name FROM pg_replication_slots')
+        missing=$(standby_slots | while read -r node slot; do
+            echo "$slots" | grep -qxF "$slot" || printf ' %s' "$node"
+        done)
+        [ -z "$missing" ] || fail "The database has not been copied to$missing. Run there: $0 prepare"
+        remove_durably "$before_hand_over"
+    fi
+    if is_running; then
+        sql "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots
+            WHERE starts_with(slot_name, '$slot_prefix')" >/dev/null
+        stop_database
+    fi
+    echo "the database is stopped, and ready for the cluster"
+}
