@@ -542,7 +542,7 @@ lint-cppcheck:
 
 # The parts of a program are checked when they are joined.
 lint-shell: $(B)/libexec/postgresql $(B)/scenarios/postgresql-node.sh $(B)/libexec/ocf-shellfuncs
-	git ls-files -z ':!*.md' ':!$(SHELL_DIR)/postgresql/' | xargs -0 grep -lIE '^#! ?/bin/(ba|da)?sh' -- | \
+	git ls-files -z ':!*.md' ':!*.py' ':!$(SHELL_DIR)/postgresql/' | xargs -0 grep -lIE '^#! ?/bin/(ba|da)?sh' -- | \
 	    xargs shellcheck $^
 
 lint-python:
