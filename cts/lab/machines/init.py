@@ -26,6 +26,7 @@ from lab.topology import Member, Topology
 
 MEMORY = "1024M"
 RETRY_S = 0.5
+END_S = 10
 # The directory of the kernel's management console, in guest.directory().
 CONSOLE = "console"
 _FIRST_WORDS = b"Core dump limits"
@@ -50,7 +51,8 @@ def _kernel(state: State, member: Member) -> list[str]:
     disk = (files / guest.IMAGE).resolve()
     return [
         *("unshare", "--mount", "sh", "-ec", _WITH_LIBRARIES, str(disk.with_name(image.LIBRARIES))),
-        str(disk.with_name(image.KERNEL)),
+        # Otherwise each boot has another layout of memory, and a failure cannot be repeated.
+        *("setarch", "--addr-no-randomize", str(disk.with_name(image.KERNEL))),
         f"mem={MEMORY}",
         f"ubd0={files / guest.ROOT},{disk}",
         f"ubd1={files / guest.DATA}",
@@ -123,10 +125,10 @@ def _run_kernel(state: State, member: Member) -> str:
     console.start()
     if kernel.wait() == 0:
         return "off"
-    # Its processes would keep the disks and the tap device.
+    # Its processes would keep the disks and the tap device. The console ends with the last of them.
     with contextlib.suppress(ProcessLookupError):
         os.killpg(kernel.pid, signal.SIGKILL)
-    console.join(RETRY_S)
+    console.join(END_S)
     return "reset" if reset.is_set() else "panic"
 
 
