@@ -162,7 +162,19 @@ $(B)/catalogue.c: $(CATALOGUE) common/check/catalogue/.
 	{ echo 'const char catalogue_xml[] = "<catalogue>"'; \
 	  sed 's/^ *//; s/[\\"]/\\&/g; s/.*/"&"/' $(CATALOGUE); echo '"</catalogue>";'; } >$@
 
-$(B)/catalogue.o: $(B)/catalogue.c $(B)/pkg-config
+# The parts of `ocf-aws setup`, as one string. The recommended values are the first part.
+RECOMMENDED := xml/defaults/recommended.conf
+PARTS       := $(sort $(wildcard xml/parts/*.xml))
+
+$(B)/parts.c: $(RECOMMENDED) $(PARTS) xml/parts/.
+	@mkdir -p $(@D)
+	{ echo 'const char parts_xml[] = "<parts><part>"'; \
+	  { sed -n 's|^\([a-z_]*\)=\(.*\)|<set name="\1" value="\2"/>|p' $<; echo '</part>'; cat $(PARTS); } | \
+	  sed 's/[\\"?]/\\&/g; s/.*/"&\\n"/'; echo '"</parts>";'; } >$@
+
+$(B)/bin/$(COMMAND): $(B)/parts.o
+
+$(B)/catalogue.o $(B)/parts.o: $(B)/%.o: $(B)/%.c $(B)/pkg-config
 	$(QUIET) CC $<
 	$(CC) $(ALL_CPPFLAGS) $(ALL_CFLAGS) -c -o $@ $<
 
@@ -213,7 +225,7 @@ COPIES    := $(addprefix $(B)/scenarios/,postgresql-node.sh postgresql-two-nodes
              postgresql-two-nodes-alert.sh postgresql-rejoin.conf watchdog-node.sh)
 READY     := $(patsubst xml/%,$(B)/%,$(wildcard xml/scenarios/*))
 
-all: $(LIBEXEC) $(WRAPPERS) $(COPIES) $(READY)
+all: $(LIBEXEC) $(WRAPPERS) $(COPIES) $(READY) $(B)/scenarios.made
 
 postgresql_parts  = $(patsubst %,$(SHELL_DIR)/postgresql/%.sh,$1)
 POSTGRESQL_SHARED := common set-up positions rejoin cluster guard resume commands
@@ -242,6 +254,13 @@ $(LIBEXEC) $(WRAPPERS) $(COPIES):
 $(READY): $(B)/%: xml/%
 	@mkdir -p $(@D)
 	cp -P --preserve=mode --remove-destination $< $@
+
+# The ready configurations. A cross build gives the EMULATOR that runs its programs.
+$(B)/scenarios.made: xml/make-examples $(B)/bin/$(COMMAND) $(B)/libexec/watchdog
+	@mkdir -p $(B)/scenarios
+	$(QUIET) GEN $(B)/scenarios
+	xml/make-examples $(B)/scenarios $(EMULATOR) $(B)/bin/$(COMMAND)
+	@touch $@
 
 # --- fuzzing ---------------------------------------------------------------------------------
 
@@ -314,7 +333,7 @@ AGENT_DIR := $(DESTDIR)$(OCF_ROOT)/resource.d/aws
 FENCE_DIR := $(DESTDIR)$(SBINDIR)
 WRAPPER_DIR := $(DESTDIR)$(OCF_ROOT)/resource.d/ocf-aws
 PROGRAM_DIR := $(DESTDIR)$(LIBEXECDIR)/ocf-aws
-EXAMPLES  := $(wildcard xml/*/*)
+EXAMPLES  := $(filter-out xml/parts/% xml/scenarios/%,$(wildcard xml/*/*))
 ACCEPTANCE := ocf-aws-acceptance
 COMPLETION := $(DESTDIR)$(DATADIR)/bash-completion/completions/$(COMMAND)
 DOCS      := README.md README.ja.md COPYING cts/README.md cts/lab/README.md $(wildcard docs/*.md docs/*/*.md docs/*/*/*.md docs/images/* docs/ja/images/*)
@@ -334,7 +353,7 @@ install: all man
 	    mv -f $(FENCE_DIR)/.$$a.new $(FENCE_DIR)/$$a || exit; done
 	$(call install_renamed,$(LIBEXEC),$(PROGRAM_DIR))
 	$(call install_renamed,$(WRAPPERS),$(WRAPPER_DIR))
-	$(call install_renamed,$(COPIES),$(DESTDIR)$(DATADIR)/ocf-aws/scenarios)
+	$(call install_renamed,$(B)/scenarios/*,$(DESTDIR)$(DATADIR)/ocf-aws/scenarios)
 	install -m 755 $(B)/bin/$(COMMAND) $(DESTDIR)$(BINDIR)/.$(COMMAND).new
 	mv -f $(DESTDIR)$(BINDIR)/.$(COMMAND).new $(DESTDIR)$(BINDIR)/$(COMMAND)
 	install -D -m 644 agents/$(COMMAND)/$(COMMAND).1 $(DESTDIR)$(MANDIR)/man1/$(COMMAND).1

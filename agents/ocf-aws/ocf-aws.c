@@ -5,10 +5,12 @@
  *   request.c   asks all nodes to check themselves
  *   *_view.c    show the overview that common/check has made
  *   terminal.c  language and colour
+ *   setup*.c    `ocf-aws setup`, which combines the parts (parts.c) to a plan (plan*.c)
  */
 #include "base/process.h"
 #include "base/version.h"
 #include "request.h"
+#include "setup.h"
 #include "views.h"
 
 #include <errno.h>
@@ -43,6 +45,8 @@ add_help(struct terminal *t)
             t,
             "Usage: ocf-aws COMMAND [OPTION]...\n"
             "Shows whether clients are served, and whether a failover would work now.\n\n"
+            "  setup             write the scripts that protect a service; see: ocf-aws setup "
+            "--help\n"
             "  status [SERVICE]  the services and their problems, as last checked; calls no AWS "
             "service\n"
             "  check [SERVICE]   run all checks now, on all nodes\n"
@@ -59,6 +63,7 @@ add_help(struct terminal *t)
             "Exit status: 0 all well, 1 warning, 2 critical, 3 unknown.\n",
             "使い方: ocf-aws コマンド [オプション]...\n"
             "クライアントがサービスを利用できるか、今フェイルオーバーが成功するかを表示します。\n\n"
+            "  setup             サービスを保護するスクリプトを作成する (ocf-aws setup --help)\n"
             "  status [サービス] 最後の確認結果でサービスと問題を表示する (AWS は呼び出さない)\n"
             "  check [サービス]  すべてのノードで、すべての確認を今すぐ実行する\n"
             "  explain [ID]      検出項目の原因と対処を表示する (ID を省略すると一覧)\n"
@@ -140,9 +145,10 @@ read_command(const struct terminal *t, int n, char **words, struct options *o)
     }
     if (o->command == N_COMMANDS) {
         return refuse(
-            terminal_say(t, "\"%s\" is no command; allowed are status, check, explain and report",
-                         "\"%s\" というコマンドはありません。status、check、explain、report "
-                         "のいずれかを指定してください"),
+            terminal_say(
+                t, "\"%s\" is no command; allowed are setup, status, check, explain and report",
+                "\"%s\" というコマンドはありません。setup、status、check、explain、report "
+                "のいずれかを指定してください"),
             words[0]);
     }
     allowed = o->command == COMMAND_REPORT ? 1 : allowed;
@@ -270,28 +276,41 @@ extend_path(void)
     (void)setenv("PATH", buf_str(&text), 1);
 }
 
+static enum status
+run(struct terminal *t, int argc, char **argv)
+{
+    struct options o = {0};
+
+    if (argc > 1 && strcmp(argv[1], "setup") == 0) {
+        const char *problem = setup_run(t, argv + 2);
+
+        return problem == NULL ? STATUS_OK : refuse("%s", problem);
+    }
+    if (read_options(t, argc, argv, &o) != STATUS_OK ||
+        read_command(t, argc - optind, argv + optind, &o) != STATUS_OK) {
+        return STATUS_UNKNOWN;
+    }
+    t->has_colour = t->has_colour && o.command != COMMAND_REPORT;
+    if (o.wants_help) {
+        add_help(t);
+    } else if (o.wants_version) {
+        BUF_CAT(&t->text, version_text, "\n");
+    } else {
+        return o.command == COMMAND_EXPLAIN ? explain(t, o.argument) : look(t, &o);
+    }
+    return STATUS_OK;
+}
+
 int
 main(int argc, char **argv)
 {
     struct terminal t = terminal_open();
-    struct options o = {0};
     enum status status = STATUS_OK;
 
     no_memory_exits_with(STATUS_UNKNOWN);
     process_protect_secrets();
     extend_path();
-    if (read_options(&t, argc, argv, &o) != STATUS_OK ||
-        read_command(&t, argc - optind, argv + optind, &o) != STATUS_OK) {
-        return STATUS_UNKNOWN;
-    }
-    t.has_colour = t.has_colour && o.command != COMMAND_REPORT;
-    if (o.wants_help) {
-        add_help(&t);
-    } else if (o.wants_version) {
-        BUF_CAT(&t.text, version_text, "\n");
-    } else {
-        status = o.command == COMMAND_EXPLAIN ? explain(&t, o.argument) : look(&t, &o);
-    }
+    status = run(&t, argc, argv);
     if (!terminal_flush(&t)) {
         status =
             refuse(terminal_say(&t, "cannot print: %s", "出力できません: %s"), strerror(errno));

@@ -1,0 +1,325 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Evaluate the variables and the conditions of the parts. */
+#include "parts.h"
+
+#include "base/address.h"
+#include "base/memory.h"
+#include "base/program.h"
+
+#include <glob.h>
+#include <unistd.h>
+
+#define PROGRAM_MS 30000
+#define NAME_START "abcdefghijklmnopqrstuvwxyz"
+
+extern const char parts_xml[]; /* written by the Makefile */
+
+void
+parts_open(struct parts *p, enum language language)
+{
+    *p = (struct parts){.language = language};
+    /* The text is valid XML, so only a lack of memory can keep it from being parsed. */
+    if (xml_parse(parts_xml, strlen(parts_xml), &p->document, NULL) < 0) {
+        no_memory();
+    }
+    p->root = xml_root(p->document, NULL);
+    p->definitions = SELECT(p->root, "part/set | part/add");
+}
+
+void
+parts_done(struct parts *p)
+{
+    cib_done(&p->cib);
+    xml_done(&p->document);
+    pool_done();
+}
+
+void
+parts_give(struct parts *p, const char *name, const char *value)
+{
+    struct variable *v = pool_keep(NEW(struct variable, 1));
+
+    *v = (struct variable){name, value, p->given};
+    p->given = v;
+}
+
+const char *
+parts_given(const struct parts *p, const char *name)
+{
+    for (const struct variable *v = p->given; v != NULL; v = v->next) {
+        if (strcmp(v->name, name) == 0) {
+            return v->value;
+        }
+    }
+    return NULL;
+}
+
+const char *
+parts_text(const struct xml_node *n, enum language language)
+{
+    return cib_attribute(n, language == LANGUAGE_JA ? "ja" : "en");
+}
+
+/* --- variables -------------------------------------------------------------------------------- */
+
+/* Return VALUE of the word KEY=VALUE in a list, KEY if that is a word, or else "". */
+static const char *
+look_up(const char *list, const char *key)
+{
+    size_t len = strlen(key);
+
+    for (const char **word = pool_split(list, " "); *word != NULL; word++) {
+        if (strncmp(*word, key, len) == 0 && ((*word)[len] == '=' || (*word)[len] == '\0')) {
+            return (*word)[len] == '=' ? *word + len + 1 : *word;
+        }
+    }
+    return "";
+}
+
+/* Return the path of a program in /usr/libexec/ocf-aws, or in the build of this program. */
+static const char *
+find_program(const char *name)
+{
+    OCF_FREE char *own = realpath("/proc/self/exe", NULL);
+    const char *slash = own == NULL ? NULL : strrchr(own, '/');
+    const char *top = slash == NULL ? "/usr" : pool_format("%.*s/..", (int)(slash - own), own);
+    const char *const places[] = {pool_format("%s/libexec/ocf-aws/%s", top, name),
+                                  pool_format("%s/libexec/%s", top, name)};
+
+    for (size_t i = 0; i < ARRAY_LEN(places); i++) {
+        if (access(places[i], X_OK) == 0) {
+            return places[i];
+        }
+    }
+    return pool_format("/usr/libexec/ocf-aws/%s", name);
+}
+
+/* Run a program, and return the first word of each line that it prints. */
+static const char *
+run(struct parts *p, const char *command)
+{
+    const char **argv = pool_split(command, " ");
+    OCF_BUF struct buf output = BUF_INIT(POOL_TEXT_MAX);
+    const char *words = "";
+    struct err e = {0};
+    int rc = 0;
+
+    argv[0] = find_program(argv[0]);
+    rc = program_run(argv, NULL, deadline_in(&clock_system, NULL, PROGRAM_MS, -1), &output, &e);
+    if (rc != 0) {
+        p->problem = pool_format("%s: %s", command, rc < 0 ? e.text : buf_str(&output));
+        return "";
+    }
+    for (const char **line = pool_split(buf_str(&output), "\n"); *line != NULL; line++) {
+        words = pool_format("%s %.*s", words, (int)strcspn(*line, " "), *line);
+    }
+    return words;
+}
+
+/* Return the values, or else the ids, of the elements that an XPath finds in the cluster. */
+static const char *
+query(const struct parts *p, const char *path)
+{
+    const char *words = "";
+
+    for (const struct xml_node **n = SELECT(p->cib.root, "%s", path); *n != NULL; n++) {
+        const char *word = cib_attribute(*n, xml_attribute(*n, "value") != NULL ? "value" : "id");
+
+        words = pool_format("%s%s%s", words, words[0] == '\0' ? "" : " ", word);
+    }
+    return words;
+}
+
+/* Return the directory of the last file that the first successful pattern finds. */
+static const char *
+find_directory(const char *patterns)
+{
+    const char *path = "";
+
+    for (const char **one = pool_split(patterns, " "); *one != NULL && path[0] == '\0'; one++) {
+        glob_t found;
+
+        if (glob(*one, 0, NULL, &found) == 0) {
+            path = found.gl_pathv[found.gl_pathc - 1];
+            path = pool_copy(path, (size_t)(strrchr(path, '/') - path));
+            globfree(&found);
+        }
+    }
+    return path;
+}
+
+static void
+define(struct parts *p, const struct xml_node *n, void *context)
+{
+    const char **so_far = context;
+    const char *command = xml_attribute(n, "run");
+    const char *path = xml_attribute(n, "cib");
+    const char *patterns = xml_attribute(n, "directory-of");
+    const char *separator = xml_attribute(n, "join");
+    const char *value = command != NULL    ? run(p, parts_fill(p, command))
+                        : path != NULL     ? query(p, parts_fill(p, path))
+                        : patterns != NULL ? find_directory(patterns)
+                                           : parts_fill(p, cib_attribute(n, "value"));
+
+    if (strcmp(xml_name(n), "set") == 0 || (*so_far)[0] == '\0') {
+        *so_far = value;
+    } else if (value[0] != '\0' && strcmp(look_up(*so_far, value), value) != 0) {
+        *so_far = pool_format("%s%s%s", *so_far, separator != NULL ? separator : " ", value);
+    }
+}
+
+const char *
+parts_value(struct parts *p, const char *name)
+{
+    const char *dot = strchr(name, '.');
+    const char *value = parts_given(p, name);
+
+    if (dot != NULL) {
+        return look_up(parts_value(p, pool_copy(name, (size_t)(dot - name))), dot + 1);
+    }
+    if (value != NULL) {
+        return value;
+    }
+    value = "";
+    for (const struct xml_node **n = p->definitions; *n != NULL; n++) {
+        if (cib_is(*n, "name", name) && parts_is_chosen(p, xml_parent(*n))) {
+            parts_repeat(p, *n, define, &value);
+        }
+    }
+    return value;
+}
+
+/* Return the length of the {NAME} with which a text begins, or 0. NAME may contain another one. */
+static size_t
+placeholder_len(const char *text)
+{
+    size_t depth = 0;
+
+    if (text[0] != '{' || strspn(text + 1, NAME_START) == 0) {
+        return 0;
+    }
+    for (size_t i = 0; text[i] != '\0'; i++) {
+        depth += text[i] == '{';
+        if (text[i] == '}' && --depth == 0) {
+            return i + 1;
+        }
+    }
+    return 0;
+}
+
+const char *
+parts_fill(struct parts *p, const char *text)
+{
+    OCF_BUF struct buf filled = BUF_INIT(POOL_TEXT_MAX);
+
+    if (strchr(text, '{') == NULL) {
+        return text;
+    }
+    while (text[0] != '\0') {
+        size_t len = placeholder_len(text);
+
+        if (len == 0) {
+            buf_add(&filled, text++, 1);
+        } else {
+            buf_adds(&filled, parts_value(p, parts_fill(p, pool_copy(text + 1, len - 2))));
+            text += len;
+        }
+    }
+    return pool_copy(buf_str(&filled), filled.len);
+}
+
+/* --- conditions ------------------------------------------------------------------------------- */
+
+static bool
+is_inside(const char *text, const char *networks)
+{
+    struct addr a;
+    struct addr network;
+
+    if (!addr_parse(text, &a) && !addr_parse_cidr(text, &a)) {
+        return false;
+    }
+    for (const char **word = pool_split(networks, " "); *word != NULL; word++) {
+        if (addr_parse_cidr(*word, &network) && addr_contains(&network, &a)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Evaluate NAME, NAME=ONE|OTHER or ADDRESS@NETWORKS. */
+static bool
+is_true(struct parts *p, const char *term)
+{
+    size_t len = strcspn(term, "=@");
+    const char *value = parts_value(p, parts_fill(p, pool_copy(term, len)));
+
+    if (term[len] == '@') {
+        return is_inside(value, parts_value(p, term + len + 1));
+    }
+    if (term[len] == '=') {
+        const char **choice = pool_split(term + len + 1, "|");
+
+        while (*choice != NULL && strcmp(parts_fill(p, *choice), value) != 0) {
+            choice++;
+        }
+        return *choice != NULL;
+    }
+    return value[0] != '\0';
+}
+
+static bool
+holds(struct parts *p, const char *condition)
+{
+    if (condition[0] == '\0') {
+        return true;
+    }
+    for (const char **term = pool_split(condition, " "); *term != NULL; term++) {
+        bool is_negated = (*term)[0] == '!';
+
+        if (is_true(p, *term + is_negated) == is_negated) {
+            return false;
+        }
+    }
+    return true;
+}
+
+bool
+parts_is_chosen(struct parts *p, const struct xml_node *part)
+{
+    const char *option = xml_attribute(part, "option");
+
+    return (option == NULL || cib_is(part, "value", parts_value(p, option))) &&
+           holds(p, cib_attribute(part, "if"));
+}
+
+void
+parts_repeat(struct parts *p, const struct xml_node *n, parts_visitor *visit, void *context)
+{
+    const char *each = xml_attribute(n, "each");
+    const struct variable *outer = p->given;
+    const char **loop = NULL; /* ITEM "in" LIST, or KEY VALUE "in" LIST */
+    bool has_values = false;
+
+    if (each == NULL) {
+        if (holds(p, cib_attribute(n, "if"))) {
+            visit(p, n, context);
+        }
+        return;
+    }
+    loop = pool_split(each, " ,");
+    has_values = strchr(each, ',') != NULL;
+    for (const char **item = pool_split(parts_value(p, loop[2 + has_values]), " "); *item != NULL;
+         item++) {
+        size_t len = strcspn(*item, "=");
+
+        parts_give(p, loop[0], pool_copy(*item, len));
+        if (has_values) {
+            parts_give(p, loop[1], *item + len + ((*item)[len] == '='));
+        }
+        if (holds(p, cib_attribute(n, "if"))) {
+            visit(p, n, context);
+        }
+        p->given = outer;
+    }
+}

@@ -1,0 +1,178 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Combine the chosen parts. */
+#include "plan.h"
+
+#include "base/memory.h"
+
+#define DEFAULT_RANK 50
+
+bool
+plan_is(const struct xml_node *n, const char *name)
+{
+    return strcmp(xml_name(n), name) == 0;
+}
+
+/* Return the child of `parent` that the element `n` of a part amends, or NULL. */
+static const struct xml_node *
+find_same(struct parts *p, const struct xml_node *parent, const struct xml_node *n)
+{
+    static const char *const keys[] = {"id", "name", "role", "level"};
+
+    if (xml_attribute(n, "id") == NULL && xml_attribute(n, "name") == NULL) {
+        return NULL;
+    }
+    for (const struct xml_node *old = xml_first(parent); old != NULL; old = xml_next(old)) {
+        bool is_same = plan_is(old, xml_name(n));
+
+        for (size_t i = 0; is_same && i < ARRAY_LEN(keys); i++) {
+            is_same = cib_is(old, keys[i], parts_fill(p, cib_attribute(n, keys[i]))) ||
+                      (xml_attribute(old, keys[i]) == NULL && xml_attribute(n, keys[i]) == NULL);
+        }
+        if (is_same) {
+            return old;
+        }
+    }
+    return NULL;
+}
+
+static parts_visitor add_element;
+
+static void
+add_children(struct parts *p, const struct xml_node *from, const struct xml_node *to)
+{
+    static const char *const not_planned[] = {"option", "require", "set", "add", "template"};
+
+    for (const struct xml_node *n = xml_first(from); n != NULL; n = xml_next(n)) {
+        bool is_planned = true;
+
+        for (size_t i = 0; i < ARRAY_LEN(not_planned); i++) {
+            is_planned = is_planned && !plan_is(n, not_planned[i]);
+        }
+        if (is_planned) {
+            parts_repeat(p, n, add_element, &to);
+        }
+    }
+}
+
+static void
+add_element(struct parts *p, const struct xml_node *n, void *context)
+{
+    const struct xml_node *parent = *(const struct xml_node **)context;
+    const struct xml_node *same = find_same(p, parent, n);
+    const struct xml_node *planned = same != NULL ? same : xml_add_element(parent, xml_name(n));
+    const char *template = xml_attribute(n, "like");
+    const char *name = NULL;
+
+    for (size_t i = 0; (name = xml_attribute_name(n, i)) != NULL; i++) {
+        if (strcmp(name, "if") != 0 && strcmp(name, "each") != 0) {
+            xml_set_attribute(planned, name, parts_fill(p, cib_attribute(n, name)));
+        }
+    }
+    if (plan_is(n, "step")) {
+        xml_set_attribute(planned, "text", xml_text(n, ""));
+    }
+    if (template != NULL) {
+        add_children(p, xml_select(p->root, "part/template[@name='%s']", template), planned);
+    }
+    add_children(p, n, planned);
+}
+
+/*
+ * A setting that the cluster has keeps its id. It also keeps its value if the cluster has a
+ * service, which may depend on that value.
+ */
+static void
+adapt_settings(struct parts *p, const struct xml_node *plan, const char *name, const char *sets)
+{
+    bool is_in_use = parts_value(p, "other_services")[0] != '\0';
+
+    for (const struct xml_node **n = SELECT(plan, "%s", name); *n != NULL; n++) {
+        const struct xml_node *old =
+            xml_select(p->cib.root, "%s/nvpair[@name='%s']", sets, cib_attribute(*n, "name"));
+
+        if (old == NULL) {
+            continue;
+        }
+        xml_set_attribute(*n, "id", cib_attribute(old, "id"));
+        if (is_in_use && xml_attribute(*n, "required") == NULL) {
+            xml_set_attribute(*n, "kept", "yes");
+            xml_set_attribute(*n, "value", cib_attribute(old, "value"));
+        }
+    }
+}
+
+struct xml_document *
+plan_make(struct parts *p)
+{
+    static const char empty[] = "<plan/>";
+    struct xml_document *document = NULL;
+    const struct xml_node *plan = NULL;
+
+    if (xml_parse(empty, strlen(empty), &document, NULL) < 0) {
+        no_memory();
+    }
+    plan = xml_root(document, NULL);
+    for (const struct xml_node *part = xml_first(p->root); part != NULL; part = xml_next(part)) {
+        if (parts_is_chosen(p, part)) {
+            add_children(p, part, plan);
+        }
+    }
+    adapt_settings(p, plan, "property", "crm_config/cluster_property_set[not(rule)][1]");
+    adapt_settings(p, plan, "default", "rsc_defaults/meta_attributes[not(rule)][1]");
+    xml_set_attribute(plan, "property", parts_value(p, "property_set"));
+    xml_set_attribute(plan, "default", parts_value(p, "default_set"));
+    xml_set_attribute(plan, "example", parts_value(p, "example"));
+    return document;
+}
+
+static uint64_t
+rank_of(const struct xml_node *n)
+{
+    return xml_attribute(n, "rank") == NULL ? DEFAULT_RANK : cib_number(n, "rank");
+}
+
+const struct xml_node **
+plan_ranked(const struct xml_node *n, const char *path)
+{
+    const struct xml_node **all = SELECT(n, "%s", path);
+
+    for (size_t i = 0; all[i] != NULL; i++) {
+        for (size_t k = i; k > 0 && rank_of(all[k - 1]) > rank_of(all[k]); k--) {
+            const struct xml_node *later = all[k - 1];
+
+            all[k - 1] = all[k];
+            all[k] = later;
+        }
+    }
+    return all;
+}
+
+/* A <resource> without an agent only amends one that another part may have. */
+const struct xml_node **
+plan_top(const struct xml_node *plan)
+{
+    return plan_ranked(plan, "group[@id = ../resource[@agent]/@group] | "
+                             "resource[@agent][not(@group != '')]");
+}
+
+const struct xml_node **
+plan_members(const struct xml_node *top)
+{
+    if (!plan_is(top, "group")) {
+        return SELECT(top, ".");
+    }
+    return plan_ranked(top,
+                       pool_format("../resource[@agent][@group='%s']", cib_attribute(top, "id")));
+}
+
+const struct xml_node **
+plan_constraints(const struct xml_node *plan)
+{
+    return SELECT(plan, "location | colocation | order | ticket");
+}
+
+const struct xml_node **
+plan_settings(const struct xml_node *plan, const char *name)
+{
+    return SELECT(plan, "%s[not(@kept)]", name);
+}

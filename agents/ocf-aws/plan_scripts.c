@@ -1,0 +1,87 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* The scripts of a plan, and the files that they install. Values reach a script only as variables.
+ */
+#include "plan.h"
+
+#define PLAIN "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._-+/:,=@%"
+
+void
+shell_add_word(struct buf *b, const char *word)
+{
+    if (word[0] != '\0' && word[strspn(word, PLAIN)] == '\0') {
+        buf_adds(b, word);
+        return;
+    }
+    buf_adds(b, "'");
+    for (; word[0] != '\0'; word++) {
+        if (word[0] == '\'') {
+            buf_adds(b, "'\\''");
+        } else {
+            buf_add(b, word, 1);
+        }
+    }
+    buf_adds(b, "'");
+}
+
+/* Return the ids of the resources, separated by spaces. */
+static const char *
+resource_ids(const struct xml_node *plan)
+{
+    OCF_BUF struct buf ids = BUF_INIT(POOL_TEXT_MAX);
+
+    for (const struct xml_node **top = plan_top(plan); *top != NULL; top++) {
+        if (plan_is(*top, "group")) {
+            BUF_CAT(&ids, " ", cib_attribute(*top, "id"));
+        }
+        for (const struct xml_node **member = plan_members(*top); *member != NULL; member++) {
+            BUF_CAT(&ids, " ", cib_attribute(*member, "id"));
+        }
+    }
+    return pool_copy(buf_str(&ids) + (ids.len > 0), ids.len);
+}
+
+void
+write_script(struct buf *b, struct parts *p, const struct xml_node *plan, const char *name)
+{
+    const struct xml_node **steps = plan_ranked(plan, pool_format("step[@of='%s']", name));
+    const char *assigned = " ";
+
+    parts_give(p, "resources", resource_ids(plan));
+    buf_adds(b, "#!/bin/sh\n");
+    for (const struct xml_node **n = SELECT(plan, "header[@of='%s']", name); *n != NULL; n++) {
+        BUF_CAT(b, "# ", parts_text(*n, LANGUAGE_EN), "\n# ", parts_text(*n, LANGUAGE_JA), "\n");
+    }
+    buf_adds(b, "set -eu\n\n");
+    for (size_t i = 0; steps[i] != NULL; i++) {
+        for (const char **v = pool_split(cib_attribute(steps[i], "uses"), " "); *v != NULL; v++) {
+            if (strstr(assigned, pool_format(" %s ", *v)) == NULL) {
+                assigned = pool_format("%s%s ", assigned, *v);
+                BUF_CAT(b, *v, "=");
+                shell_add_word(b, parts_value(p, *v));
+                buf_adds(b, "\n");
+            }
+        }
+    }
+    for (size_t i = 0; steps[i] != NULL; i++) {
+        if (xml_attribute(steps[i], "en") != NULL) {
+            BUF_CAT(b, "\n# --- ", parts_text(steps[i], LANGUAGE_EN), " / ",
+                    parts_text(steps[i], LANGUAGE_JA), " ---");
+        }
+        buf_adds(b, cib_attribute(steps[i], "text"));
+    }
+}
+
+void
+write_file(struct buf *b, const struct xml_node *file)
+{
+    for (const struct xml_node *line = xml_first(file); line != NULL; line = xml_next(line)) {
+        const char *text = cib_attribute(line, "text");
+        int indent = (int)strspn(text, " ");
+
+        if (xml_attribute(line, "en") != NULL) {
+            buf_addf(b, "%*s# %s\n%*s# %s\n", indent, "", parts_text(line, LANGUAGE_EN), indent, "",
+                     parts_text(line, LANGUAGE_JA));
+        }
+        BUF_CAT(b, text, "\n");
+    }
+}

@@ -1,0 +1,208 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* The options of `setup`, which the parts declare: read them, ask for them, and explain them. */
+#include "base/text.h"
+#include "plan.h"
+#include "setup.h"
+
+#include <stdio.h>
+#include <unistd.h>
+
+#define HELP_COLUMN 30
+
+static const struct xml_node *
+find_option(const struct parts *p, const char *spelling)
+{
+    const struct xml_node **option = SELECT(p->root, "part/option");
+
+    while (*option != NULL && strcmp(setup_spelling(*option), spelling) != 0) {
+        option++;
+    }
+    return *option;
+}
+
+/* Give a value, and add it to the command line that the sheet shows. */
+static const char *
+give(const struct terminal *t, struct parts *p, const struct xml_node *option, const char *value)
+{
+    OCF_BUF struct buf line = BUF_INIT(POOL_TEXT_MAX);
+    const char *problem = setup_give_value(t, p, option, value);
+
+    if (problem == NULL && !cib_is(option, "name", "output")) {
+        BUF_CAT(&line, parts_value(p, "arguments"), " ", setup_spelling(option));
+        if (!cib_is(option, "kind", "flag")) {
+            buf_adds(&line, " ");
+            shell_add_word(&line, value);
+        }
+        parts_give(p, "arguments", pool_copy(buf_str(&line), line.len));
+    }
+    return problem;
+}
+
+const char *
+setup_read_options(const struct terminal *t, struct parts *p, char **arguments)
+{
+    const char *problem = NULL;
+
+    while (*arguments != NULL && problem == NULL) {
+        const char *word = *arguments++;
+        const char *value = strchr(word, '=');
+        const char *spelling = pool_copy(word, strcspn(word, "="));
+        const struct xml_node *option = find_option(p, spelling);
+
+        if (option == NULL) {
+            return PROBLEM(t, "\"%s\" is no option of setup; see: ocf-aws setup --help",
+                           "\"%s\" というオプションはありません。ocf-aws setup --help "
+                           "を参照してください",
+                           word);
+        }
+        if (parts_given(p, cib_attribute(option, "name")) != NULL) {
+            return PROBLEM(t, "%s is given twice; separate the items of a list by commas",
+                           "%s が 2 回指定されています。複数の値はコンマで区切ってください",
+                           spelling);
+        }
+        if (value != NULL) {
+            value++;
+        } else if (cib_is(option, "kind", "flag")) {
+            value = "yes";
+        } else {
+            value = *arguments == NULL || text_begins_with(*arguments, "--") ? "" : *arguments++;
+        }
+        problem = give(t, p, option, value);
+    }
+    return problem;
+}
+
+/* --- missing and needless options ------------------------------------------------------------- */
+
+static void
+take_first(struct parts *p, const struct xml_node *n, void *context)
+{
+    const struct xml_node **first = context;
+
+    if (*first == NULL && parts_value(p, cib_attribute(n, "name"))[0] == '\0') {
+        *first = n;
+    }
+}
+
+static const struct xml_node *
+first_unmet(struct parts *p)
+{
+    const struct xml_node *unmet = NULL;
+
+    for (const struct xml_node **n = SELECT(p->root, "part/require"); *n != NULL && unmet == NULL;
+         n++) {
+        if (parts_is_chosen(p, xml_parent(*n))) {
+            parts_repeat(p, *n, take_first, &unmet);
+        }
+    }
+    return unmet;
+}
+
+/* Ask until the answer is valid. Returns false at the end of the input. */
+static bool
+ask(const struct terminal *t, struct parts *p, const struct xml_node *option, const char *question)
+{
+    OCF_FREE char *line = NULL;
+    size_t size = 0;
+    const char *problem = question;
+
+    while (problem != NULL) {
+        (void)fprintf(stderr, "%s\n%s %s: ", problem, setup_spelling(option),
+                      cib_attribute(option, "argument"));
+        if (getline(&line, &size, stdin) < 0) {
+            (void)fputs("\n", stderr);
+            return false;
+        }
+        problem = give(t, p, option, pool_format("%s", text_trim(line)));
+    }
+    return true;
+}
+
+const char *
+setup_complete_options(const struct terminal *t, struct parts *p)
+{
+    const struct xml_node *unmet = NULL;
+
+    while ((unmet = first_unmet(p)) != NULL) {
+        const char *name = cib_attribute(unmet, "name");
+        const struct xml_node *option = xml_select(p->root, "part/option[@name='%s']", name);
+        const char *question =
+            parts_text(xml_attribute(unmet, "en") != NULL ? unmet : option, t->language);
+
+        if (cib_is(option, "kind", "choice")) {
+            question = pool_format("%s (%s)", question, setup_choices(p, name));
+        }
+        if (!isatty(STDIN_FILENO) || !ask(t, p, option, question)) {
+            return PROBLEM(t, "%s %s is missing. %s", "%s %s の指定が必要です。%s",
+                           setup_spelling(option), cib_attribute(option, "argument"), question);
+        }
+    }
+    return NULL;
+}
+
+const char *
+setup_check_options(const struct terminal *t, struct parts *p)
+{
+    for (const struct xml_node **n = SELECT(p->root, "part/option"); *n != NULL; n++) {
+        if (parts_given(p, cib_attribute(*n, "name")) != NULL &&
+            !parts_is_chosen(p, xml_parent(*n))) {
+            return PROBLEM(t, "%s has no effect here; it is only for: %s",
+                           "この構成では %s を指定できません。指定できる構成: %s",
+                           setup_spelling(*n), parts_text(xml_parent(*n), t->language));
+        }
+    }
+    return NULL;
+}
+
+/* --- help ------------------------------------------------------------------------------------- */
+
+static void
+add_entry(struct terminal *t, const char *term, const struct xml_node *n)
+{
+    bool fits = strlen(term) < HELP_COLUMN;
+
+    buf_addf(&t->text, "%-*s%s%*s%s\n", HELP_COLUMN, term, fits ? "" : "\n", fits ? 0 : HELP_COLUMN,
+             "", parts_text(n, t->language));
+}
+
+static void
+add_option(struct terminal *t, const struct parts *p, const struct xml_node *option)
+{
+    const char *name = cib_attribute(option, "name");
+
+    add_entry(t, pool_format("  %s %s", setup_spelling(option), cib_attribute(option, "argument")),
+              option);
+    for (const struct xml_node **n = SELECT(p->root, "part[@option='%s']", name); *n != NULL; n++) {
+        const char *argument = cib_attribute(*n, "argument");
+
+        add_entry(t,
+                  pool_format("      %s%s%s", cib_attribute(*n, "value"),
+                              argument[0] != '\0' ? ":" : "", argument),
+                  *n);
+    }
+}
+
+void
+setup_add_help(struct terminal *t, const struct parts *p)
+{
+    SAY(t,
+        "Usage: ocf-aws setup --name NAME --service SERVICE ADDRESS-OPTION... [OPTION]...\n"
+        "Writes the scripts that protect a service: for AWS, for each node and for the cluster.\n"
+        "It changes nothing. Run it on a node of a cluster that is formed; it asks for what is "
+        "missing.\n\nExamples:\n",
+        "使い方: ocf-aws setup --name 名前 --service サービス アドレスのオプション... "
+        "[オプション]...\n"
+        "サービスを保護するためのスクリプト (AWS 用、各ノード用、クラスター用) を作成します。\n"
+        "設定は変更しません。構成済みのクラスターのノードで実行します。足りない値は対話式で入力でき"
+        "ます。\n\n例:\n");
+    buf_adds(&t->text,
+             "  ocf-aws setup --name shop --service systemd:shop --check-port 8080 --ip 10.1.0.10\n"
+             "  ocf-aws setup --name db --service postgresql --disk n1=vol-0a1b,n2=vol-0c2d --ip "
+             "10.1.0.11\n");
+    for (const struct xml_node **part = SELECT(p->root, "part[option]"); *part != NULL; part++) {
+        BUF_CAT(&t->text, "\n", parts_text(*part, t->language), ":\n");
+        for (const struct xml_node **n = SELECT(*part, "option"); *n != NULL; n++) {
+            add_option(t, p, *n);
+        }
+    }
+}

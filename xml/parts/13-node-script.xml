@@ -1,0 +1,63 @@
+<!-- SPDX-License-Identifier: GPL-2.0-or-later -->
+<part>
+  <header of="node" en="Prepares a node for {name}. Run it as root on each node, on {first_node} first, with the other files of its directory."
+    ja="{name} 用にノードを準備する。ディレクトリごと各ノードにコピーし、{first_node} から順に root で実行する。"/>
+  <step of="node" rank="1" uses="nodes anchor"><![CDATA[
+fail() {
+    echo "node.sh: $*" >&2
+    exit 1
+}
+
+[ $# = 0 ] || fail "there are no options"
+[ "$(id -u)" = 0 ] || fail "run this as root"
+cd "$(dirname "$0")"
+node=$(crm_node --name) || fail "the cluster does not run on this node; start it"
+case " $nodes" in
+*" $node="*) ;;
+*) fail "this node is $node, but the files are for $nodes; run ocf-aws setup again" ;;
+esac
+resources=$(cibadmin --query --scope resources)
+
+is_configured() {
+    echo "$resources" | grep -qF " id=\"$anchor\""
+}
+
+# Keep systemd from starting some units. Once the cluster has the service, they may be running for it.
+leave_to_cluster() {
+    for each in "$@"; do
+        systemctl cat "$each" >/dev/null 2>&1 || continue
+        systemctl disable "$each"
+        is_configured || systemctl stop "$each"
+    done
+}
+
+# need PROGRAM PACKAGE
+need() {
+    command -v "$1" >/dev/null || fail "$1 is missing on $node; install $2, and run this again"
+}
+]]></step>
+  <step of="node" rank="20" en="no unattended upgrades" ja="自動アップグレードの停止"><![CDATA[
+# They would restart the cluster on all nodes in the same night.
+if systemctl is-enabled --quiet apt-daily-upgrade.timer 2>/dev/null; then
+    systemctl disable --now apt-daily-upgrade.timer
+fi
+]]></step>
+  <step of="node" rank="20" if="addresses" en="the network manager leaves the address alone" ja="ネットワーク管理サービスによるアドレス削除の防止"><![CDATA[
+for state in /run/systemd/netif/links/*; do
+    [ -e "$state" ] || continue
+    file=$(sed -n 's|^NETWORK_FILE=.*/||p' "$state")
+    [ -n "$file" ] || continue
+    mkdir -p "/etc/systemd/network/$file.d"
+    printf '[Network]\nKeepConfiguration=yes\n' >"/etc/systemd/network/$file.d/ocf-aws.conf"
+    networkctl reload
+done
+if systemctl is-enabled --quiet nm-cloud-setup.timer 2>/dev/null; then
+    systemctl disable --now nm-cloud-setup.timer nm-cloud-setup.service
+fi
+]]></step>
+  <step of="node" rank="99"><![CDATA[
+# A test of the fencing may follow at once, and would lose what is not on disk.
+sync --file-system /etc
+echo "$node is ready"
+]]></step>
+</part>

@@ -1,0 +1,30 @@
+<!-- SPDX-License-Identifier: GPL-2.0-or-later -->
+<part if="dns_name" en="Clients behind peering, a VPN or Direct Connect" ja="VPC ピアリング、VPN、Direct Connect 経由のクライアント">
+  <option name="dns_name" kind="host" argument="HOST" en="A name in a private zone of Route 53 for the active node, or for --ip." ja="稼働系ノード (または --ip) を指す、Route 53 プライベートホストゾーンの名前。"/>
+  <option name="dns_zone" kind="host" argument="DOMAIN" en="Its hosted zone. Default: the name without its first part." ja="そのホストゾーン。既定値は、名前の先頭のラベルを除いたもの。"/>
+  <set name="dns_zone" value="{dns_name_domain}"/>
+  <set name="calls_aws" value="yes"/>
+  <add name="ways" value="{prefix}name"/>
+  <resource id="{prefix}name" agent="ocf:aws:route53-record" like="aws" group="{group}" rank="80"
+    en="The record comes after the service, so that the name leads to a node on which it runs."
+    ja="サービスが起動したノードに名前を向けるため、サービスの後に起動する。">
+    <param name="name" value="{dns_name}" own="yes"
+      en="The name of the service, in a private hosted zone that is associated with the VPCs of all clients."
+      ja="サービスのホスト名。全クライアントの VPC に関連付けたプライベートホストゾーンに置く。"/>
+    <param name="zone" value="{dns_zone}" own="yes"/>
+    <param name="zone_visibility" value="private"/>
+    <param name="value" value="{ip}" if="ip" own="yes" en="The virtual IP address." ja="仮想 IP アドレス。"/>
+    <op name="monitor" interval="60s" timeout="30s"
+      en="Route 53 limits the requests of the whole account, so the interval is long."
+      ja="Route 53 のリクエスト数の上限はアカウント全体で共有するため、監視間隔を長くする。"/>
+  </resource>
+  <step of="aws" rank="10" uses="dns_zone"><![CDATA[
+# The record. The agent creates it.
+zones=$(aws route53 list-hosted-zones --query "HostedZones[?Name=='$(echo "$dns_zone" | tr '[:upper:]' '[:lower:]').' && Config.PrivateZone].Id")
+[ -n "$zones" ] || fail "there is no private hosted zone $dns_zone; create it for the VPCs of nodes and clients, or give --dns-zone"
+allow route53:ListHostedZonesByName '*'
+allow 'route53:GetHostedZone route53:ListResourceRecordSets route53:ChangeResourceRecordSets' \
+    "$(for zone in $zones; do echo "arn:$partition:route53:::hostedzone/${zone##*/}"; done)"
+allow route53:GetChange "arn:$partition:route53:::change/*"
+]]></step>
+</part>

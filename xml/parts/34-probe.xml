@@ -1,0 +1,34 @@
+<!-- SPDX-License-Identifier: GPL-2.0-or-later -->
+<part if="probe_port" en="Clients of a Network Load Balancer" ja="Network Load Balancer のクライアント">
+  <option name="probe_port" kind="port" argument="PORT" en="A free port for the health checks by HTTP, such as 3998." ja="HTTP ヘルスチェック用の空きポート (3998 など)。"/>
+  <option name="target_group" kind="word" argument="ARN" en="Register the nodes in this target group, and set its health check." ja="このターゲットグループにノードを登録し、ヘルスチェックを設定する。"/>
+  <refuse if="ports.{probe_port}" en="--probe-port {probe_port} is a port of the service; the health checks need their own."
+    ja="--probe-port {probe_port} はサービスのポートです。ヘルスチェックには別のポートを指定してください。"/>
+  <notice if="!target_group" en="The target group must have all nodes, and check port {probe_port} by HTTP. With --target-group, aws.sh sees to that."
+    ja="ターゲットグループに全ノードを登録し、ポート {probe_port} を HTTP で確認するよう設定してください。--target-group を指定すると aws.sh が設定します。"/>
+  <add name="ways" value="{prefix}probe"/>
+  <set name="balancer_ports" value="{probe_port} {ports}"/>
+  <resource id="{prefix}probe" agent="ocf:aws:nlb-health-probe" like="aws" group="{group}" rank="85"
+    en="Answers the health checks. It is the last of the group, so that the load balancer sends clients to a running service."
+    ja="ヘルスチェックに応答する。起動済みのサービスに振り分けられるよう、グループの最後に置く。">
+    <param name="port" value="{probe_port}" own="yes"
+      en="The health check of the target group."
+      ja="ターゲットグループのヘルスチェックと同じ値にする。"/>
+    <param name="protocol" value="http"/>
+    <op name="monitor" interval="10s" timeout="30s"/>
+  </resource>
+  <step of="aws" rank="40" uses="target_group probe_port" if="target_group" en="targets and health check of the load balancer" ja="ロードバランサーのターゲットとヘルスチェック"><![CDATA[
+take "$first"
+type=$(aws elbv2 describe-target-groups --target-group-arns "$target_group" --query 'TargetGroups[].TargetType')
+change elbv2 modify-target-group --target-group-arn "$target_group" --health-check-protocol HTTP \
+    --health-check-port "$probe_port" --health-check-path / --health-check-interval-seconds 5 \
+    --health-check-timeout-seconds 2 --healthy-threshold-count 2 --unhealthy-threshold-count 2
+change elbv2 modify-target-group-attributes --target-group-arn "$target_group" \
+    --attributes Key=load_balancing.cross_zone.enabled,Value=true
+for member in $members; do
+    take "$member"
+    [ "$type" = instance ] || instance=$address
+    change elbv2 register-targets --target-group-arn "$target_group" --targets "Id=$instance"
+done
+]]></step>
+</part>

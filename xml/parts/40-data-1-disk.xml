@@ -1,0 +1,200 @@
+<!-- SPDX-License-Identifier: GPL-2.0-or-later -->
+<part option="data" value="disk" en="A disk that DRBD replicates between two nodes (default for databases and files)" ja="DRBD で 2 ノード間に複製するディスク (データベースとファイルの既定値)">
+  <option name="disk" kind="volume" keys="node" argument="NODE=VOLUME,..." en="An empty volume of the same size on each node: its id, or its device." ja="各ノードの同じサイズの空ボリューム (ID またはデバイス)。"/>
+  <option name="directory" kind="path" argument="PATH" en="Where the active node mounts it. Default: /srv/NAME" ja="稼働系ノードでのマウント先。既定値は /srv/NAME。"/>
+  <require name="disk" if="node_count=2 !refuses_disk"/>
+  <refuse if="refuses_disk" en="--service {service} cannot use a replicated disk; leave out --data and --disk." ja="--service {service} では複製ディスクを使えません。--data と --disk を外してください。"/>
+  <refuse if="!node_count=2"
+    en="A replicated disk is for two nodes, but there are {node_count}. Use a quorum device as the third vote; PostgreSQL can take --data replication."
+    ja="複製ディスクは 2 ノード用ですが、ノードが {node_count} 台あります。3 票目にはクォーラムデバイスを使ってください。PostgreSQL では --data replication も使えます。"/>
+  <refuse each="n,v in disk" if="!nodes.{n}" en="--disk: {n} is no node; the nodes are {nodes}." ja="--disk: {n} というノードはありません。ノード: {nodes}"/>
+  <refuse each="n,a in nodes" if="!disk.{n}" en="--disk lacks the node {n}." ja="--disk にノード {n} がありません。"/>
+  <refuse if="ticket" en="The disk is replicated inside one cluster, so the other region would lack the data; leave out --ticket."
+    ja="ディスクは 1 つのクラスター内でだけ複製され、他のリージョンにはデータがありません。--ticket を外してください。"/>
+  <set name="directory" value="/srv/{name}"/>
+  <!-- The lowest number that no other disk has, with its port. -->
+  <set name="minors" value="7=7796 6=7795 5=7794 4=7793 3=7792 2=7791 1=7790 0=7789"/>
+  <set name="used_devices" cib="resources//primitive[@id!='{prefix}filesystem']//nvpair[@name='device']"/>
+  <set name="minor" each="m,p in minors" value="{m}" if="!used_devices./dev/drbd{m}"/>
+  <refuse if="!minor" en="The cluster has eight replicated disks already." ja="クラスターには、すでに 8 つの複製ディスクがあります。"/>
+  <add name="node_ports" value="tcp/{minors.{minor}}"/>
+  <set name="drbd_files" value="9=drbd.conf 8=drbd-8.4.conf"/>
+  <set name="handler" value="9=.9"/>
+  <set name="drbd_id" value="1"/>
+  <set name="drbd_id" value="0" if="n={first_node}"/>
+  <set name="drbd_address" value="{a}"/>
+  <set name="drbd_address" value="ipv6 [{a}]" if="a@ipv6"/>
+
+  <resource id="{prefix}volume" agent="ocf:heartbeat:Filesystem" like="volume-check" clone="yes" rank="20"
+    en="Fences a node whose volume hangs. It writes beside DRBD, whose own writes also wait for the other node."
+    ja="ボリュームが応答しないノードをフェンシングする。DRBD への書き込みは相手ノードも待つため、DRBD の外に書き込む。">
+    <param name="device" value="/dev/disk/by-partlabel/{prefix}check"
+      en="The check mounts a small partition on the same volume as DRBD."
+      ja="DRBD と同じボリュームにある小さなパーティションをマウントする。"/>
+    <param name="directory" value="/run/{prefix}volume-check"/>
+    <param name="fstype" value="ext4"/>
+    <param name="force_clones" value="true"
+      en="Each node mounts its own partition."
+      ja="各ノードが自分のパーティションをマウントする。"/>
+  </resource>
+  <resource id="{prefix}drbd" agent="ocf:linbit:drbd" clone="yes" rank="30"
+    en="DRBD runs on both nodes, and the cluster promotes the disk of the active one."
+    ja="両ノードで DRBD を動かし、稼働系ノードのディスクをクラスターが昇格させる。">
+    <param name="drbd_resource" value="{name}"
+      en="The disk of `drbd.conf` and its file system, as the set-up has created them."
+      ja="構築手順で作成した、`drbd.conf` のディスクとそのファイルシステム。"/>
+    <clone-meta name="promotable" value="true"
+      en="DRBD runs on both nodes, and the cluster promotes the disk of the active one."
+      ja="両ノードで DRBD を動かし、稼働系ノードのディスクをクラスターが昇格させる。"/>
+    <clone-meta name="notify" value="true"
+      en="The agent of DRBD needs notifications."
+      ja="DRBD のエージェントには通知が必要である。"/>
+    <op name="start" timeout="240s"/>
+    <op name="stop" timeout="100s"/>
+    <op name="promote" timeout="90s"/>
+    <op name="demote" timeout="90s"/>
+    <op name="notify" timeout="90s"/>
+    <op name="reload" timeout="30s"/>
+    <op name="monitor" interval="10s" timeout="20s" role="Promoted"/>
+    <op name="monitor" interval="20s" timeout="20s" role="Unpromoted"/>
+  </resource>
+  <resource id="{prefix}filesystem" agent="ocf:heartbeat:Filesystem" group="{group}" rank="20"
+    en="The cluster mounts the disk on the active node."
+    ja="稼働系ノードでディスクをマウントする。">
+    <param name="device" value="/dev/drbd{minor}"
+      en="The disk of `drbd.conf` and its file system, as the set-up has created them."
+      ja="構築手順で作成した、`drbd.conf` のディスクとそのファイルシステム。"/>
+    <param name="directory" value="{directory}"/>
+    <param name="fstype" value="ext4"/>
+    <op name="start" timeout="60s"/>
+    <op name="stop" timeout="60s"/>
+    <op name="monitor" interval="20s" timeout="40s"
+      en="This monitor must not write. Writes to DRBD wait for the fencing of the other node, so it would fail on the only healthy node."
+      ja="この監視では書き込まない。DRBD への書き込みは相手ノードのフェンシングを待つため、唯一の正常なノードで監視が失敗してしまう。"/>
+  </resource>
+  <colocation id="{name}-with-primary" resource="{group}" with="{prefix}drbd-clone" with-role="Promoted" score="INFINITY"
+    en="The service starts on the node whose disk is promoted, after the promotion."
+    ja="サービスは、ディスクが昇格したノードで、昇格の後に起動する。"/>
+  <order id="promote-then-{name}" first="{prefix}drbd-clone" first-action="promote" then="{group}" then-action="start"/>
+
+  <file each="version,file in drbd_files" name="{file}">
+    <line text="resource {name} {"/>
+    <line text="    device /dev/drbd{minor};"/>
+    <line text="    disk /dev/disk/by-partlabel/{prefix}drbd;"
+      en="The large partition of the volume. The small one is for the resource `volume`."
+      ja="ボリュームの大きい方のパーティション。小さい方はリソース `volume` が使う。"/>
+    <line text="    meta-disk internal;"/>
+    <line text="    disk {" if="version=8"/>
+    <line text="    net {" if="version=9"/>
+    <line text="        fencing resource-and-stonith;"
+      en="When the replication ends, writes wait until a constraint keeps the other node from being promoted. If that node has left the cluster, they wait until it is fenced."
+      ja="レプリケーションが途絶えると、相手ノードの昇格を禁止する制約ができるまで書き込みを止める。相手ノードがクラスターから離脱した場合は、フェンシングの完了まで止める。"/>
+    <line text="        c-min-rate 20M;" if="version=8"
+      en="With the defaults a resync may stay at 250 KiB/s, even on an idle disk. No failover is possible until it has ended."
+      ja="既定値では、ディスクに負荷がなくても再同期が 250 KiB/s にとどまることがある。再同期が終わるまではフェイルオーバーできない。"/>
+    <line text="        c-fill-target 1M;" if="version=8"/>
+    <line text="    }" if="version=8"/>
+    <line text="    net {" if="version=8"/>
+    <line text="        protocol C;"
+      en="A write is complete once it is on both volumes."
+      ja="両方のボリュームに書き込んだ時点で、書き込みを完了する。"/>
+    <line text="        ko-count 3;"
+      en="DRBD gives up a standby that has not written a block after 3 x 6 s, instead of 42 s. Times are in tenths of a second."
+      ja="待機系が 3 x 6 秒 (既定では 42 秒) 以内にブロックを書き込めなければ、待機系を切り離す。時間の単位は 0.1 秒。"/>
+    <line text="        timeout 60;"/>
+    <line text="        ping-timeout 20;"
+      en="A node may pause for 2 s, instead of 0.5 s, before it loses the connection."
+      ja="ノードが一時的に応答しなくても、2 秒 (既定では 0.5 秒) までは接続を維持する。"/>
+    <line text="    }"/>
+    <line text="    handlers {"/>
+    <line text='        fence-peer "/usr/lib/drbd/crm-fence-peer{handler.{version}}.sh --timeout=86400 --dc-timeout=86500";'
+      en="After its timeouts, 90 s by default, the handler lets writes go on without fencing. If the other node then takes over, these writes are lost. A day is long enough for any fencing."
+      ja="タイムアウト (既定では 90 秒) を過ぎると、ハンドラーはフェンシングを待たずに書き込みを再開させる。その後に相手ノードが引き継ぐと、再開後の書き込みが失われるため、十分に長い 1 日とする。"/>
+    <line text='        unfence-peer "/usr/lib/drbd/crm-unfence-peer{handler.{version}}.sh";'
+      en="Removes the constraint when both disks are up to date."
+      ja="両方のディスクが最新になると、制約を削除する。"/>
+    <line text="    }"/>
+    <line each="n,a in nodes" if="version=9" text="    on {n} { node-id {drbd_id}; address {drbd_address}:{minors.{minor}}; }" own="yes"
+      en="The address of the node. Its host name stands after `on`."
+      ja="ノードのアドレス。`on` の後にはホスト名を書く。"/>
+    <line each="n,a in nodes" if="version=8" text="    on {n} { address {drbd_address}:{minors.{minor}}; }" own="yes"
+      en="The address of the node. Its host name stands after `on`."
+      ja="ノードのアドレス。`on` の後にはホスト名を書く。"/>
+    <line text="}"/>
+  </file>
+
+  <step of="node" rank="40" uses="name prefix disk directory" en="partitions and DRBD on the volume, only if it is empty" ja="空のボリュームへのパーティションと DRBD の作成"><![CDATA[
+need drbdadm drbd-utils
+need parted parted
+modprobe drbd || fail "the kernel of $node has no module drbd; install it"
+[ "$(uname -n)" = "$node" ] || fail "DRBD knows a node by its host name, which is $(uname -n); change it to $node"
+for entry in $disk; do
+    [ "${entry%%=*}" != "$node" ] || volume=${entry#*=}
+done
+# The names of NVMe devices change between boots.
+case $volume in vol-*) volume=/dev/disk/by-id/nvme-Amazon_Elastic_Block_Store_vol${volume#vol-} ;; esac
+[ -b "$volume" ] || fail "there is no $volume on $node; attach the volume, or correct --disk"
+check=/dev/disk/by-partlabel/${prefix}check data=/dev/disk/by-partlabel/${prefix}drbd
+mountpoint -q "$directory" || [ -z "$(ls -A "$directory" 2>/dev/null)" ] ||
+    fail "the disk would hide the files in $directory; move them away, and name their new place with --import"
+
+# Succeeds only if wipefs has read a device and found no signature.
+is_blank() {
+    signatures=$(wipefs --no-act --noheadings --output TYPE "$1") && [ -z "$signatures" ]
+}
+
+if grep -q '^version: 8' /proc/drbd; then file=drbd-8.4.conf; else file=drbd.conf; fi
+[ ! -e "/etc/drbd.d/$name.res" ] || cmp -s "$file" "/etc/drbd.d/$name.res" ||
+    fail "/etc/drbd.d/$name.res differs from $file; remove it if DRBD does not use it, or choose another --name"
+if is_blank "$volume"; then
+    [ ! -e "$data" ] || fail "another volume than $volume has the partition $data; correct --disk, or detach that volume"
+    parted --script "$volume" mklabel gpt mkpart "${prefix}check" 1MiB 33MiB mkpart "${prefix}drbd" 33MiB 100%
+    udevadm settle
+fi
+[ "$(lsblk --noheadings --output PARTLABEL "$volume" | xargs)" = "${prefix}check ${prefix}drbd" ] ||
+    fail "$volume has data ($(echo "$signatures" | xargs)), and is unchanged; give an empty volume"
+! is_blank "$check" || mkfs.ext4 -q "$check"
+install -m 644 "$file" "/etc/drbd.d/$name.res"
+mkdir -p "$directory"
+! is_blank "$data" || drbdadm create-md "$name" </dev/null
+if is_configured; then
+    crm_resource --refresh --node "$node"
+elif ! drbdadm role "$name" 2>/dev/null | grep -q 'Primary\|Secondary'; then
+    drbdadm up "$name"
+fi
+]]></step>
+  <step of="cluster" rank="30" uses="directory minor" en="the file system, only if the disk has none" ja="ファイルシステムの作成 (未作成の場合のみ)"><![CDATA[
+# await_disks PATTERN SECONDS
+await_disks() {
+    limit=$(($(date +%s) + $2))
+    until state=$(drbdadm dstate "$name" 2>&1) && echo "$state" | grep -qxE "$1"; do
+        [ "$(date +%s)" -lt "$limit" ] || fail "the disks are \"$state\"; run aws.sh, and node.sh on both nodes; see: drbdadm status"
+        sleep 1
+    done
+}
+
+await_disks '(Inconsistent|UpToDate|Outdated)/(Inconsistent|UpToDate|Outdated)' 60
+# Two new disks have nothing to copy.
+[ "$state" != Inconsistent/Inconsistent ] || drbdadm new-current-uuid --clear-bitmap "$name/0"
+echo "waiting until both disks are up to date"
+await_disks UpToDate/UpToDate 86400
+drbdadm primary "$name"
+signatures=$(wipefs --no-act --noheadings --output TYPE "/dev/drbd$minor")
+[ -n "$signatures" ] || mkfs.ext4 -q "/dev/drbd$minor"
+mountpoint -q "$directory" || mount "/dev/drbd$minor" "$directory"
+
+# create_once DIRECTORY FUNCTION: the function fills $new, which gets its name only when it is complete.
+create_once() {
+    [ ! -e "$1" ] || return 0
+    new=$1.incomplete
+    rm -rf "$new"
+    "$2"
+    sync --file-system "$new"
+    mv -T "$new" "$1"
+}
+]]></step>
+  <step of="cluster" rank="80"><![CDATA[
+umount "$directory"
+drbdadm secondary "$name"
+]]></step>
+</part>

@@ -1,0 +1,36 @@
+<!-- SPDX-License-Identifier: GPL-2.0-or-later -->
+<part if="service=systemd|scripts" en="A unit or your own commands" ja="ユニットまたは独自のコマンド">
+  <option name="check_port" kind="port" argument="PORT" en="The service works if this TCP port of its node accepts a connection," ja="監視方法: ノードのこの TCP ポートに接続できること。"/>
+  <option name="check_url" kind="url" argument="URL" en="if this URL answers, such as http://localhost:8080/health," ja="監視方法: この URL が応答すること (http://localhost:8080/health など)。"/>
+  <option name="check" kind="text" argument="COMMAND" en="and if this command succeeds. It must fail on the standby." ja="監視方法: このコマンドが成功すること。待機系では失敗する必要がある。"/>
+  <option name="user" kind="word" argument="USER" en="Who runs the commands, and owns the disk. Default: root" ja="コマンドを実行し、ディスクを所有するユーザー。既定値は root。"/>
+  <require name="check_port" if="!check !check_url"
+    en="The cluster must be able to tell whether the service works: --check-port, --check-url or --check."
+    ja="サービスの監視方法として、--check-port、--check-url、--check のいずれかを指定してください。"/>
+  <set name="port" value="{check_url_port}"/>
+  <set name="port" value="{check_port}" if="check_port"/>
+  <add name="restarted" value="{prefix}service"/>
+  <resource id="{prefix}service" agent="ocf:aws:generic-service" like="generic-service" group="{group}" en="Your service." ja="保護するサービス。">
+    <param name="check_port" value="{check_port}" if="check_port" en="This port of the node must accept a connection." ja="ノードのこのポートに接続できることを確認する。"/>
+    <param name="check_url" value="{check_url}" if="check_url" en="The node must answer this URL." ja="ノードがこの URL に応答することを確認する。"/>
+    <param name="check" value="{check}" if="check" en="This command must succeed. If it hangs, it has failed." ja="このコマンドの成功を確認する。応答がなければ故障とみなす。"/>
+    <param name="user" value="{user}" if="user" en="This user runs the commands." ja="コマンドを実行するユーザー。"/>
+  </resource>
+  <template name="generic-service">
+    <op name="start" timeout="120s"/>
+    <op name="stop" timeout="120s"/>
+    <op name="monitor" interval="{interval}s" timeout="30s"/>
+    <op name="reload-agent" timeout="60s"/>
+  </template>
+  <step of="node" rank="5" uses="user" if="user"><![CDATA[
+id -- "$user" >/dev/null || fail "$node has no user $user; create it, with the same number on all nodes"
+]]></step>
+  <step of="cluster" rank="50" uses="user import" if="data=disk"><![CDATA[
+if [ ! -e "$directory/.ocf-aws-filled" ]; then
+    [ -z "$import" ] || cp -a "$import/." "$directory"
+    [ -z "$user" ] || chown -- "$user:" "$directory"
+    sync --file-system "$directory"
+    touch "$directory/.ocf-aws-filled"
+fi
+]]></step>
+</part>

@@ -1,0 +1,25 @@
+<!-- SPDX-License-Identifier: GPL-2.0-or-later -->
+<part option="service" value="nginx" en="The web server nginx" ja="Web サーバー nginx">
+  <option name="nginx_config" kind="path" argument="PATH" en="Its configuration on each node. Default: /etc/nginx/nginx.conf" ja="各ノードの設定ファイル。既定値は /etc/nginx/nginx.conf。"/>
+  <set name="nginx_config" value="/etc/nginx/nginx.conf"/>
+  <set name="port" value="80"/>
+  <add name="restarted" value="{prefix}service"/>
+  <resource id="{prefix}service" agent="ocf:heartbeat:nginx" group="{group}" own="yes" en="The cluster starts nginx instead of systemd." ja="systemd に代わり、クラスターが nginx を起動する。">
+    <param name="configfile" value="{nginx_config}" own="yes" en="This file must be the same on all nodes." ja="全ノードで同じ内容にする。"/>
+    <op name="start" timeout="40s"/>
+    <op name="stop" timeout="60s"/>
+    <op name="monitor" interval="{interval}s" timeout="30s"/>
+    <op name="reload" timeout="40s"/>
+  </resource>
+  <step of="node" rank="50" uses="nginx_config" en="the unit of nginx is stopped and disabled" ja="nginx のユニットの停止と無効化"><![CDATA[
+need nginx nginx
+[ -e "$nginx_config" ] || fail "$node has no $nginx_config; create it, or correct --nginx-config"
+leave_to_cluster nginx
+]]></step>
+  <step of="cluster" rank="50" uses="import" if="data=disk import"><![CDATA[
+copy() {
+    cp -a "$import" "$new"
+}
+create_once "$directory/data" copy
+]]></step>
+</part>

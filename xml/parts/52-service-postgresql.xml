@@ -1,0 +1,56 @@
+<!-- SPDX-License-Identifier: GPL-2.0-or-later -->
+<part option="service" value="postgresql" en="PostgreSQL" ja="PostgreSQL">
+  <option name="programs" kind="path" argument="PATH" en="The directory of pg_ctl. Default: the newest that is installed." ja="pg_ctl のあるディレクトリ。既定値はインストール済みの最新版。"/>
+  <require name="programs" en="PostgreSQL is not installed here; install it, or name the directory of pg_ctl."
+    ja="PostgreSQL が見つかりません。インストールするか、pg_ctl のあるディレクトリを指定してください。"/>
+  <set name="programs" directory-of="/usr/lib/postgresql/*/bin/pg_ctl /usr/pgsql-*/bin/pg_ctl /usr/lib/postgresql*/bin/pg_ctl /usr/bin/pg_ctl"/>
+  <set name="needs_data" value="yes"/>
+  <set name="data" value="disk"/>
+  <set name="data" value="replication" if="node_count=3 !disk"/>
+  <set name="port" value="5432"/>
+  <set name="address_rank" value="70"/>
+  <set name="used_ports" cib="resources//primitive[@type='pgsql' or @type='pgsqlms'][@id!='{prefix}postgres'][not(*/nvpair[@name='pgport'])]"/>
+  <refuse if="data=disk used_ports port=5432" en="The database {used_ports} has port 5432 already; give another --port."
+    ja="ポート 5432 は、データベース {used_ports} が使用しています。--port で別のポートを指定してください。"/>
+  <add name="restarted" value="{prefix}postgres" if="data=disk"/>
+  <resource id="{prefix}postgres" agent="ocf:heartbeat:pgsql" group="{group}" if="data=disk"
+    en="PostgreSQL runs on the active node only, and knows nothing of the replication."
+    ja="PostgreSQL は稼働系ノードだけで動作し、レプリケーションを意識しない。">
+    <param name="pgctl" value="{programs}/pg_ctl" own="yes"
+      en="The paths of PostgreSQL."
+      ja="PostgreSQL のパス。"/>
+    <param name="psql" value="{programs}/psql" own="yes"/>
+    <param name="pgdata" value="{directory}/postgresql" own="yes"/>
+    <param name="socketdir" value="/tmp"/>
+    <param name="logfile" value="/var/log/postgresql/{name}.log"/>
+    <param name="pgport" value="{port}" if="!port=5432" en="The port of the database." ja="データベースのポート。"/>
+    <op name="start" timeout="600s"
+      en="After a failover the start includes a crash recovery."
+      ja="フェイルオーバー後の起動には、クラッシュリカバリーの時間が含まれる。"/>
+    <op name="stop" timeout="120s"/>
+    <op name="monitor" interval="{interval}s" timeout="60s"
+      en="This monitor hangs with the volume, whose check must fail first. Otherwise fencing would wait for a stop that hangs, too. So the timeout is longer than the interval and the timeout of that check together."
+      ja="ボリュームが応答しないと、この監視も終わらない。この監視が先に失敗すると、終わらない停止処理を待つ分だけフェンシングが遅れる。そのため、タイムアウトはボリュームの監視の間隔とタイムアウトの合計より長くする。"/>
+  </resource>
+  <step of="node" rank="35" uses="programs" en="the unit of PostgreSQL is stopped and disabled" ja="PostgreSQL のユニットの停止と無効化"><![CDATA[
+need "$programs/pg_ctl" PostgreSQL
+leave_to_cluster postgresql
+[ -d /var/log/postgresql ] || install -d -o postgres -g postgres /var/log/postgresql
+]]></step>
+  <step of="cluster" rank="50" uses="programs import port clients" if="data=disk" en="the database, only if the disk has none" ja="データベースの作成または取り込み (未作成の場合のみ)"><![CDATA[
+create_database() {
+    if [ -n "$import" ]; then
+        /usr/libexec/ocf-aws/postgresql copy-data "$import" "$new"
+    else
+        install -d -o postgres -g postgres -m 700 "$new"
+        (cd / && runuser -u postgres -- "$programs/initdb" -D "$new" --data-checksums -E UTF8 --locale=C.UTF-8 \
+            --auth-local=peer --auth-host=scram-sha-256 >/dev/null)
+    fi
+    printf '%s\n' "listen_addresses = '*'" "port = $port" "unix_socket_directories = '/tmp'" >>"$new/postgresql.conf"
+    for network in $clients; do
+        echo "host all all $network scram-sha-256" >>"$new/pg_hba.conf"
+    done
+}
+create_once "$directory/postgresql" create_database
+]]></step>
+</part>
