@@ -13,15 +13,15 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from lab import netns, node, priority
+from lab import netns, node, priority, state
 from lab.aws.request_log import rounds
 from lab.handle import Lab
 from lab.process import PROC, Process, in_namespace
-from lab.state import REPOSITORY, until
+from lab.state import until
 
 from harness import executor
 
-BUILD = Path(os.environ.get("OCF_AWS_BUILD", REPOSITORY / "build"))
+BUILD = state.BUILD
 AGENTS = BUILD / "agents"
 INSTALLED = "/usr/lib/ocf/resource.d/aws"
 RSCTMP = "/run/resource-agents"

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Clusters over several regions, configured from xml/scenarios, with a client in each region."""
+"""Clusters over several regions with ready configurations, and a client in each region."""
 
 import itertools
 import xml.etree.ElementTree as ET

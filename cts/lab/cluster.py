@@ -99,7 +99,8 @@ def watchdog_fencing(topology: Topology, nodes: dict[str, Member]) -> WatchdogFe
     if not topology.fenced_by_watchdog:
         return None
     token_ms = TOKEN_BETWEEN_REGIONS_MS if _spans_regions(nodes) else None
-    return WatchdogFencing(tuple(nodes), token_ms, topology.fence_agent != NO_FENCE_AGENT)
+    after_ec2 = topology.fence_agent != NO_FENCE_AGENT
+    return WatchdogFencing(tuple(nodes), token_ms, after_ec2, topology.agents)
 
 
 def first_cib(topology: Topology, nodes: dict[str, Member]) -> str:

@@ -15,6 +15,7 @@ from typing import Any, TypeVar
 
 ROOT = Path("/run/aws-lab")
 REPOSITORY = Path(__file__).resolve().parents[2]
+BUILD = Path(os.environ.get("OCF_AWS_BUILD", REPOSITORY / "build"))
 DEFAULT_NAME = "lab"
 LONG_PAUSE_S = 1.0
 # Dashes are not allowed: they separate the parts of a namespace's name.

@@ -11,6 +11,7 @@ import json
 from collections.abc import Callable
 from dataclasses import dataclass
 from functools import cached_property, lru_cache
+from pathlib import Path
 from typing import Any
 
 from lab import peered_vpcs
@@ -835,6 +836,7 @@ class Topology:
     members: dict[str, Member]
     balancers: dict[str, Balancer]
     quorum_device: str | None  # the client that corosync-qnetd runs on
+    agents: Path | None  # the directory of the ocf:aws agents in their build
     fence_agent: str
     fenced_by_watchdog: bool  # whether the lab configures sbd; never in a lab without a cluster
     has_machines: bool  # whether the nodes are those of lab.machines
@@ -932,6 +934,7 @@ class Topology:
             members=members,
             balancers=balancers,
             quorum_device=document.get("quorum_device"),
+            agents=Path(document["agents"]) if document.get("agents") else None,
             fence_agent=document.get("fence_agent", "fence_aws"),
             fenced_by_watchdog=bool(document.get("watchdog") and document["cluster"]),
             has_machines="machines" in document,

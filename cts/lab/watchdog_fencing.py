@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Configures a cluster to fence by watchdog: alone, or as the second level after EC2.
 
-All values come from the ready configurations in xml/scenarios, so the lab runs what users get.
+All values come from the ready configurations, so the lab runs what users get.
 """
 
 import re
@@ -11,14 +11,14 @@ import xml.etree.ElementTree as ET
 from collections.abc import Collection
 from dataclasses import dataclass
 from functools import cached_property
+from pathlib import Path
 
 from lab import node, watchdog
-from lab.state import CLEAN_ENV, REPOSITORY, LabError, State
+from lab.state import BUILD, CLEAN_ENV, REPOSITORY, LabError, State
 
-SCENARIOS = REPOSITORY / "xml" / "scenarios"
 NODE_SCRIPT = REPOSITORY / "agents" / "programs" / "watchdog"
-COROSYNC_CONF = SCENARIOS / "watchdog-corosync.conf"
-BOTH_LEVELS = SCENARIOS / "watchdog-ec2.xml"
+COROSYNC_CONF = REPOSITORY / "xml" / "scenarios" / "watchdog-corosync.conf"
+BOTH_LEVELS = "watchdog-ec2.xml"
 # The node's /etc/systemd/system, in its directory.
 UNIT_FILES = "etc-systemd-system"
 # The directory in State.watchdog(NODE) below which NODE_SCRIPT writes.
@@ -32,6 +32,23 @@ class WatchdogFencing:
     nodes: Collection[str]
     token_ms: int | None  # None is Corosync's default
     after_ec2: bool
+    agents: Path | None = None
+
+    def ready_configuration(self, name: str) -> ET.Element:
+        """Read a file from the build of the agents. Up to 0.2.0 a build has no such files, so the
+        present build stands in. Raises LabError if that lacks the file too.
+        """
+        for build in (self.agents.parent, BUILD) if self.agents else (BUILD,):
+            if (file := build / "scenarios" / name).exists():
+                return ET.parse(file).getroot()
+        raise LabError(f"there is no {file}; run 'make' first")
+
+    @cached_property
+    def _first_level(self) -> dict[str, str]:
+        """The options of fence_ec2_instance in the ready configuration."""
+        device = _find(self.ready_configuration(BOTH_LEVELS), ".//*[@type='fence_ec2_instance']")
+        pairs = device.iterfind("instance_attributes/nvpair")
+        return {pair.attrib["name"]: pair.attrib["value"] for pair in pairs}
 
     @cached_property
     def values(self) -> dict[str, int]:
@@ -51,7 +68,8 @@ class WatchdogFencing:
         if self.token_ms:
             argv.append(f"token={self.token_ms}")
         if self.after_ec2:
-            argv.append(f"next_level_after={_first_level()['next_level_after'].removesuffix('s')}")
+            seconds = self._first_level["next_level_after"].removesuffix("s")
+            argv.append(f"next_level_after={seconds}")
         done = subprocess.run(
             argv, env=CLEAN_ENV | environment, capture_output=True, text=True, check=False
         )
@@ -72,12 +90,12 @@ class WatchdogFencing:
         for name, value in self.properties.items():
             _set(properties, name, value)
         if self.after_ec2:
-            ready = ET.parse(BOTH_LEVELS).getroot()
+            ready = self.ready_configuration(BOTH_LEVELS)
             _find(cib, ".//resources").append(_find(ready, ".//primitive[@id='watchdog']"))
             levels = ET.SubElement(_find(cib, "configuration"), "fencing-topology")
             for target in self.nodes:
                 options = _find(cib, f".//primitive[@id='fence-{target}']/instance_attributes")
-                for name, value in _first_level().items():
+                for name, value in self._first_level.items():
                     _set(options, name, value)
                 for index, device in (("1", f"fence-{target}"), ("2", "watchdog")):
                     level = {"target": target, "index": index, "devices": device}
@@ -101,12 +119,6 @@ def delay_next_starts(state: State, name: str) -> None:
     """Install the drop-in files that delay Corosync. The first start of a lab needs no delay."""
     staged = state.watchdog(name) / STAGED / "etc/systemd/system"
     shutil.copytree(staged, node.path_in(state, name, "/etc/systemd/system"), dirs_exist_ok=True)
-
-
-def _first_level() -> dict[str, str]:
-    """Return the options of fence_ec2_instance in the ready configuration."""
-    pairs = ET.parse(BOTH_LEVELS).iterfind(".//*[@type='fence_ec2_instance']/instance_attributes/*")
-    return {pair.attrib["name"]: pair.attrib["value"] for pair in pairs}
 
 
 def _find(parent: ET.Element, path: str) -> ET.Element:

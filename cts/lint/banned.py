@@ -29,8 +29,8 @@ PARSERS = ("strtol", "strtoul", "strtoll", "strtoull", "strtoimax", "strtoumax",
 PARSERS_FILE = "parse.c"
 OPENERS = ("open", "openat", "socket", "signalfd", "eventfd", "timerfd_create", "inotify_init1")
 # It passes on the status of the previous command. Dash and Bash differ on which one that is.
-BARE_RETURN = re.compile(r"(^|[;&|{)])\s*return\s*($|;)")
-SHIPPED_SCRIPT = re.compile(r"xml/scenarios/.*\.sh|agents/programs/.*")
+BARE_RETURN = re.compile(r"(^|[;&|{)])\s*return\s*($|;|]]>)")
+SHIPPED_SCRIPT = re.compile(r"xml/.*\.sh|xml/parts/.*\.xml|agents/programs/.*")
 
 
 def _problem(call: Call, file_name: str) -> str | None:
@@ -47,7 +47,7 @@ def _problem(call: Call, file_name: str) -> str | None:
 
 
 def check(files: dict[str, str]) -> Iterator[Finding]:
-    """Yield every banned call in C source and in the scripts of the ready configurations."""
+    """Yield every banned call in C source and in the scripts that users get."""
     for name, text in files.items():
         if is_c(name):
             for call in calls(code_of(text), [*BANNED, *PARSERS, *OPENERS, "exit"]):

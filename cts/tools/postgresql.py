@@ -49,7 +49,7 @@ def _databases(name: str, nodes: int) -> Iterator[Lab]:
     with running as lab, logs_kept_on_error(lab, OUTPUT):
         say("creating the databases")
         replicated_postgresql.prepare(lab)
-        say(f"loading the configuration xml/scenarios/{replicated_postgresql.scenario(lab)}.xml")
+        say(f"loading the ready configuration {replicated_postgresql.scenario(lab)}.xml")
         replicated_postgresql.load(lab)
         yield lab
 

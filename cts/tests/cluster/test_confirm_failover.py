@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """A cluster in each of two regions; the operator decides when the service moves between them.
 
-The configurations are xml/scenarios/confirm-failover-*.xml, and the decision is a manual ticket of
+The ready configurations are confirm-failover-*.xml, and the decision is a manual ticket of
 booth. Clients in all three regions send requests during the tests.
 """
 

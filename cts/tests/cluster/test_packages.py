@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from harness import release, web_group
+from harness import ready_configurations, release, web_group
 from harness.lab_names import lab_name
 from harness.service_watch import PATIENT_S, SETTLE_S, Watch
 from harness.web_group import ADDRESS, MONITOR_S
@@ -95,8 +95,13 @@ def test_agents_of_the_rpm_fail_over(rpm_root: Path, tmp_path: Path) -> None:
 
 
 def test_all_examples_and_pages_are_installed(root: Path) -> None:
-    for file in [*REPOSITORY.glob("xml/*/**/*"), *REPOSITORY.glob("docs/**/*")]:
-        installed = root / PAGES / file.relative_to(REPOSITORY)
+    """The parts are built into ocf-aws, and the build adds the ready files to xml/scenarios."""
+    sources = {*REPOSITORY.glob("xml/*/**/*"), *REPOSITORY.glob("docs/**/*")}
+    sources -= {*REPOSITORY.glob("xml/parts/*")}
+    places = {file: file.relative_to(REPOSITORY) for file in sources}
+    places |= {file: Path("xml/scenarios", file.name) for file in ready_configurations.files("*")}
+    for file, place in places.items():
+        installed = root / PAGES / place
         assert installed.exists(), file
         assert installed.stat().st_mode & 0o100 == file.stat().st_mode & 0o100, file
 

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """PostgreSQL on three nodes: no acknowledged commit is lost, and a fenced node replicates again.
 
-The configuration is xml/scenarios/postgresql.xml, and its other files prepare and repair the
+The ready configuration is postgresql.xml, and its other files prepare and repair the
 databases. A client writes all the time.
 """
 

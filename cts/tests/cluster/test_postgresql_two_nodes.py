@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """PostgreSQL on two nodes: no acknowledged commit is lost, whatever happens to the nodes.
 
-The configuration is xml/scenarios/postgresql-two-nodes.xml. A client writes all the time. The cases
+The ready configuration is postgresql-two-nodes.xml. A client writes all the time. The cases
 follow each other in one lab, and each ends with two databases that replicate. A node that loses its
 power loses what it has not synced.
 """

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """A cluster of two nodes in different regions, with a client in each of three regions.
 
-The configuration is xml/scenarios/two-regions.xml. Only fencing decides between the two nodes. The
+The ready configuration is two-regions.xml. Only fencing decides between the two nodes. The
 event record must show that the address was never active twice.
 """
 

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """One cluster over two regions, and a DNS name for the address of the active region.
 
-The configuration is xml/scenarios/two-regions-dns.xml. Clients in all three regions resolve the
+The ready configuration is two-regions-dns.xml. Clients in all three regions resolve the
 name and keep the answer for its TTL.
 """
 

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """One cluster over two regions with two nodes each, and a quorum device in a third region.
 
-The configuration is xml/scenarios/two-regions-quorum.xml. Failover is automatic inside a region,
+The ready configuration is two-regions-quorum.xml. Failover is automatic inside a region,
 and also between regions if fencing can prove that the lost nodes are off. Clients in all three
 regions send requests during the tests. The event record must show that the address was never active
 twice.

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Two regions that only a VPN connects, with the configurations of xml/scenarios/vpn-*.xml.
+"""Two regions that only a VPN connects, with the ready configurations vpn-*.xml.
 
 The tunnels carry real packets. A client in Osaka sends requests to the service in Tokyo.
 """

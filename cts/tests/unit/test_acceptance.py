@@ -28,13 +28,13 @@ from botocore.auth import SigV4Auth
 from botocore.awsrequest import AWSRequest
 from botocore.credentials import Credentials
 from harness.agent_runner import BUILD
+from harness.multi_region import SCENARIOS
 from lab.state import REPOSITORY
 from lab.watchdog_fencing import WatchdogFencing
 
 PACKAGE = REPOSITORY / "cts" / "acceptance"
 SOURCES = sorted(PACKAGE.rglob("*.py"))
 RECORDS, COMMAND = REPOSITORY / "cts" / "tests" / "unit" / "status", BUILD / "bin" / "ocf-aws"
-SCENARIOS = REPOSITORY / "xml" / "scenarios"
 
 
 def configuration(name):

@@ -12,13 +12,13 @@ from pathlib import Path
 
 import pytest
 from acceptance.configuration import seconds
-from lab.state import REPOSITORY
+from harness import ready_configurations
 
 # The agents of these services have no opinion on where they run.
 AGENTS = ("nginx", "nfsserver", "exportfs", "pgsql")
 SERVICES = [
     pytest.param((path, service.attrib["id"]), id=f"{path.stem}-{service.get('id')}")
-    for path in sorted((REPOSITORY / "xml" / "scenarios").glob("*.xml"))
+    for path in ready_configurations.files()
     for service in ET.parse(path).iterfind(".//resources/group/primitive")
     if service.get("type") in AGENTS
 ]

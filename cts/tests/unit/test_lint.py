@@ -131,10 +131,13 @@ def test_banned_good_code_passes(name: str, code: str) -> None:
     assert messages(banned.check, name, code) == []
 
 
-def test_banned_return_without_status_is_found() -> None:
-    script = "    return\nf || return 1\ncase $(f) in a) return ;; esac\n# They return\n"
-    found = messages(banned.check, "xml/scenarios/x.sh", script)
-    assert found == ["1: return: add the status", "3: return: add the status"]
+@pytest.mark.parametrize("name", ["agents/programs/x", "xml/monitoring/x.sh", "xml/parts/x.xml"])
+def test_banned_return_without_status_is_found(name: str) -> None:
+    script = (
+        "    return\nf || return 1\ncase $(f) in a) return ;; esac\n# They return\nf || return]]>"
+    )
+    found = messages(banned.check, name, script)
+    assert found == [f"{line}: return: add the status" for line in (1, 3, 5)]
 
 
 @pytest.mark.parametrize(

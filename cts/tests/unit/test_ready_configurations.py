@@ -1,15 +1,14 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""What the ready configurations in xml/scenarios must have in common."""
+"""What the ready configurations must have in common."""
 
 import shutil
 from pathlib import Path
 from xml.etree import ElementTree
 
 import pytest
-from harness import pcs
-from lab.state import REPOSITORY
+from harness import pcs, ready_configurations
 
-FILES = sorted((REPOSITORY / "xml" / "scenarios").glob("*.xml"))
+FILES = ready_configurations.files()
 
 pytestmark = pytest.mark.parametrize("path", FILES, ids=lambda path: path.stem)
 
@@ -40,6 +39,13 @@ def test_clients_reach_the_address_on_interfaces_as_aws_creates_them(path: Path)
             "./instance_attributes/nvpair[@name='disable_source_dest_check'][@value='true']"
         )
         assert setting is not None, resource.get("id")
+
+
+def test_file_for_crmsh_is_ascii(path: Path) -> None:
+    """crmsh reads it in the encoding of the locale, which is ASCII for the Python 3.6 of SLES 15 in
+    the locale C.
+    """
+    assert path.with_name(f"{path.stem}-crmsh.conf").read_bytes().isascii()
 
 
 def test_pcs_can_change_the_file(path: Path, tmp_path: Path) -> None:

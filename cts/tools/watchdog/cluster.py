@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""A cluster behind a load balancer, configured from the files xml/scenarios/watchdog*."""
+"""A cluster behind a load balancer, configured from the ready files watchdog*."""
 
 import os
 import re
@@ -16,7 +16,7 @@ from lab import cluster, node, quorum
 from lab.handle import Lab
 from lab.process import Process
 from lab.state import LabError, until
-from lab.watchdog_fencing import COROSYNC_CONF, NODE_SCRIPT, SCENARIOS, WatchdogFencing
+from lab.watchdog_fencing import COROSYNC_CONF, NODE_SCRIPT, WatchdogFencing
 
 from tools.watchdog.processes import ProcessWatch
 from tools.watchdog.setups import CLOSED, Layout
@@ -44,8 +44,8 @@ class Cluster:
         self.layout = layout
         self.nodes = list(lab.topology.nodes)
         self.service = ProcessWatch(lab, SERVICE_TITLE)
-        fencing = WatchdogFencing(self.nodes, token_ms, layout.by_ec2)
-        self.values, self._properties = fencing.values, fencing.properties
+        self._fencing = WatchdogFencing(self.nodes, token_ms, layout.by_ec2, lab.topology.agents)
+        self.values = self._fencing.values
         # Each run is judged from the end of the previous one, so that no event is left out.
         self.judged_until = time.monotonic()
         self._boots = self._current_boots()
@@ -131,10 +131,10 @@ class Cluster:
 
     def _configuration(self) -> str:
         """Return the shipped configuration of Pacemaker, changed as its comments say."""
-        file = SCENARIOS / ("watchdog-ec2.xml" if self.layout.by_ec2 else "watchdog.xml")
-        cib = ET.parse(file).getroot()
+        file = "watchdog-ec2.xml" if self.layout.by_ec2 else "watchdog.xml"
+        cib = self._fencing.ready_configuration(file)
         (root,) = cib.findall("configuration")
-        for name, value in self._properties.items():
+        for name, value in self._fencing.properties.items():
             (option,) = root.findall(f".//nvpair[@name='{name}']")
             option.set("value", value)
         (nodes,) = root.findall("nodes")
