@@ -154,22 +154,27 @@ $(B)/version.o: $(B)/version.c common/base/version.h $(B)/pkg-config
 	$(QUIET) CC $<
 	$(CC) $(ALL_CPPFLAGS) $(ALL_CFLAGS) -c -o $@ $<
 
-# The catalogue of findings, as one string.
+# $(call each_recommended,TEXT) prints TEXT for each recommended value: \1 is the name, \2 the value.
+RECOMMENDED      := xml/defaults/recommended.conf
+each_recommended  = sed -n 's|^\([a-z_]*\)=\(.*\)|$1|p' $(RECOMMENDED)
+
+# The recommended values, and the catalogue of findings as one string, with these values for @NAME@.
 CATALOGUE := $(sort $(wildcard common/check/catalogue/*.xml))
 
-$(B)/catalogue.c: $(CATALOGUE) common/check/catalogue/.
+$(B)/catalogue.c: $(RECOMMENDED) $(CATALOGUE) common/check/catalogue/. Makefile
 	@mkdir -p $(@D)
-	{ echo 'const char catalogue_xml[] = "<catalogue>"'; \
-	  sed 's/^ *//; s/[\\"]/\\&/g; s/.*/"&"/' $(CATALOGUE); echo '"</catalogue>";'; } >$@
+	{ $(call each_recommended,const char recommended_\1[] = "\2";); \
+	  echo 'const char catalogue_xml[] = "<catalogue>"'; \
+	  sed -e "$$($(call each_recommended,s/@\1@/\2/g))" -e 's/^ *//; s/[\\"]/\\&/g; s/.*/"&"/' $(CATALOGUE); \
+	  echo '"</catalogue>";'; } >$@
 
 # The parts of `ocf-aws setup`, as one string. The recommended values are the first part.
-RECOMMENDED := xml/defaults/recommended.conf
-PARTS       := $(sort $(wildcard xml/parts/*.xml))
+PARTS := $(sort $(wildcard xml/parts/*.xml))
 
 $(B)/parts.c: $(RECOMMENDED) $(PARTS) xml/parts/.
 	@mkdir -p $(@D)
 	{ echo 'const char parts_xml[] = "<parts><part>"'; \
-	  { sed -n 's|^\([a-z_]*\)=\(.*\)|<set name="\1" value="\2"/>|p' $<; echo '</part>'; cat $(PARTS); } | \
+	  { $(call each_recommended,<set name="\1" value="\2"/>); echo '</part>'; cat $(PARTS); } | \
 	  sed 's/[\\"?]/\\&/g; s/.*/"&\\n"/'; echo '"</parts>";'; } >$@
 
 $(B)/bin/$(COMMAND): $(B)/parts.o

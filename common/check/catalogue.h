@@ -20,8 +20,8 @@
  *     <page>     the page of the manual
  *
  * Each element is one line. <cause-ja>, <remedy-ja> and <details-ja> are the Japanese texts.
- * {NAME:time} shows seconds since 1970 as local time. Monitoring rules refer to an id, so never
- * change one.
+ * {NAME:time} shows seconds since 1970 as local time. The build replaces @NAME@ by the value in
+ * xml/defaults/recommended.conf. Monitoring rules refer to an id, so never change one.
  */
 
 enum finding_scope {

@@ -8,8 +8,8 @@
 #include <stdio.h>
 #include <strings.h>
 
-/* Recommended fencing timeout. EC2 stops most instances in seconds, but some take minutes. */
-#define FENCING_S 180
+/* The Makefile writes these from xml/defaults/recommended.conf. */
+extern const char recommended_fencing_timeout[], recommended_fencing_delay[];
 
 static void
 check_time(const struct cib *c, const struct xml_node *device, struct findings *ret)
@@ -20,7 +20,7 @@ check_time(const struct cib *c, const struct xml_node *device, struct findings *
     const char *value = cib_setting(device, "instance_attributes", name, usual);
     uint64_t ms = cib_duration_ms(value);
 
-    if (ms > 0 && ms < FENCING_S * MS_PER_S) {
+    if (ms > 0 && ms < cib_duration_ms(recommended_fencing_timeout)) {
         FINDING(ret, "fencing-timeout-short", "device", resource_id(device), "parameter", name,
                 "value", value);
     }
@@ -77,6 +77,7 @@ check_delay(const struct cib *c, const struct xml_node *const *devices, struct f
     const struct xml_node *of_one = device_for(c, devices, one);
     const struct xml_node *of_other = device_for(c, devices, other);
     bool is_prefix = strncasecmp(one, other, strlen(one)) == 0;
+    const char *longer = recommended_fencing_delay;
     char delay[2 * CLUSTER_NODE_NAME_MAX + 16];
 
     if (other[0] == '\0' || of_one == NULL || of_other == NULL || has_priority_delay(c) ||
@@ -85,12 +86,13 @@ check_delay(const struct cib *c, const struct xml_node *const *devices, struct f
         return;
     }
     if (of_one != of_other) {
-        (void)snprintf(delay, sizeof(delay), "%llus",
-                       fence_device_delay_ms(of_other, other) / MS_PER_S + 5);
+        uint64_t ms = fence_device_delay_ms(of_other, other) + cib_duration_ms(longer);
+
+        (void)snprintf(delay, sizeof(delay), "%llus", ms / MS_PER_S);
     } else if (is_prefix) { /* see fence_device_delay_ms() */
-        (void)snprintf(delay, sizeof(delay), "%s:0s;%s:5s", other, one);
+        (void)snprintf(delay, sizeof(delay), "%s:0s;%s:%s", other, one, longer);
     } else {
-        (void)snprintf(delay, sizeof(delay), "%s:5s;%s:0s", one, other);
+        (void)snprintf(delay, sizeof(delay), "%s:%s;%s:0s", one, longer, other);
     }
     FINDING(ret, "fencing-delay-missing", "device", resource_id(of_other), "delay", delay);
 }

@@ -7,6 +7,7 @@ import xml.etree.ElementTree as ET
 from pathlib import Path
 
 from harness.pages import anchors
+from harness.recommended import RECOMMENDED
 from lab.state import REPOSITORY
 
 CATALOGUE = REPOSITORY / "common" / "check" / "catalogue"
@@ -42,8 +43,13 @@ _COLUMNS = {"en": "| id | severity | cause | remedy |", "ja": "| ID | 重大度 
 
 
 def files() -> list[ET.Element]:
-    """Return the element <findings> of each file, in the order of their names."""
-    return [ET.parse(path).getroot() for path in sorted(CATALOGUE.glob("*.xml"))]
+    """Return the element <findings> of each file, in the order of their names. Raises KeyError if
+    an @NAME@ is not that of a recommended value.
+    """
+    return [
+        ET.fromstring(re.sub(r"@(\w+)@", lambda found: RECOMMENDED[found[1]], path.read_text()))
+        for path in sorted(CATALOGUE.glob("*.xml"))
+    ]
 
 
 def _suffix(language: str) -> str:

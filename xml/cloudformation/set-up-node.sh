@@ -11,6 +11,9 @@ if [ $# -ne 5 ] || { [ "$1" != n1 ] && [ "$1" != n2 ]; }; then
 fi
 name=$1 address1=$2 address2=$3 virtual_ip=$4 secret=$5
 
+# shellcheck source=/dev/null
+. "$(dirname "$0")/../defaults/recommended.conf"
+
 NGINX_CONF=/etc/nginx/cluster.conf
 # The other node may need that much longer to install its packages.
 OTHER_NODE_S=600
@@ -86,15 +89,17 @@ create_resources() {
     cib=$(mktemp)
     pcs cluster cib "$cib"
     cp "$cib" "$cib.before"
-    pcs -f "$cib" property set stonith-max-attempts=INFINITY node-health-strategy=migrate-on-red
-    pcs -f "$cib" resource defaults update resource-stickiness=100 failure-timeout=60s
-    pcs -f "$cib" stonith create fence fence_ec2_instance \
-        pcmk_reboot_timeout=180s pcmk_delay_base="n1:5s;n2:0s" op monitor interval=60s
+    pcs -f "$cib" property set stonith-max-attempts="${stonith_max_attempts:?}" \
+        node-health-strategy="${node_health_strategy:?}"
+    pcs -f "$cib" resource defaults update resource-stickiness="${stickiness:?}" \
+        failure-timeout="${failure_timeout:?}"
+    pcs -f "$cib" stonith create fence fence_ec2_instance pcmk_reboot_timeout="${fencing_timeout:?}" \
+        pcmk_delay_base="n1:${fencing_delay:?};n2:0s" op monitor interval=60s
     pcs -f "$cib" resource create vip ocf:aws:route-table-vip ip="$virtual_ip" \
         op monitor interval=10s timeout=30s --group web
     pcs -f "$cib" resource create server ocf:heartbeat:nginx configfile="$NGINX_CONF" \
         op monitor interval=10s timeout=30s --group web
-    pcs -f "$cib" resource meta server failure-timeout=5min
+    pcs -f "$cib" resource meta server failure-timeout="${service_failure_timeout:?}"
     pcs -f "$cib" constraint location server rule score=5000 \
         not_defined 'fail-count-server#monitor_10000' \
         or 'fail-count-server#monitor_10000' lt 3 or defined unknown-vip

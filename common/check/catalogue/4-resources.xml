@@ -5,7 +5,7 @@
     <cause-ja>他のリソースの障害で、正常なサービスが移動することがあります</cause-ja>
     <remedy>run this command</remedy>
     <remedy-ja>次のコマンドを実行する</remedy-ja>
-    <command>pcs resource defaults update resource-stickiness=100</command>
+    <command>pcs resource defaults update resource-stickiness=@stickiness@</command>
     <page>cluster.md#resource-defaults</page>
   </finding>
   <finding id="stickiness-overridden" scope="resource" severity="warning">
@@ -13,7 +13,7 @@
     <cause-ja>{resource} の stickiness が 0 のため、他のリソースの障害で正常なサービスが移動することがあります</cause-ja>
     <remedy>run this command</remedy>
     <remedy-ja>次のコマンドを実行する</remedy-ja>
-    <command>pcs resource meta {resource} resource-stickiness=100</command>
+    <command>pcs resource meta {resource} resource-stickiness=@stickiness@</command>
     <page>cluster.md#resource-defaults</page>
   </finding>
   <finding id="no-failure-timeout" scope="cluster" severity="warning">
@@ -21,7 +21,7 @@
     <cause-ja>起動に一度失敗したノードは、その後使われません</cause-ja>
     <remedy>run this command</remedy>
     <remedy-ja>次のコマンドを実行する</remedy-ja>
-    <command>pcs resource defaults update failure-timeout=60s</command>
+    <command>pcs resource defaults update failure-timeout=@failure_timeout@</command>
     <page>cluster.md#resource-defaults</page>
   </finding>
   <finding id="start-repeated-for-ever" scope="cluster" severity="warning">
@@ -37,15 +37,15 @@
     <cause-ja>起動のタイムアウトが {timeout} ですが、AWS はそれ以上かかることがあります</cause-ja>
     <remedy>run this command</remedy>
     <remedy-ja>次のコマンドを実行する</remedy-ja>
-    <command>pcs resource op defaults update timeout=180s</command>
-    <crmsh>crm configure op_defaults timeout=180s</crmsh>
+    <command>pcs resource op defaults update timeout=@start_timeout@</command>
+    <crmsh>crm configure op_defaults timeout=@start_timeout@</crmsh>
   </finding>
   <finding id="start-timeout-short" scope="resource" severity="warning">
     <cause>the start of {resource} may take only {timeout}, but AWS can need longer</cause>
     <cause-ja>{resource} の起動のタイムアウトが {timeout} ですが、AWS はそれ以上かかることがあります</cause-ja>
     <remedy>run this command</remedy>
     <remedy-ja>次のコマンドを実行する</remedy-ja>
-    <command>cibadmin --modify --xml-text '&lt;op id="{operation}" timeout="180s"/&gt;'</command>
+    <command>cibadmin --modify --xml-text '&lt;op id="{operation}" timeout="@start_timeout@"/&gt;'</command>
     <details>An operation without a timeout of its own gets that of the defaults, or else 20 s.</details>
     <details-ja>タイムアウトを指定していないオペレーションには、既定値、それもなければ 20 秒が適用されます。</details-ja>
   </finding>
@@ -130,7 +130,7 @@
     <cause-ja>AWS が停止を予告しても、サービスはそのノードから移動しません</cause-ja>
     <remedy>run this command</remedy>
     <remedy-ja>次のコマンドを実行する</remedy-ja>
-    <command>pcs property set node-health-strategy=migrate-on-red</command>
+    <command>pcs property set node-health-strategy=@node_health_strategy@</command>
     <page>agents/instance-health.md#example</page>
   </finding>
   <finding id="health-stops-itself" scope="resource" severity="warning">

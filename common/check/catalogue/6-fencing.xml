@@ -13,7 +13,7 @@
     <cause-ja>フェンスデバイスがないため、応答しなくなったノードのサービスは引き継がれません</cause-ja>
     <remedy>run this command</remedy>
     <remedy-ja>次のコマンドを実行する</remedy-ja>
-    <command>pcs stonith create fence fence_ec2_instance pcmk_reboot_timeout=180s</command>
+    <command>pcs stonith create fence fence_ec2_instance pcmk_reboot_timeout=@fencing_timeout@</command>
     <page>cluster.md#fencing</page>
   </finding>
   <finding id="fence-device-disabled" scope="fencing" severity="error" failover="impossible">
@@ -30,7 +30,7 @@
     <cause-ja>{device} のタイムアウトが {value} ですが、EC2 はそれ以上かかることがあります</cause-ja>
     <remedy>run this command</remedy>
     <remedy-ja>次のコマンドを実行する</remedy-ja>
-    <command>pcs stonith update {device} {parameter}=180s</command>
+    <command>pcs stonith update {device} {parameter}=@fencing_timeout@</command>
     <page>cluster.md#fencing</page>
   </finding>
   <finding id="fencing-gives-up" scope="cluster" severity="warning">
@@ -38,7 +38,7 @@
     <cause-ja>フェンシングに何度か失敗すると、Pacemaker は再試行をやめます</cause-ja>
     <remedy>run this command</remedy>
     <remedy-ja>次のコマンドを実行する</remedy-ja>
-    <command>pcs property set {property}=INFINITY</command>
+    <command>pcs property set {property}=@stonith_max_attempts@</command>
     <page>cluster.md#fencing</page>
   </finding>
   <finding id="fencing-delay-missing" scope="cluster" severity="warning">

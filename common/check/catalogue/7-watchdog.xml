@@ -57,7 +57,7 @@
     <cause-ja>次のレベルに引き継ぐ前に {device} が強制終了されます。{parameter} は {value} ですが、{allowed}s (next_level_after) より長くする必要があります</cause-ja>
     <remedy>run this command</remedy>
     <remedy-ja>次のコマンドを実行する</remedy-ja>
-    <command>pcs stonith update {device} {parameter}=180s</command>
+    <command>pcs stonith update {device} {parameter}=@fencing_timeout@</command>
     <page>watchdog.md#ec2-first</page>
   </finding>
   <finding id="next-level-ignored" scope="cluster" severity="warning">

@@ -20,8 +20,8 @@
     <cause-ja>instance-health のクローンがないため、各ノードの権限、ルート、フェンシングが確認されていません</cause-ja>
     <remedy>create the clone, or run ocf-aws check on each node</remedy>
     <remedy-ja>クローンを作成するか、各ノードで ocf-aws check を実行する</remedy-ja>
-    <command>pcs property set node-health-strategy=migrate-on-red; pcs resource create health ocf:aws:instance-health clone; pcs resource meta health-clone allow-unhealthy-nodes=true</command>
-    <crmsh>crm configure property node-health-strategy=migrate-on-red; crm configure primitive health ocf:aws:instance-health op start timeout=60s op monitor interval=10s timeout=30s op monitor interval=600s timeout=120s OCF_CHECK_LEVEL=10; crm configure clone health-clone health meta allow-unhealthy-nodes=true</crmsh>
+    <command>pcs property set node-health-strategy=@node_health_strategy@; pcs resource create health ocf:aws:instance-health clone; pcs resource meta health-clone allow-unhealthy-nodes=true</command>
+    <crmsh>crm configure property node-health-strategy=@node_health_strategy@; crm configure primitive health ocf:aws:instance-health op start timeout=60s op monitor interval=10s timeout=30s op monitor interval=600s timeout=120s OCF_CHECK_LEVEL=10; crm configure clone health-clone health meta allow-unhealthy-nodes=true</crmsh>
     <page>agents/instance-health.md#example</page>
   </finding>
   <finding id="no-report" scope="node" severity="unknown">
