@@ -217,6 +217,12 @@ $(TESTS) $(TOOLS): $(TEST_LIB) $(LIB)
 
 tests: $(TESTS) $(TOOLS)
 
+# These tests read the ready configurations of their build.
+READERS := test_cluster_settings test_watchdog_settings
+
+$(READERS:%=$(B)/obj/common/check/tests/%.o): ALL_CPPFLAGS += -DREADY_DIR='"$(B)/scenarios"'
+tests $(READERS:%=check-%): $(B)/scenarios.made
+
 # --- shell programs --------------------------------------------------------------------------
 
 # They run in /usr/libexec/ocf-aws, the path by which configurations name them.
@@ -258,13 +264,19 @@ $(LIBEXEC) $(WRAPPERS) $(COPIES):
 
 $(READY): $(B)/%: xml/%
 	@mkdir -p $(@D)
-	cp -P --preserve=mode --remove-destination $< $@
+	install -m 644 $< $@.new
+	@mv -f $@.new $@
 
-# The ready configurations. A cross build gives the EMULATOR that runs its programs.
-$(B)/scenarios.made: xml/make-examples $(B)/bin/$(COMMAND) $(B)/libexec/watchdog
-	@mkdir -p $(B)/scenarios
+# The ready configurations. A cross build gives the EMULATOR that runs its programs. They are renamed into
+# place, because a test may be reading the old ones. Files that only an earlier build had are removed.
+$(B)/scenarios.made: xml/make-examples $(B)/bin/$(COMMAND) $(B)/libexec/watchdog $(COPIES) $(READY) \
+                     xml/scenarios/.
 	$(QUIET) GEN $(B)/scenarios
-	xml/make-examples $(B)/scenarios $(EMULATOR) $(B)/bin/$(COMMAND)
+	set -e; new=$$(mktemp -d $@.XXXXXX); trap 'rm -r $$new' EXIT; \
+	xml/make-examples $$new $(EMULATOR) $(B)/bin/$(COMMAND); \
+	for f in $(filter-out $(COPIES) $(READY),$(wildcard $(B)/scenarios/*)); do \
+	    [ -e "$$new/$${f##*/}" ] || rm -f "$$f"; done; \
+	mv -f $$new/* $(B)/scenarios
 	@touch $@
 
 # --- fuzzing ---------------------------------------------------------------------------------
@@ -369,8 +381,7 @@ install: all man
 	install -m 644 $(filter $(B)/man/fence_%,$(MANS)) $(DESTDIR)$(MANDIR)/man8
 	install -m 644 $(filter $(B)/man/ja/fence_%,$(MANS)) $(DESTDIR)$(MANDIR)/ja/man8
 	for f in $(EXAMPLES); do to=$(DESTDIR)$(DATADIR)/ocf-aws/$${f#xml/}; \
-	    if [ -L $$f ]; then install -d $${to%/*} && cp -P --remove-destination $$f $$to; \
-	    elif [ -x $$f ]; then install -D -m 755 $$f $$to; \
+	    if [ -x $$f ]; then install -D -m 755 $$f $$to; \
 	    else install -D -m 644 $$f $$to; fi || exit; done
 	for f in cts/acceptance/*.py cts/acceptance/remote/*.py; do \
 	    install -D -m 644 $$f $(DESTDIR)$(DATADIR)/ocf-aws/$${f#cts/} || exit; done
@@ -565,9 +576,9 @@ lint-cppcheck:
 	    --inline-suppr -D_GNU_SOURCE -Icommon $(SOURCES)
 
 # The parts of a program are checked when they are joined.
-lint-shell: $(B)/libexec/postgresql $(B)/scenarios/postgresql-node.sh $(B)/libexec/ocf-shellfuncs
+lint-shell: $(B)/libexec/postgresql $(B)/libexec/ocf-shellfuncs $(B)/scenarios.made
 	git ls-files -z ':!*.md' ':!*.py' ':!$(SHELL_DIR)/postgresql/' | xargs -0 grep -lIE '^#! ?/bin/(ba|da)?sh' -- | \
-	    xargs shellcheck $^
+	    xargs shellcheck $(filter-out %.made,$^) $(B)/scenarios/*.sh
 
 lint-python:
 	.venv/bin/ruff check --quiet

@@ -7,6 +7,7 @@
 #include "cluster/resources.h"
 
 #include <glob.h>
+#include <limits.h>
 
 #define TWO_NODES "echo 'Flags:            2Node Quorate WaitForAll '"
 #define MAJORITY  "echo 'Flags:            Quorate '"
@@ -383,27 +384,33 @@ settings_count_as_they_are_in_effect(void **state)
     }
 }
 
+/* The variable OCF_AWS_CONFIGURATIONS names a directory with other configurations to check. */
 static void
 ready_configurations_lack_nothing(void **state)
 {
+    const char *other = getenv("OCF_AWS_CONFIGURATIONS");
+    char pattern[PATH_MAX];
+    size_t lacking = 0;
     glob_t files;
 
-    assert_int_equal(glob("xml/scenarios/*.xml", 0, NULL, &files), 0);
+    (void)snprintf(pattern, sizeof(pattern), "%s/*.xml", other != NULL ? other : READY_DIR);
+    if (glob(pattern, 0, NULL, &files) != 0) {
+        fail_msg("no file matches %s", pattern);
+    }
+    fake_program("cibadmin", "sed -n '/<configuration>/,/<.configuration>/p' \"$READY_FILE\"");
+    fake_program("corosync-quorumtool",
+                 "grep -q stonith-watchdog \"$READY_FILE\" && " DEVICE " && exit\n"
+                 "[ $(grep -c '<node ' \"$READY_FILE\") -gt 2 ] || " TWO_NODES);
     for (size_t i = 0; i < files.gl_pathc; i++) {
-        char script[512];
+        const char *found = NULL;
 
-        print_message("  %s\n", files.gl_pathv[i]);
-        (void)snprintf(script, sizeof(script), "sed -n '/<configuration>/,/<.configuration>/p' %s",
-                       files.gl_pathv[i]);
-        fake_program("cibadmin", script);
-        (void)snprintf(script, sizeof(script),
-                       "grep -q stonith-watchdog %s && " DEVICE
-                       " && exit; [ $(grep -c '<node ' %s) -gt 2 ] || " TWO_NODES,
-                       files.gl_pathv[i], files.gl_pathv[i]);
-        fake_program("corosync-quorumtool", script);
-        assert_string_equal(check(state), "");
+        assert_int_equal(setenv("READY_FILE", files.gl_pathv[i], 1), 0);
+        found = check(state);
+        print_message("  %s\n%s", files.gl_pathv[i], found);
+        lacking += found[0] != '\0';
     }
     globfree(&files);
+    assert_int_equal(lacking, 0);
 }
 
 int

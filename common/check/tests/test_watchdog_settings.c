@@ -32,7 +32,8 @@ check(struct fake *f, const char *changes)
 {
     static const char form[] =
         "W=$PWD/agents/programs/watchdog\n"
-        "set -e; S=$PWD/xml/scenarios R=$PWD/common/check/tests/watchdog-node; cd %s; rm -rf etc\n"
+        "set -e; S=$(realpath " READY_DIR ") R=$PWD/common/check/tests/watchdog-node\n"
+        "cd %s; rm -rf etc\n"
         "install -Dm644 $R/sbd etc/default/sbd; cd etc\n"
         "install -Dm644 $R/corosync.conf corosync/corosync.conf\n"
         "install -Dm644 $R/fencing.conf " DROP_IN "; install -Dm644 $R/configuration.xml cib.xml\n"

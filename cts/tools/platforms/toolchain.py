@@ -91,6 +91,7 @@ class Toolchain:
             "CFLAGS": self.cflags,
             "CPPFLAGS": "",
             "LDFLAGS": f"-Wl,{','.join(linker)}",
+            "EMULATOR": " ".join(self.emulator),
             "SANITIZE": "",
             "WERROR": "-Werror",
         }
