@@ -153,6 +153,10 @@ done
   <step of="aws" rank="90" uses="name" if="calls_aws" en="the smallest policy, in the role of the nodes" ja="ノードのロールに付ける最小限のポリシー"><![CDATA[
 printf '{"Version": "2012-10-17", "Statement": [%s\n]}\n' "$statements" >policy.json
 
+role_of() {
+    aws iam get-instance-profile --instance-profile-name "$1" --query 'InstanceProfile.Roles[].RoleName'
+}
+
 # An instance has only one role. Nodes that have none get a new one.
 for member in $members; do
     take "$member"
@@ -161,8 +165,9 @@ for member in $members; do
         change iam create-role --role-name "$role" --assume-role-policy-document '{"Version": "2012-10-17", "Statement": [
             {"Effect": "Allow", "Principal": {"Service": "ec2.amazonaws.com"}, "Action": "sts:AssumeRole"}]}'
         change iam create-instance-profile --instance-profile-name "$role"
-        [ -z "$dry_run" ] && [ "$(aws iam get-instance-profile --instance-profile-name "$role" --query 'length(InstanceProfile.Roles)')" = 1 ] ||
-            change iam add-role-to-instance-profile --instance-profile-name "$role" --role-name "$role"
+        attached=''
+        [ -n "$dry_run" ] || attached=$(role_of "$role")
+        [ -n "$attached" ] || change iam add-role-to-instance-profile --instance-profile-name "$role" --role-name "$role"
         # EC2 learns of a new profile some seconds later.
         tries=0
         until (change ec2 associate-iam-instance-profile --instance-id "$instance" --iam-instance-profile "Name=$role"); do
@@ -170,7 +175,7 @@ for member in $members; do
             sleep 3
         done
     else
-        role=$(aws iam get-instance-profile --instance-profile-name "${profile##*/}" --query 'InstanceProfile.Roles[].RoleName')
+        role=$(role_of "${profile##*/}")
         [ -n "$role" ] || fail "the profile of $node has no role; add one to $profile"
     fi
     change iam put-role-policy --role-name "$role" --policy-name "$label-$name" --policy-document file://policy.json

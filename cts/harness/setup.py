@@ -1,0 +1,158 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""An operator who protects a service with `ocf-aws setup`, from a cluster that is only formed."""
+
+import contextlib
+import random
+import shlex
+import subprocess
+from collections.abc import Iterator
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Any
+
+from lab.handle import Lab
+from lab.state import until
+from lab.topology import VIP, VIP6
+
+from harness import machines, status
+from harness.clusters import logged_lab
+from harness.manual import administrator
+from harness.workstation import connected
+
+# aws.sh starts the AWS CLI up to sixty times, and pcs takes long on a machine.
+SCRIPT_S = 1200
+ACKNOWLEDGED = "/tmp/acknowledged"
+_EMPTY = ("constraints", "resources", "rsc_defaults")
+
+
+def new_account(scenario: dict[str, Any]) -> dict[str, Any]:
+    """Take the roles of the nodes, and the routes of the virtual addresses, out of a scenario."""
+    for node in scenario["nodes"].values():
+        del node["role"]
+    for region in scenario["regions"].values():
+        for owner in (*region["vpcs"].values(), *region.get("transit_gateways", {}).values()):
+            for table in owner["route_tables"].values():
+                for destination in (f"{VIP}/32", f"{VIP6}/128"):
+                    table["routes"].pop(destination, None)
+    return scenario
+
+
+@dataclass(frozen=True)
+class Drawn:
+    """Names and addresses that no file of the product can know."""
+
+    name: str
+    ip: str
+    node_names: list[str]
+    node_hosts: list[int]
+
+
+def draw(nodes: int = 2) -> Drawn:
+    """Return other names each time. They are printed, for pytest to show after a failure."""
+    word = random.choice(("shop", "Kessai", "erp_prod", "a-1"))
+    drawn = Drawn(
+        name=f"{word}{random.randrange(100)}",
+        ip=f"192.168.{random.randrange(256)}.{random.randrange(1, 255)}",
+        node_names=[f"{random.choice(('ip', 'sv'))}-{n}" for n in random.sample(range(99), nodes)],
+        node_hosts=random.sample(range(11, 99), nodes),
+    )
+    print(drawn)
+    return drawn
+
+
+@contextlib.contextmanager
+def formed(name: str, scenario: dict[str, Any], drawn: Drawn, **options: Any) -> Iterator[Lab]:
+    """Run a cluster without any configuration, in an account that is not prepared for it."""
+    names = {"node_names": drawn.node_names, "node_hosts": drawn.node_hosts}
+    with logged_lab(name, scenario=new_account(scenario), **names, **options) as lab:
+        if options.get("with_cluster", True):
+            first = drawn.node_names[0]
+            for section in _EMPTY:
+                replace = ["--replace", "--scope", section, "--xml-text", f"<{section}/>"]
+                lab.exec(first, "cibadmin", *replace)
+            lab.exec(first, "crm_attribute", "--delete", "--name", "stonith-max-attempts")
+            lab.exec(first, "crm_resource", "--wait", timeout_s=SCRIPT_S)
+            lab.exec(first, "crm_resource", "--refresh")
+        yield lab
+
+
+@dataclass
+class Operator:
+    """Runs the commands that `setup` prints, and nothing else."""
+
+    lab: Lab
+    desk: str = "client"  # the machine with the AWS CLI
+    _key: list[str] = field(default_factory=list)
+
+    @property
+    def nodes(self) -> list[str]:
+        return list(self.lab.topology.nodes)
+
+    def run(self, where: str, *argv: str) -> str:
+        line = f"cd /root; exec {shlex.join(argv)} 2>&1"
+        done = self.lab.exec(where, "sh", "-c", line, timeout_s=SCRIPT_S, check=False)
+        print(f"{where}# {shlex.join(argv[-3:])}\n{done.stdout}")
+        assert done.returncode == 0, done.stdout
+        return done.stdout
+
+    def write_files(self, name: str, *options: str) -> None:
+        """Run `setup` on the first node, and copy its directory to the other machines."""
+        first, *others = self.nodes
+        self.run(first, "ocf-aws", "setup", "--name", name, *options)
+        pack = self.lab.command(first, "tar", "-C", "/root", "-c", name)
+        archive = subprocess.run(pack, capture_output=True, check=True).stdout
+        for machine in (self.desk, *others):
+            unpack = self.lab.command(machine, "tar", "-C", "/root", "-x")
+            subprocess.run(unpack, input=archive, check=True)
+
+    def run_aws(self, name: str, *options: str) -> str:
+        self._key = self._key or administrator(self.lab)
+        return self.run(self.desk, "env", *self._key, "sh", f"{name}/aws.sh", *options)
+
+    def run_on_nodes(self, name: str, form: str) -> None:
+        for node in self.nodes:
+            self.run(node, "sh", f"{name}/node.sh")
+        self.run(self.nodes[0], "sh", f"{name}/cluster.sh", form)
+
+    def protect(self, name: str, form: str, *options: str) -> None:
+        """Go from the options to a cluster without problems."""
+        self.write_files(name, *options)
+        self.run_aws(name)
+        self.run_on_nodes(name, form)
+        self.wait_well()
+
+    def wait_well(self) -> None:
+        first = self.nodes[0]
+        for node in self.nodes:
+            status.wait_for(self.lab, node, None)
+        # When all nodes check at once, the simulator of a busy machine may answer too late.
+        until(lambda: status.ask(self.lab, first, "check").code == 0, status.SETTLE_S, "a check")
+
+    def active(self, name: str) -> str:
+        """Return the node on which a resource, or the last member of a group, is started."""
+        path = f".//resource[@id='{name}'][@role='Started']/node"
+        return until(lambda: self._node_at(path), machines.SETTLE_S, f"{name} to start", 2)
+
+    def _node_at(self, path: str) -> str | None:
+        found = self.lab.cluster().find(path)
+        return None if found is None else found.get("name")
+
+    def accept(self, directory: Path, client: str, *options: str) -> None:
+        """Pass the acceptance test, in which the active node loses its power."""
+        with connected(self.lab, directory, client) as workstation:
+            run = workstation.start("--disrupt", "--yes", "--case=power-off", *options)
+            assert run.finish() == 0
+            assert run.played()
+
+
+def writer(command: str) -> str:
+    """Return the option with which each request of the acceptance test writes a new number $n."""
+    return f"--request=n=$(date +%s%N); {command} && echo $n >>{ACKNOWLEDGED}"
+
+
+def lost_writes(lab: Lab, client: str, stored: str) -> set[str]:
+    """Return the acknowledged numbers that a command of the client does not print."""
+    acknowledged = set(lab.exec(client, "cat", ACKNOWLEDGED).stdout.split())
+    print(f"{len(acknowledged)} writes were acknowledged")
+    assert len(acknowledged) > 2
+    return acknowledged - set(lab.exec(client, "sh", "-ec", stored).stdout.split())

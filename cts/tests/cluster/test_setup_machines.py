@@ -1,0 +1,146 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""`ocf-aws setup` with a replicated disk, on machines: from a formed cluster to a failover."""
+
+import contextlib
+from pathlib import Path
+
+import pytest
+from harness import machines, setup, setup_job_server
+from harness.lab_names import lab_name
+from harness.machines import run
+from harness.setup import Operator, draw, formed
+from lab.topology import REGION, SCENARIOS, ZONE
+
+pytestmark = [pytest.mark.long, pytest.mark.machines]
+
+VOLUME = "/dev/nvme1n1"
+UNIT = """
+printf '[Service]\\nUser=nobody\\nExecStart=python3 /opt/jobs.py 8100 /srv/jobs\\n[Install]\\nWantedBy=multi-user.target\\n' \\
+    >/etc/systemd/system/jobs.service
+systemctl enable --now jobs
+"""
+
+
+@contextlib.contextmanager
+def two_machines(name, drawn, scenario=None):
+    """Yield an operator, and the option for the volumes."""
+    scenario = scenario or SCENARIOS["three-zones"](2)
+    with formed(lab_name(name), scenario, drawn, machines=True) as lab:
+        yield Operator(lab), "--disk=" + ",".join(f"{node}={VOLUME}" for node in drawn.node_names)
+
+
+def test_postgresql_with_existing_data(tmp_path):
+    """System 1. Debian's own database is taken over, and a volume with data is refused."""
+    drawn = draw()
+    with two_machines("setup1", drawn) as (operator, disk):
+        lab, (first, other) = operator.lab, operator.nodes
+        machines.as_installed(lab, "postgresql")
+        schema = """CREATE USER shop PASSWORD 'secret'; CREATE TABLE t (n bigint);
+            GRANT ALL ON t TO shop; INSERT INTO t VALUES (42)"""
+        run(lab, "pg_ctlcluster 15 main status || pg_ctlcluster 15 main start", first)
+        lab.exec(first, "runuser", "-u", "postgres", "--", "psql", "-c", schema)
+        options = ["--ip", drawn.ip, disk, "--import", "/var/lib/postgresql/15/main"]
+        operator.write_files(drawn.name, "--service", "postgresql", *options)
+
+        digest = f"head -c 2M {VOLUME} | sha256sum"
+        before = lab.exec(other, "sh", "-ec", f"mkfs.ext4 -q {VOLUME}; {digest}").stdout
+        refused = lab.exec(other, "sh", f"/root/{drawn.name}/node.sh", check=False)
+        assert f"{VOLUME} has data (ext4), and is unchanged" in refused.stderr
+        assert lab.exec(other, "sh", "-c", digest).stdout == before
+        lab.exec(other, "wipefs", "--all", VOLUME)
+
+        operator.run_aws(drawn.name)
+        operator.run_on_nodes(drawn.name, "pcs")
+        operator.wait_well()
+        operator.run_on_nodes(drawn.name, "pcs")
+        psql = f"psql 'host={drawn.ip} dbname=postgres user=shop password=secret connect_timeout=5'"
+        read = f"{psql} -Atc 'SELECT n FROM t'"
+        assert lab.exec("client", "sh", "-c", read).stdout == "42\n"
+        operator.accept(tmp_path, "client", setup.writer(f'{psql} -qc "INSERT INTO t VALUES ($n)"'))
+        assert setup.lost_writes(lab, "client", read) == set()
+
+
+def test_mariadb(tmp_path):
+    """System 1."""
+    drawn = draw()
+    with two_machines("setup1m", drawn) as (operator, disk):
+        lab = operator.lab
+        machines.as_installed(lab, "mariadb")
+        operator.protect(drawn.name, "crm", "--service", "mariadb", "--ip", drawn.ip, disk)
+        schema = """CREATE DATABASE shop; CREATE TABLE shop.t (n bigint);
+            GRANT ALL ON shop.* TO shop IDENTIFIED BY 'secret'"""
+        local = ["mysql", f"--defaults-file=/srv/{drawn.name}/my.cnf", "-e"]
+        lab.exec(operator.active(f"{drawn.name}-vip"), *local, schema)
+        sql = f"mariadb --connect-timeout=5 -h {drawn.ip} -ushop -psecret -N shop -e"
+        operator.accept(tmp_path, "client", setup.writer(f'{sql} "INSERT INTO t VALUES ($n)"'))
+        assert setup.lost_writes(lab, "client", f"{sql} 'SELECT n FROM t'") == set()
+
+
+def behind_a_transit_gateway():
+    """Return a scenario whose client `office` is in another VPC. Nothing routes the address."""
+    scenario = SCENARIOS["three-zones"](2)
+    region = scenario["regions"][REGION]
+    main = region["vpcs"]["main"]
+    region["vpcs"]["office"] = {
+        "cidr": "10.2.0.0/16",
+        "cidr6": None,
+        "subnets": {"office": main["subnets"]["private-c"] | {"cidr": "10.2.4.0/24"}},
+        "route_tables": {"office": {"subnets": ["office"], "routes": {main["cidr"]: "tgw:hub"}}},
+    }
+    for table in main["route_tables"].values():
+        table["routes"]["10.2.0.0/16"] = "tgw:hub"
+    attached = {"main": ["private-a", "private-c"], "office": ["office"]}
+    region["transit_gateways"] = {
+        "hub": {
+            "vpcs": {vpc: {"table": "all", "subnets": its} for vpc, its in attached.items()},
+            "route_tables": {
+                "all": {"routes": {region["vpcs"][vpc]["cidr"]: f"vpc:{vpc}" for vpc in attached}}
+            },
+        }
+    }
+    place = {"vpc": "office", "subnet": "office", "ip": "10.2.4.100"}
+    scenario["clients"]["office"] = scenario["clients"].pop("client-c") | place
+    return scenario
+
+
+@pytest.mark.parametrize("form", ["pcs", "crm"])
+def test_own_service_behind_a_transit_gateway(form, tmp_path):
+    """System 2, once with scripts and once with a unit."""
+    drawn = draw()
+    with two_machines(f"setup2{form}", drawn, behind_a_transit_gateway()) as (operator, disk):
+        lab = operator.lab
+        for node in operator.nodes:
+            machines.copy(lab, Path(setup_job_server.__file__), node, "/opt/jobs.py")
+        if form == "pcs":
+            service = ["scripts", "--start=python3 /opt/jobs.py 8100 /srv/jobs &", "--stop=true"]
+        else:
+            service = ["systemd:jobs"]
+            run(lab, UNIT)
+        hub = lab.control.topology()["regions"][REGION]["transit_gateways"]["hub"]["id"]
+        options = f"""--user nobody --check-url http://localhost:8100/ {disk} --directory /srv/jobs
+            --ip {drawn.ip} --transit-gateway {hub} --clients 10.2.0.0/16"""
+        operator.protect(drawn.name, form, "--service", *service, *options.split())
+        curl = f"curl -sf --max-time 5 http://{drawn.ip}:8100"
+        operator.accept(tmp_path, "office", setup.writer(f"{curl}/$n -X PUT"))
+        assert setup.lost_writes(lab, "office", f"{curl}/jobs") == set()
+
+
+def test_samba_by_name(tmp_path):
+    """System 4. smbclient cannot ask for a flush, so the share is made to sync each write."""
+    drawn, scenario = draw(), SCENARIOS["three-zones"](2)
+    scenario["zones"] = [{"name": ZONE, "private": True, "vpcs": [f"{REGION}/main"], "records": []}]
+    host = f"files.{ZONE}".rstrip(".")
+    with two_machines("setup4", drawn, scenario) as (operator, disk):
+        lab = operator.lab
+        machines.as_installed(lab, "smbd")
+        run(lab, "useradd --uid 1500 office")
+        options = f"--service samba --samba-user office --dns-name {host} {disk}"
+        operator.protect(drawn.name, "pcs", *options.split())
+        active = operator.active(f"{drawn.name}-name")
+        run(lab, f"echo 'sync always = yes' >>/srv/{drawn.name}/smb.conf; sync", active)
+        run(lab, f"smbcontrol -s /srv/{drawn.name}/smb.conf smbd reload-config", active)
+        password = lab.exec("client", "cat", f"/root/{drawn.name}/password").stdout.strip()
+        smb = f"smbclient -t 5 //{host}/{drawn.name} -U office%{password} -c"
+        write = setup.writer(f'{smb} "put /etc/hostname $n" >/dev/null')
+        operator.accept(tmp_path, "client", write)
+        assert setup.lost_writes(lab, "client", f"{smb} ls | awk '$3 > 0 {{print $1}}'") == set()

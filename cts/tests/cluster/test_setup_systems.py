@@ -1,0 +1,231 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""`ocf-aws setup` in namespaces: from a formed cluster to a failover, without editing a file."""
+
+import json
+import shlex
+
+import pytest
+from harness import pcsd, services, setup, setup_job_server, status
+from harness.lab_names import lab_name
+from harness.machines import are_all_online
+from harness.manual import commands, instance, run
+from harness.setup import Operator, draw, formed
+from lab import peered_vpcs
+from lab.state import until
+from lab.topology import PUBLIC_IP, REGION, SCENARIOS, SECONDARY, WEB_PORT, ZONE
+
+pytestmark = pytest.mark.long
+
+FORMS = pytest.mark.parametrize("form", ["pcs", "crm"])
+
+
+def job_server(port, directory="/tmp"):
+    """Return the options for a server that is started by a command with quotes."""
+    server = shlex.join(["python3", setup_job_server.__file__, str(port), directory])
+    start = f'echo "it\'s $(uname -n)" \\\\; {server} &'
+    check = f"http://localhost:{port}/?a=1&b=<2>"
+    return ["--service", "scripts", "--start", start, "--stop", "true", "--check-url", check]
+
+
+def served_by(lab, client, url):
+    curl = ["curl", "-sf", "--max-time", "2", url]
+    return until(lambda: lab.exec(client, *curl, check=False).stdout.strip(), 120, url, 1)
+
+
+def state(operator):
+    """Return the configuration of the cluster, and the calls that have started its resources."""
+    first = operator.nodes[0]
+    query = ["cibadmin", "--query", "--xpath"]
+    starts = "//lrm_rsc_op[@operation='start']"
+    return [operator.lab.exec(first, *query, path).stdout for path in ("//resources", starts)]
+
+
+@FORMS
+def test_web_server_behind_an_elastic_ip(form, agents, tmp_path):
+    """System 3."""
+    drawn = draw()
+    with formed(lab_name(f"eip{form}"), SCENARIOS["public"](2), drawn, agents=agents) as lab:
+        services.nginx(lab)
+        operator = Operator(lab)
+        options = f"""--service nginx --nginx-config /srv/nginx.conf --port {WEB_PORT}
+            --elastic-ip {PUBLIC_IP} --clients 0.0.0.0/0"""
+        operator.protect(drawn.name, form, *options.split())
+        url = f"http://{PUBLIC_IP}:{WEB_PORT}/"
+        assert served_by(lab, "outside", url) == operator.active(f"{drawn.name}-eip")
+        operator.accept(tmp_path, "client", f"--connect={PUBLIC_IP}:{WEB_PORT}")
+        assert served_by(lab, "outside", url) == operator.active(f"{drawn.name}-eip")
+
+
+@FORMS
+def test_own_service_by_name_for_clients_behind_peering(form, agents, tmp_path):
+    """System 4. test_setup_machines.py has it with a file server."""
+    drawn, scenario = draw(), SCENARIOS["textbook"](2)
+    nodes = scenario["nodes"]
+    scenario = peered_vpcs.spread(scenario | {"nodes": {}}) | {"nodes": nodes}
+    vpcs = [f"{REGION}/{vpc}" for vpc in scenario["regions"][REGION]["vpcs"]]
+    scenario["zones"] = [{"name": ZONE, "private": True, "vpcs": vpcs, "records": []}]
+    host = f"jobs.{ZONE}".rstrip(".")
+    with formed(lab_name(f"dns{form}"), scenario, drawn, agents=agents) as lab:
+        operator = Operator(lab)
+        way = ["--dns-name", host, "--clients", "10.2.0.0/16"]
+        operator.protect(drawn.name, form, *job_server(8123), *way)
+        assert served_by(lab, "client-c", f"http://{host}:8123/") in drawn.node_names
+        operator.accept(tmp_path, "client-c")
+
+
+@FORMS
+def test_database_behind_a_load_balancer_without_any_api(form, agents, tmp_path):
+    """System 5."""
+    drawn, scenario = draw(3), SCENARIOS["three-zones"](3)
+    balanced = SCENARIOS["nlb"](3)
+    scenario |= {key: balanced[key] for key in ("target_groups", "load_balancers")}
+    scenario["target_groups"]["db"]["targets"] = []
+    scenario["load_balancers"]["nlb"]["subnets"].append("private-d")
+    scenario["clusters"] = {"db": list(scenario["nodes"])}
+    options = {"agents": agents, "with_cluster": False, "watchdog": True}
+    with formed(lab_name(f"nlb{form}"), scenario, drawn, **options) as lab:
+        form_by_pcs(lab)
+        for node in lab.topology.nodes:
+            lab.cut(node, "aws")
+        operator = Operator(lab)
+        group = lab.control.topology()["target_groups"]["db"]["arn"]
+        choices = "--service postgresql --fencing watchdog --probe-port 3999 --target-group"
+        operator.protect(drawn.name, form, *choices.split(), group)
+        balancer = lab.topology.balancers["nlb"].addresses[0]
+        check_no_commit_is_lost(operator, tmp_path, f"{drawn.name}-probe", balancer)
+
+
+def form_by_pcs(lab):
+    """Form a cluster without sbd, as the manual does."""
+    nodes = {name: node.enis[0].ip for name, node in lab.topology.nodes.items()}
+    listed = " ".join(f"{name} addr={address}" for name, address in nodes.items())
+    for node in nodes:
+        run(lab, node, commands("docs/cluster.md", "A first cluster on EC2")[0])
+    pcsd.start(lab, *nodes)
+    create = f"pcs host auth -u hacluster {listed}\npcs cluster setup db {listed} --enable --start"
+    run(lab, next(iter(nodes)), create, answers=f"{pcsd.PASSWORD}\n")
+    until(lambda: are_all_online(lab), 300, "the cluster to form", 1)
+
+
+def check_no_commit_is_lost(operator, directory, follower, address, *options):
+    lab = operator.lab
+    schema = "CREATE USER shop PASSWORD 'secret'; CREATE TABLE t (n bigint); GRANT ALL ON t TO shop"
+    as_postgres = ["runuser", "-u", "postgres", "--", "psql", "-h", "/tmp", "-c"]
+    lab.exec(operator.active(follower), *as_postgres, schema)
+    psql = f"psql 'host={address} dbname=postgres user=shop password=secret connect_timeout=2' -qAtc"
+    read = f"{psql} 'SELECT n FROM t'"
+    until(lambda: lab.exec("client", "sh", "-c", read, check=False).returncode == 0, 120, read, 1)
+    write = setup.writer(f'{psql} "INSERT INTO t VALUES ($n)"')
+    operator.accept(directory, "client", f"--connect={address}:5432", write, *options)
+    assert setup.lost_writes(lab, "client", read) == set()
+
+
+def test_replication_on_two_nodes(agents, tmp_path):
+    drawn = draw()
+    with formed(lab_name("setuppg"), SCENARIOS["three-zones"](2), drawn, agents=agents) as lab:
+        operator = Operator(lab)
+        choices = f"--service postgresql --data replication --ip {drawn.ip}"
+        operator.protect(drawn.name, "xml", *choices.split())
+        before = state(operator)
+        operator.run_on_nodes(drawn.name, "xml")
+        assert state(operator) == before
+        for node in operator.nodes:
+            mode = lab.exec(node, "stat", "-c", "%U %a", "/etc/ocf-aws/postgresql.password")
+            assert mode.stdout == "root 600\n"
+        rejoin = "--rejoin=/usr/libexec/ocf-aws/postgresql rejoin"
+        check_no_commit_is_lost(operator, tmp_path, f"{drawn.name}-vip", drawn.ip, rejoin)
+
+
+def test_second_service_and_second_runs_leave_the_first_service_alone(agents, tmp_path):
+    drawn = draw()
+    with formed(lab_name("setup2"), SCENARIOS["one-subnet"](2), drawn, agents=agents) as lab:
+        operator = Operator(lab)
+        first, other = operator.nodes
+        operator.write_files("late", *job_server(8300), "--ip", "172.31.0.1")
+        operator.write_files(drawn.name, *job_server(8100), "--ip", drawn.ip)
+        assert "create-route" in operator.run_aws(drawn.name, "--dry-run")
+        assert lab.route_owners(f"{drawn.ip}/32") == {}
+        operator.run_aws(drawn.name)
+        operator.run_on_nodes(drawn.name, "pcs")
+        operator.wait_well()
+        check_policy(operator, drawn.name)
+
+        before = state(operator)
+        assert "create-route" not in operator.run_aws(drawn.name)
+        for form in ("pcs", "crm", "xml"):
+            operator.run_on_nodes(drawn.name, form)
+        # These files were written before the cluster had a fence device.
+        refused = lab.exec(first, "sh", "/root/late/cluster.sh", "crm", check=False)
+        assert "the cluster has fence health, but not late" in refused.stderr
+        assert state(operator) == before
+
+        taken = ["ocf-aws", "setup", "--name", "b", *job_server(8200), "--ip", drawn.ip]
+        assert "belongs to another resource" in lab.exec(first, *taken, check=False).stderr
+        lab.exec(first, "pcs", "resource", "defaults", "update", "resource-stickiness=777")
+        server = ["pgrep", "-f", "^python3 .* 8100"]
+        active = operator.active(f"{drawn.name}-vip")
+        process = lab.exec(active, *server).stdout
+        operator.protect("second", "crm", *job_server(8200), "--secondary-ip", SECONDARY)
+        assert lab.exec(active, *server).stdout == process
+        assert "777" in lab.exec(other, "pcs", "resource", "defaults").stdout
+        assert set(status.ask(lab, first).services) == {drawn.name, "second"}
+        operator.accept(tmp_path, "client", "--resource=second")
+        assert served_by(lab, "client-c", f"http://{drawn.ip}:8100/") in drawn.node_names
+
+
+def check_policy(operator, name):
+    """Only reading is allowed for all resources."""
+    lab = operator.lab
+    policy = json.loads(lab.exec(operator.desk, "cat", f"/root/{name}/policy.json").stdout)
+    for statement in policy["Statement"]:
+        is_reading = all(action.startswith("ec2:Describe") for action in statement["Action"])
+        assert is_reading or "*" not in "".join(statement["Resource"])
+    stop = ["aws", "ec2", "stop-instances", "--dry-run", "--region", REGION, "--instance-ids"]
+    first, other = operator.nodes
+    for victim, answer in ((other, "DryRunOperation"), ("client", "UnauthorizedOperation")):
+        assert answer in lab.exec(first, *stop, instance(lab, victim), check=False).stderr
+
+
+def test_one_address_in_two_regions(agents, tmp_path):
+    drawn = draw()
+    with formed(lab_name("setuptgw"), SCENARIOS["regions"](2), drawn, agents=agents) as lab:
+        operator, nodes = Operator(lab, desk="tokyo"), lab.topology.nodes
+        hubs = {
+            region: content["transit_gateways"]["hub"]["id"]
+            for region, content in lab.control.topology()["regions"].items()
+        }
+        lists = {
+            "--regions": {name: node.region for name, node in nodes.items()},
+            "--instances": {name: node.instance for name, node in nodes.items()},
+            "--transit-gateways": hubs,
+        }
+        options = [
+            f"{option}={','.join(f'{key}={value}' for key, value in items.items())}"
+            for option, items in lists.items()
+        ]
+        way = ["--transit-gateway-ip", drawn.ip, "--clients", "10.0.0.0/8"]
+        operator.protect(drawn.name, "crm", *job_server(8100), *way, *options)
+        operator.accept(tmp_path, "singapore")
+
+
+def test_nat_gateway(agents):
+    """The client reaches the internet only through a node."""
+    drawn, scenario = draw(), SCENARIOS["public"](2)
+    scenario["regions"][REGION]["elastic_ips"] = {
+        node: {"public_ip": f"52.9.0.{number}", "node": node}
+        for number, node in enumerate(scenario["nodes"], 1)
+    }
+    with formed(lab_name("setupnat"), scenario, drawn, agents=agents) as lab:
+        operator = Operator(lab)
+        for node in operator.nodes:  # The nodes share this directory with the host.
+            lab.exec(node, "mount", "-t", "tmpfs", "tmpfs", "/etc/sysctl.d")
+        vpc = lab.control.topology()["regions"][REGION]["vpcs"]["main"]
+        table = vpc["route_tables"]["private-c"]["id"]
+        ping = ["ping", "-c1", "-w3", "198.51.100.100"]
+        assert lab.exec("client-c", *ping, check=False).returncode != 0
+        operator.protect(drawn.name, "pcs", "--service", "nat", "--route-tables", table)
+        lab.exec("client-c", *ping)
+        active = operator.active(f"{drawn.name}-routes")
+        lab.kill(active)
+        until(lambda: lab.exec("client-c", *ping, check=False).returncode == 0, 180, "NAT", 1)
+        assert operator.active(f"{drawn.name}-routes") != active

@@ -1,0 +1,286 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""`ocf-aws setup` with --nodes and --region, with which it asks neither a cluster nor AWS."""
+
+import itertools
+import os
+import pty
+import re
+import subprocess
+import xml.etree.ElementTree as ET
+
+import pytest
+from harness import release
+from harness.agent_runner import BUILD
+from harness.multi_region import SCENARIOS, _meaning
+
+PROGRAM = BUILD / "bin" / "ocf-aws"
+TWO = "--nodes a=10.0.2.10,b=10.0.4.10"
+THREE = f"{TWO},c=10.0.6.10"
+NGINX = "--name web --service nginx --clients 10.0.0.0/16 --ip 10.1.0.10"
+POSTGRESQL = "--name db --service postgresql --programs /usr/bin --clients 10.0.0.0/16"
+REFUSED = 3
+
+
+def argv(directory, options, *more):
+    nodes = [] if "--nodes" in options else TWO.split()
+    place = ["--region", "eu-central-1", "--output", str(directory)]
+    return [str(PROGRAM), "setup", *nodes, *place, *options.split(), *more]
+
+
+def setup(directory, options, *more, language="C"):
+    return subprocess.run(
+        argv(directory, options, *more),
+        env={"PATH": os.environ["PATH"], "LANG": language},
+        stdin=subprocess.DEVNULL,
+        capture_output=True,
+        text=True,
+        check=False,
+    )
+
+
+# --- each pair of choices ------------------------------------------------------------------------
+
+SERVICES = {
+    "systemd:shop": "--check-port 8080",
+    "scripts": "--start /opt/start --stop /opt/stop --check /opt/check --user shop",
+    "nginx": "",
+    "postgresql": "--programs /usr/bin",
+    "mariadb": "",
+    "nfs": "",
+    "samba": "--samba-user office",
+    "sap-hana": "--sid HA1 --instance-number 00",
+    "sap-ascs-ers": "--ascs HA1_ASCS00_a --ers HA1_ERS10_e --ers-ip 10.1.0.99",
+    "nat": "--route-tables rtb-1",
+    "vpn": "--vpn-connection far --vpn-networks 10.2.0.0/16 --ping-source 10.1.1.1 --ping-target 10.1.2.1",
+}
+DATA = {"none": "", "disk": "--disk a=vol-1,b=/dev/sdf", "replication": ""}
+WAYS = {
+    "": "",
+    "--ip": "10.1.0.10",
+    "--dns-name": "shop.corp.example",
+    "--elastic-ip": "52.9.0.12",
+    "--secondary-ip": "10.0.2.50",
+    "--probe-port": "3998",
+    "--transit-gateway-ip": "10.1.0.11 --transit-gateways eu-central-1=tgw-1",
+}
+FENCING = ["ec2", "ec2+watchdog", "watchdog", "fence_aws"]
+# The choices of data that a service has, if they are not "none" and "disk".
+DATA_OF = {"postgresql": ["disk", "replication"]}
+DATA_OF |= {service: ["disk"] for service in ("mariadb", "nfs", "samba")}
+DATA_OF |= {service: ["none"] for service in ("sap-hana", "sap-ascs-ers", "nat", "vpn")}
+
+
+def options_of(service, data, fencing, ways):
+    has_watchdog = "watchdog" in fencing
+    nodes = THREE if has_watchdog and data == "replication" else TWO + " --quorum-device" * has_watchdog
+    instances = ",".join(f"{node}=i-{node}" for node in re.findall(r"(\w)=10", nodes))
+    return f"""{nodes} --instances {instances} --name shop --clients 10.0.0.0/16 --fencing {fencing}
+        --service {service} {SERVICES[service]} --data {data} {DATA[data]}
+        {" ".join(f"{way} {WAYS[way]}" for way in ways)}"""
+
+
+def can_work(service, ways):
+    addresses = set(ways) & {"--ip", "--secondary-ip", "--transit-gateway-ip"}
+    return {
+        "nfs": len(addresses) == 1,
+        "sap-ascs-ers": "--ip" in ways,
+        "nat": True,
+        "vpn": not any(ways),
+    }.get(service, any(ways))
+
+
+def combinations():
+    """Yield few combinations, which together have each pair of choices that can work."""
+    seen = set()
+    some_ways = [("",), *itertools.combinations(WAYS, 2)]
+    possible = [
+        (service, data, fencing, ways)
+        for service, fencing, ways in itertools.product(SERVICES, FENCING, some_ways)
+        for data in DATA_OF.get(service, ["none", "disk"])
+        if can_work(service, ways)
+    ]
+    pairs = {one: set(itertools.combinations((*one[:3], *one[3]), 2)) for one in possible}
+    while pairs[best := max(possible, key=lambda one: len(pairs[one] - seen))] - seen:
+        seen |= pairs[best]
+        yield best
+
+
+@pytest.fixture(scope="module")
+def written(tmp_path_factory):
+    """The directory with the files of all combinations."""
+    top = tmp_path_factory.mktemp("pairs")
+    for number, combination in enumerate(combinations()):
+        done = setup(top / str(number), options_of(*combination))
+        assert (done.returncode, done.stderr) == (0, ""), combination
+        (top / f"{number}.xml").write_text((top / str(number) / "cluster.xml").read_text())
+    return top
+
+
+def test_all_choices_are_combined():
+    text = subprocess.check_output([PROGRAM, "setup", "--help"], env={"LANG": "C"}, text=True)
+    offered = set(re.findall(r"^      ([a-z]\S*?)(?::UNIT)? ", text, re.MULTILINE))
+    assert offered == {service.partition(":")[0] for service in (*SERVICES, *DATA, *FENCING)}
+
+
+def test_pacemaker_accepts_each_pair(written):
+    for file in written.glob("*.xml"):
+        # sbd sets this property.
+        sbd = '<nvpair id="sbd" name="have-watchdog" value="true"/></cluster_property_set>'
+        text = file.read_text()
+        if "stonith-watchdog-timeout" in text:
+            text = text.replace("</cluster_property_set>", sbd)
+        verify = ["crm_verify", "--verbose", "--xml-pipe"]
+        done = subprocess.run(verify, input=text, capture_output=True, text=True, check=False)
+        assert (done.returncode, done.stderr) == (0, ""), (written / file.stem / "sheet.md").read_text()[:600]
+
+
+def test_shellcheck_accepts_each_script(written):
+    """Variables that a step uses without naming them would end a script half way."""
+    scripts, seen = [], set()
+    for file in sorted(written.glob("*/*.sh")):
+        lines = {line.partition("=")[0] for line in file.read_text().splitlines()}
+        scripts += [file] * (not lines <= seen)
+        seen |= lines
+    # SC2034: a step names the variables of all its variants.
+    argv = ["shellcheck", "--exclude=SC2034", *scripts]
+    done = subprocess.run(argv, capture_output=True, text=True, check=False)
+    assert done.returncode == 0, done.stdout
+
+
+def test_sheets_have_each_setting_with_a_reason(written):
+    for file in written.glob("*.xml"):
+        sheets = [(written / file.stem / name).read_text() for name in ("sheet.md", "sheet.ja.md")]
+        for pair in ET.parse(file).iter("nvpair"):
+            assert all(pair.get("name") in one and pair.get("value") in one for one in sheets)
+        for sheet in sheets:
+            assert not re.search(r"\|  \|$|---\|\n.*(As above|同上)", sheet, re.MULTILINE), sheet
+        assert (written / file.stem / "cluster.crm").read_bytes().isascii()
+
+
+# --- the ready configurations --------------------------------------------------------------------
+
+# What has changed on purpose since 0.2.0: the elements to take out of both versions.
+CHANGED = {
+    "": [
+        ".//clone[@id='health-clone']",
+        ".//nvpair[@name='node-health-strategy']",
+        ".//rsc_location/rule[@score='5000']/..",
+        ".//meta_attributes/nvpair[@value='5min']/..",
+    ],
+    "nfs": [".//primitive[@id='vip']", ".//primitive[@id='address']", ".//nvpair[@name='rmtab_backup']"],
+    "postgresql": [f".//primitive[@id='db']/{part}" for part in ("*/op[@role]", "meta_attributes")]
+    + [".//nvpair[@name='bindir']"],
+    "postgresql-two-nodes": [".//alert", ".//nvpair[@name='psql']"],
+}
+
+
+def meaning(text, name):
+    configuration = ET.fromstring(text.replace('"ocf-aws"', '"heartbeat"')).find("configuration")
+    for path in CHANGED[""] + CHANGED.get(name, []):
+        changed = configuration.findall(path)
+        for parent in configuration.iter():
+            parent[:] = [child for child in parent if child not in changed]
+    return _meaning(configuration)
+
+
+def test_ready_configurations_mean_what_they_meant():
+    files = sorted(SCENARIOS.glob("*.xml"))
+    assert len(files) == 16
+    for file in files:
+        released = release.file(release.THIRD, f"xml/scenarios/{file.name}")
+        assert meaning(file.read_text(), file.stem) == meaning(released, file.stem), file.name
+
+
+# --- input ---------------------------------------------------------------------------------------
+
+
+@pytest.mark.parametrize(
+    ("options", "said"),
+    [
+        (f"{POSTGRESQL} --ip 10.1.0.1 --data replication --quorum-device", "Take --data disk"),
+        (f"{POSTGRESQL} --ip 10.1.0.1 --data none", "would lose its data"),
+        (f"{POSTGRESQL} --ip 10.1.0.1", "--disk NODE=VOLUME,... is missing"),
+        (f"{POSTGRESQL} --ip 10.1.0.1 --disk a=vol-1", "--disk lacks the node b"),
+        (f"{POSTGRESQL} --ip 10.1.0.1 --disk a=vol-1,a=vol-2", '--disk has "a" twice'),
+        (f"{POSTGRESQL} --ip 10.1.0.1 --disk a=vol-1,x=vol-2", "x is no node"),
+        (f"{POSTGRESQL} --ip 10.1.0.1 --disk a=sdf,b=sdf", '--disk "a=sdf" is not valid; allowed'),
+        (f"{POSTGRESQL} --ip 10.1.0.1 {THREE} --data disk", "is for two nodes, but there are 3"),
+        (f"{NGINX} --fencing watchdog", "needs a third vote"),
+        (f"{NGINX} --fencing watchdog --quorum-device --token 5", "from 2000 to 60000"),
+        (f"{NGINX} --fencing sbd", "allowed is one of ec2+watchdog, ec2, watchdog, fence_aws"),
+        (f"{NGINX} --data replication", "only for --service postgresql"),
+        (f"{NGINX} --start /opt/start", "--start has no effect here"),
+        (f"{NGINX} --ip 10.1.0.11", "--ip is given twice"),
+        (f"{NGINX} --port 65536", "a port from 1 to 65535"),
+        (f"{NGINX} --port", '--port "" is not valid'),
+        (f"{NGINX} --probe-port 80", "is a port of the service"),
+        (f"{NGINX} --prot 80", '"--prot" is no option'),
+        (f"{NGINX} --nginx-config /etc/../x", "an absolute path"),
+        (f"{NGINX} --nodes a=10.0.2.10", "only one node"),
+        (f"{NGINX} --regions a=eu-west-1,b=eu-west-2 --instances a=i-1,b=i-2", "cannot leave its VPC"),
+        ("--name web --service nginx --ip 10.1.0.10/32", "without a prefix length"),
+        ("--name web --service nginx", "Clients need a way"),
+        ("--name web --service nginx --elastic-ip 52.9.0.12", "--clients NETWORK,... is missing"),
+        ("--name web --service systemd --ip 10.1.0.1", "systemd:UNIT"),
+        ("--name web --service systemd:a;b --ip 10.1.0.1", "systemd:UNIT"),
+        ("--name web --service systemd:web --ip 10.1.0.1", "--check-port, --check-url or --check"),
+        ("--name a'b --service nginx --ip 10.1.0.1", "up to 24 letters"),
+        ("--name ｗｅｂ --service nginx --ip 10.1.0.1", '"<U+FF57><U+FF45><U+FF42>" is not valid'),
+        ("--name fence --service nginx --ip 10.1.0.1 --clients ::/0", "choose another name"),
+        ("--name f --service nfs --disk a=vol-1,b=vol-2 --dns-name f.a.b --clients ::/0", "Give --ip"),
+    ],
+)
+def test_what_cannot_work_is_refused_and_nothing_is_written(options, said, tmp_path):
+    done = setup(tmp_path / "out", options)
+    assert (done.returncode, done.stdout) == (REFUSED, "")
+    assert said in done.stderr
+    assert not setup(tmp_path / "out", options, language="ja_JP.UTF-8").stderr.isascii() or (
+        "--token" in options
+    )
+    assert not (tmp_path / "out").exists()
+
+
+def test_commands_stay_text(tmp_path):
+    text = """a 'b' "c" $(touch x) `d` \\ {name} <e> & | ; # --> ]]>"""
+    options = "--name shop --service scripts --stop true --check true --ip 10.1.0.10"
+    assert setup(tmp_path, options, "--start", text).returncode == 0
+    assert ET.parse(tmp_path / "cluster.xml").find(".//nvpair[@name='start']").get("value") == text
+    # The function shows the words that pcs would get.
+    script = 'pcs() { printf "%s\\n" "$@"; }; . ./cluster.pcs'
+    words = subprocess.check_output(["sh", "-c", script], cwd=tmp_path, text=True)
+    assert f"start={text}" in words.splitlines()
+    assert not (tmp_path / "x").exists()
+
+
+def test_second_run_keeps_the_password_and_an_edited_file(tmp_path):
+    options = f"{POSTGRESQL} --ip 10.1.0.10 --data replication"
+    assert setup(tmp_path / "one", options).returncode == 0
+    assert setup(tmp_path / "two", options).returncode == 0
+    file = tmp_path / "one" / "password"
+    password = file.read_text()
+    assert password != (tmp_path / "two" / "password").read_text()
+    assert file.stat().st_mode & 0o777 == 0o600
+    assert [one for one in file.parent.iterdir() if password.strip() in one.read_text()] == [file]
+
+    (tmp_path / "one" / "node.sh").write_text("edited")
+    assert setup(tmp_path / "one", options).returncode == 0
+    assert file.read_text() == password
+    assert [one.read_text() for one in file.parent.glob("*~")] == ["edited"]
+
+
+def test_directory_that_cannot_be_written_is_named(tmp_path):
+    done = setup(tmp_path / "no" / "such", NGINX)
+    assert done.returncode == REFUSED
+    assert "No such file or directory; choose another directory with --output" in done.stderr
+
+
+def test_terminal_is_asked_until_its_answers_are_valid(tmp_path):
+    keyboard, terminal = pty.openpty()
+    os.write(keyboard, b"my shop\nshop\nsystemd:shop\n10.1.0.10\n8080\n")
+    command = argv(tmp_path, "--clients 10.0.0.0/16")
+    done = subprocess.run(command, stdin=terminal, env={}, capture_output=True, text=True, check=True)
+    os.close(keyboard)
+    os.close(terminal)
+    assert '--name "my shop" is not valid' in done.stderr
+    answers = "--name shop --service systemd:shop --ip 10.1.0.10 --check-port 8080"
+    assert answers in (tmp_path / "sheet.md").read_text()
