@@ -2,10 +2,37 @@
 # shellcheck shell=bash
 # Completion of ocf-aws(1) for bash. It does not ask the cluster, which may be slow to answer.
 
+# The options of setup and their choices come from its help.
+_ocf_aws_setup() {
+    local program=${1/#\~\//$HOME/} current=$2 option=$3 help words
+
+    # Bash splits --service=nfs into three words.
+    if [[ $option == = ]]; then
+        option=${COMP_WORDS[COMP_CWORD - 2]}
+    fi
+    current=${current#=}
+    help=$(LC_ALL=C "$program" setup --help 2>/dev/null)
+    if [[ $current == -* ]]; then
+        words="$(awk '/^  --/ { print $1 }' <<<"$help") --help"
+    else
+        words=$(awk -v option="$option" '
+            /^  --/ { chosen = $1 == option }
+            chosen && /^      [a-z]/ { sub(/:.*/, ":", $1); print $1 }' <<<"$help")
+        [[ -n $words ]] || compopt -o default 2>/dev/null
+    fi
+    mapfile -t COMPREPLY < <(compgen -W "$words" -- "$current")
+    [[ ${COMPREPLY[*]} != *: ]] || compopt -o nospace 2>/dev/null
+    return 0
+}
+
 _ocf_aws() {
     local current=$2 previous=$3 command='' argument='' words='' before='' word
 
     COMPREPLY=()
+    if [[ $COMP_CWORD -gt 1 && ${COMP_WORDS[1]} == setup ]]; then
+        _ocf_aws_setup "$@"
+        return 0
+    fi
     # Bash splits --from=FILE into three words.
     if [[ $previous == --from || ($previous == = && ${COMP_WORDS[COMP_CWORD - 2]} == --from) ]]; then
         compopt -o default 2>/dev/null
@@ -23,7 +50,11 @@ _ocf_aws() {
     check:-*) words='--verbose --brief --json --prometheus --repaired --help' ;;
     :-*) words='--verbose --brief --json --prometheus --from --help --version' ;;
     *:-*) words='--help' ;;
-    :*) words='status check explain report' ;;
+    :*)
+        words='status check explain report'
+        # No option may come before setup.
+        [[ $COMP_CWORD -gt 1 ]] || words+=' setup'
+        ;;
     explain:*) [[ -n $argument ]] || words=$("${1/#\~\//$HOME/}" explain 2>/dev/null | cut -d ' ' -f 1) ;;
     esac
     mapfile -t COMPREPLY < <(compgen -W "$words" -- "$current")

@@ -3,6 +3,7 @@
 
 import re
 import subprocess
+import xml.etree.ElementTree as ET
 
 import pytest
 from harness.agent_runner import BUILD
@@ -46,7 +47,14 @@ def test_manual_page_describes_all_commands_and_options(name: str) -> None:
 
 def test_completion_has_all_commands_and_options() -> None:
     assert completions("") == commands()
-    assert completions("-").union(*(completions(name, "-") for name in commands())) == options()
+    others = commands() - {"setup"}
+    assert completions("-").union(*(completions(name, "-") for name in others)) == options()
+
+
+def test_completion_has_all_options_of_setup() -> None:
+    parts = [ET.parse(path) for path in (REPOSITORY / "xml" / "parts").glob("*.xml")]
+    names = {option.get("name") for part in parts for option in part.iter("option")}
+    assert completions("setup", "-") == {f"--{name.replace('_', '-')}" for name in names | {"help"}}
 
 
 @pytest.mark.parametrize(
@@ -54,6 +62,12 @@ def test_completion_has_all_commands_and_options() -> None:
     [
         (["-v", "ch"], {"check"}),
         (["--from", "=", "check", "st"], {"status"}),
+        (["-v", "s"], {"status"}),
+        (["setup", "--name", "shop", "--check-"], {"--check-port", "--check-url"}),
+        (["setup", "--data", ""], {"none", "disk", "replication"}),
+        (["setup", "--service", "sy"], {"systemd:"}),
+        (["setup", "--fencing", "=", "ec2"], {"ec2", "ec2+watchdog"}),
+        (["setup", "--name", ""], set()),
         (["check", "--r"], {"--repaired"}),
         (["status", "--r"], set()),
         (["status", "--from", ""], set()),
