@@ -15,6 +15,7 @@ HEADING_OR_BLOCK = re.compile(r"^#+ ([^\n]+)$|^ *```\n.*?^ *```$", re.DOTALL | r
 NOT_READ = {
     ("README.md", "Try it"): "the demo and the tests themselves",
     ("README.md", "Install"): "changes this machine; test_packages.py unpacks the packages",
+    ("README.md", "Protect a service"): "test_setup_pages.py runs setup, but not its scripts",
     ("docs/cloudformation.md", "Create the stack"): "needs AWS; test_cloudformation.py checks it",
     ("docs/cloudformation.md", "Delete the stack"): "needs AWS; test_stack.py deletes the lab's",
     ("docs/cloudformation.md", "Terraform and Ansible"): "needs AWS",
@@ -37,6 +38,7 @@ OTHER_PAGES = {
     "docs/postgresql.md",
     "docs/postgresql-two-nodes.md",
     "docs/sap-hana.md",
+    "docs/setup.md",
 }
 
 

@@ -1,0 +1,56 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""`ocf-aws setup` accepts the command lines of the manual, and prints what its page shows.
+
+With --nodes and --region it asks neither a cluster nor the metadata.
+"""
+
+import re
+import shlex
+import subprocess
+from pathlib import Path
+
+import pytest
+from harness.agent_runner import BUILD
+from harness.pages import blocks, english_pages, section
+from lab.state import REPOSITORY
+
+DOCS = REPOSITORY / "docs"
+LINE = re.compile(r"ocf-aws setup (--name [^`\n]+)")
+LINES = [(page.name, line) for page in english_pages() for line in LINE.findall(page.read_text())]
+
+
+def setup(page: str, line: str, directory: Path) -> str:
+    """Run a command line with the facts that a node of the page's cluster would know."""
+    nodes = "n1=10.0.2.10,n2=10.0.4.10" + (",n3=10.0.6.10" if page == "postgresql.md" else "")
+    words = [*shlex.split(line), "--nodes", nodes, "--region", "ap-northeast-1"]
+    if "--clients" not in words:
+        words += ["--clients", "10.0.0.0/16"]
+    if "postgresql" in words:
+        words += ["--programs", "/usr/lib/postgresql/15/bin"]
+    if "watchdog" in line:
+        words += ["--quorum-device"]
+    return subprocess.check_output(
+        [BUILD / "bin" / "ocf-aws", "setup", *words],
+        stdin=subprocess.DEVNULL,
+        cwd=directory,
+        env={"PATH": "/usr/bin:/bin"},
+        text=True,
+    )
+
+
+@pytest.mark.parametrize(("page", "line"), LINES)
+def test_command_line_is_accepted(page: str, line: str, tmp_path: Path) -> None:
+    setup(page, line, tmp_path)
+    assert len(list(tmp_path.glob("*/cluster.sh"))) == 1
+
+
+def test_output_is_that_of_the_page(tmp_path: Path) -> None:
+    (block,) = blocks(section(DOCS / "setup.md", "The steps"))
+    command, _, shown = block.partition("\n")
+    assert setup("setup.md", LINE.search(command)[1], tmp_path) == shown
+
+
+def test_japanese_pages_have_the_same_command_lines() -> None:
+    pages = [REPOSITORY / "README.ja.md", *(DOCS / "ja").rglob("*.md")]
+    japanese = [line for page in pages for line in LINE.findall(page.read_text())]
+    assert sorted(japanese) == sorted(line for _page, line in LINES)
