@@ -244,7 +244,8 @@ write_cib(struct buf *b, const struct xml_node *plan)
 
     buf_adds(b, "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n");
     for (const struct xml_node **n = SELECT(plan, "header[@of='xml']"); *n != NULL; n++) {
-        BUF_CAT(b, "<!-- ", A(*n, "en"), "\n     ", A(*n, "ja"), " -->\n");
+        BUF_CAT(b, "<!-- ", A(*n, "en"), A(*n, "ja")[0] != '\0' ? "\n     " : "", A(*n, "ja"),
+                " -->\n");
     }
     OPEN(&w, "cib", "crm_feature_set", "3.1.0", "validate-with", "pacemaker-3.7", "admin_epoch",
          "0", "epoch", "1", "num_updates", "0");

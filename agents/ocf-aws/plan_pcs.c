@@ -156,7 +156,7 @@ write_pcs(struct buf *b, const struct xml_node *plan)
 {
     buf_adds(b, "#!/bin/sh\n");
     for (const struct xml_node **n = SELECT(plan, "header[@of='pcs']"); *n != NULL; n++) {
-        BUF_CAT(b, "# ", A(*n, "en"), "\n# ", A(*n, "ja"), "\n");
+        BUF_CAT(b, "# ", A(*n, "en"), A(*n, "ja")[0] != '\0' ? "\n# " : "", A(*n, "ja"), "\n");
     }
     buf_adds(b, "set -eu\n\n"
                 "cib=$(mktemp)\n"

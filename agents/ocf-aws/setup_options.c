@@ -57,7 +57,7 @@ setup_read_options(const struct terminal *t, struct parts *p, char **arguments)
         }
         if (parts_given(p, cib_attribute(option, "name")) != NULL) {
             return PROBLEM(t, "%s is given twice; separate the items of a list by commas",
-                           "%s が 2 回指定されています。複数の値はコンマで区切ってください",
+                           "%s が 2 回指定されています。複数の値はカンマで区切ってください",
                            spelling);
         }
         if (value != NULL) {

@@ -145,6 +145,13 @@ refuse_value(const struct terminal *t, const struct xml_node *option, const char
                    allowed);
 }
 
+static const char *
+refuse_repetition(const struct terminal *t, const struct xml_node *option, const char *item)
+{
+    return PROBLEM(t, "%s has \"%s\" twice", "%s に \"%s\" が 2 回あります", setup_spelling(option),
+                   item);
+}
+
 /* A choice is the `value` of a part. If that has an `argument`, it is the variable NAME_argument.
  */
 static const char *
@@ -191,9 +198,13 @@ give_list(const struct terminal *t, struct parts *p, const struct xml_node *opti
         }
         for (size_t k = 0; k < i; k++) {
             if (strncmp(items[k], key, len) == 0 && strcspn(items[k], "=") == len) {
-                return PROBLEM(t, "%s has \"%s\" twice", "%s に \"%s\" が 2 回あります",
-                               setup_spelling(option), key);
+                return refuse_repetition(t, option, key);
             }
+        }
+        /* Nodes may share a region or the name of a device, but no address, volume or instance. */
+        if (keys != NULL && items[i][len + 1] != '/' && !cib_is(option, "kind", "region") &&
+            strstr(pool_format("%s ", list), pool_format("%s ", items[i] + len)) != NULL) {
+            return refuse_repetition(t, option, items[i] + len + 1);
         }
         list = pool_format("%s%s%s", list, i > 0 ? " " : "", items[i]);
     }

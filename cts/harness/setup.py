@@ -5,11 +5,13 @@ import contextlib
 import random
 import shlex
 import subprocess
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
+from functools import partial
 from pathlib import Path
 from typing import Any
 
+from lab.cluster import corosync_conf
 from lab.handle import Lab
 from lab.state import until
 from lab.topology import VIP, VIP6
@@ -22,7 +24,13 @@ from harness.workstation import connected
 # aws.sh starts the AWS CLI up to sixty times, and pcs takes long on a machine.
 SCRIPT_S = 1200
 ACKNOWLEDGED = "/tmp/acknowledged"
-_EMPTY = ("constraints", "resources", "rsc_defaults")
+_FORM = """
+printf %s "$1" >/etc/corosync/corosync.conf
+rm -f /var/lib/pacemaker/cib/*
+systemctl enable corosync pacemaker
+systemctl start corosync pacemaker
+sync
+"""
 
 
 def new_account(scenario: dict[str, Any]) -> dict[str, Any]:
@@ -60,19 +68,27 @@ def draw(nodes: int = 2) -> Drawn:
     return drawn
 
 
+def _form(lab: Lab, settings: str) -> None:
+    for node in lab.topology.nodes:
+        lab.exec(node, "sh", "-ec", _FORM, "sh", settings, timeout_s=machines.SETTLE_S)
+
+
 @contextlib.contextmanager
-def formed(name: str, scenario: dict[str, Any], drawn: Drawn, **options: Any) -> Iterator[Lab]:
+def formed(
+    name: str,
+    scenario: dict[str, Any],
+    drawn: Drawn,
+    form: Callable[[Lab], None] | None = None,
+    **options: Any,
+) -> Iterator[Lab]:
     """Run a cluster without any configuration, in an account that is not prepared for it."""
     names = {"node_names": drawn.node_names, "node_hosts": drawn.node_hosts}
-    with logged_lab(name, scenario=new_account(scenario), **names, **options) as lab:
-        if options.get("with_cluster", True):
-            first = drawn.node_names[0]
-            for section in _EMPTY:
-                replace = ["--replace", "--scope", section, "--xml-text", f"<{section}/>"]
-                lab.exec(first, "cibadmin", *replace)
-            lab.exec(first, "crm_attribute", "--delete", "--name", "stonith-max-attempts")
-            lab.exec(first, "crm_resource", "--wait", timeout_s=SCRIPT_S)
-            lab.exec(first, "crm_resource", "--refresh")
+    unformed = {"scenario": new_account(scenario), "with_cluster": False}
+    with logged_lab(name, **unformed, **names, **options) as lab:
+        (cluster,) = lab.topology.clusters
+        form = form or partial(_form, settings=corosync_conf(lab.topology, cluster))
+        form(lab)
+        until(lambda: machines.are_all_online(lab), machines.SETTLE_S, "the cluster to form", 2)
         yield lab
 
 

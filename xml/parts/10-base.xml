@@ -60,7 +60,7 @@
   <set name="property_set" value="cib-bootstrap-options"/>
   <set name="property_set" value="{found_property_set}" if="found_property_set"/>
   <set name="found_default_set" cib="rsc_defaults/meta_attributes[not(rule)][1]"/>
-  <set name="default_set" value="defaults"/>
+  <set name="default_set" value="rsc-options"/>
   <set name="default_set" value="{found_default_set}" if="found_default_set"/>
 
   <header of="sheet" en="Parameter sheet: {name}" ja="パラメーターシート: {name}"/>

@@ -1,6 +1,6 @@
 <!-- SPDX-License-Identifier: GPL-2.0-or-later -->
 <part en="Without a running cluster" ja="稼働中のクラスターがない場合">
-  <option name="nodes" kind="address" keys="node" argument="NODE=ADDRESS,..." en="The nodes. Neither the cluster nor the metadata is asked then." ja="ノード。指定すると、クラスターとメタデータを参照しない。"/>
+  <option name="nodes" kind="address" keys="node" argument="NODE=ADDRESS,..." en="The nodes. Nothing is read then, so give --region and --clients, too." ja="ノード。クラスターとメタデータを参照しないため、--region と --clients も指定する。"/>
   <option name="region" kind="region" argument="REGION" en="The region of the nodes." ja="ノードのリージョン。"/>
   <option name="instances" kind="instance" keys="node" argument="NODE=ID,..." en="The instances of the nodes." ja="各ノードのインスタンス。"/>
   <option name="quorum_device" kind="flag" en="The cluster has a quorum device." ja="クラスターにクォーラムデバイスがある。"/>

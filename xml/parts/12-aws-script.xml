@@ -1,7 +1,7 @@
 <!-- SPDX-License-Identifier: GPL-2.0-or-later -->
 <part>
-  <header of="aws" en="Prepares AWS for {name}, and writes policy.json. Run it as an administrator; --dry-run changes nothing at AWS."
-    ja="{name} 用に AWS を設定し、policy.json を作成する。管理者権限で実行する。--dry-run を付けると AWS を変更しない。"/>
+  <header of="aws" en="Prepares AWS for {name}. Run it as an administrator; --dry-run changes nothing at AWS."
+    ja="{name} 用に AWS を設定する。管理者権限で実行する。--dry-run を付けると AWS を変更しない。"/>
   <aws name="ports" value="{ports}" if="ports" en="These TCP ports are open for {clients}." ja="{clients} に開放する TCP ポート。"/>
   <aws name="node-ports" value="{node_ports}" if="node_ports" en="These ports are open between the nodes, beside those of the cluster." ja="クラスター自体のポートに加えて、ノード間で開放するポート。"/>
   <notice if="!ports !routes" en="aws.sh opens no port for clients; give --port if it should." ja="aws.sh はクライアント用のポートを開放しません。必要なら --port を指定してください。"/>
@@ -79,7 +79,7 @@ for entry in $nodes; do
 done
 first=${members# } first=${first%% *}
 take "$first"
-# The name of what this script creates. It stays when an instance is replaced.
+# The name of what this script creates. It stays when a new instance takes the address over.
 label=ocf-aws-$(echo "$network-$address" | tr : - | cut -c -56)
 caller=$(aws sts get-caller-identity --query Arn)
 partition=$(echo "$caller" | cut -d : -f 2) account=$(echo "$caller" | cut -d : -f 5)
@@ -150,7 +150,7 @@ for member in $members; do
         change ec2 modify-network-interface-attribute --network-interface-id "$eni" --groups $groups "$group"
 done
 ]]></step>
-  <step of="aws" rank="90" uses="name" if="calls_aws" en="the smallest policy, in the role of the nodes" ja="ノードのロールに付ける最小限のポリシー"><![CDATA[
+  <step of="aws" rank="90" uses="name" if="calls_aws" en="the smallest policy (policy.json), in the role of the nodes" ja="ノードのロールに付ける最小限のポリシー (policy.json)"><![CDATA[
 printf '{"Version": "2012-10-17", "Statement": [%s\n]}\n' "$statements" >policy.json
 
 role_of() {

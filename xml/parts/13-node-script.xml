@@ -36,7 +36,7 @@ need() {
     command -v "$1" >/dev/null || fail "$1 is missing on $node; install $2, and run this again"
 }
 ]]></step>
-  <step of="node" rank="20" en="no unattended upgrades" ja="自動アップグレードの停止"><![CDATA[
+  <step of="node" rank="20" en="no unattended upgrades" ja="自動更新の停止"><![CDATA[
 # They would restart the cluster on all nodes in the same night.
 if systemctl is-enabled --quiet apt-daily-upgrade.timer 2>/dev/null; then
     systemctl disable --now apt-daily-upgrade.timer

@@ -1,5 +1,5 @@
 <!-- SPDX-License-Identifier: GPL-2.0-or-later -->
-<part option="fencing" value="ec2+watchdog" en="EC2 first, and its watchdog if EC2 fails." ja="EC2 で停止し、失敗したらウォッチドッグを使う。">
+<part option="fencing" value="ec2+watchdog" en="EC2 first, and its watchdog if EC2 fails" ja="EC2 で停止し、失敗したらウォッチドッグを使う">
   <set name="stops_instances" value="yes"/>
   <set name="next_level_after" value="10"/>
   <set name="has_levels" cib="fencing-topology/*"/>

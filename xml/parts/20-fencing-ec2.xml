@@ -1,5 +1,5 @@
 <!-- SPDX-License-Identifier: GPL-2.0-or-later -->
-<part option="fencing" value="ec2" en="EC2 stops its instance (default)." ja="EC2 でインスタンスを停止する (既定値)。">
+<part option="fencing" value="ec2" en="EC2 stops its instance (default)" ja="EC2 でインスタンスを停止する (既定値)">
   <set name="stops_instances" value="yes"/>
   <set name="priority" value="10" if="node_count=2"/>
   <property name="priority-fencing-delay" value="{fencing_delay}" if="node_count=2"

@@ -1,5 +1,5 @@
 <!-- SPDX-License-Identifier: GPL-2.0-or-later -->
-<part option="fencing" value="fence_aws" en="The distribution's agent stops its instance." ja="ディストリビューションのエージェントで停止する。">
+<part option="fencing" value="fence_aws" en="The distribution's agent stops its instance" ja="ディストリビューションのエージェントで停止する">
   <require name="instances" each="n,a in nodes" if="!all_instances.{n}"/>
   <refuse each="n,a in nodes" if="!all_instances.{n}" en="--instances lacks the node {n}." ja="--instances にノード {n} がありません。"/>
   <refuse if="regions" en="--fencing fence_aws is for one region; take --fencing ec2." ja="--fencing fence_aws は単一リージョン用です。--fencing ec2 を指定してください。"/>

@@ -1,4 +1,6 @@
 <!-- SPDX-License-Identifier: GPL-2.0-or-later -->
-<part if="!data=none" en="Existing data" ja="既存データ">
+<part if="!data=none" en="Existing data, with --disk or --data replication" ja="既存データ (--disk または --data replication の場合)">
   <option name="import" kind="path" argument="PATH" en="Copy the data from this directory of the first node. It stays as it is." ja="最初のノードのこのディレクトリからデータをコピーする。コピー元は変更しない。"/>
+  <notice if="import" en="The service that uses {import} is down from node.sh until cluster.sh has ended."
+    ja="{import} を使用中のサービスは、node.sh の実行から cluster.sh の完了まで停止します。"/>
 </part>

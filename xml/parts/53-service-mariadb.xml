@@ -6,7 +6,7 @@
   <set name="address_rank" value="70"/>
   <add name="restarted" value="{prefix}mariadb"/>
   <resource id="{prefix}mariadb" agent="ocf:heartbeat:mysql" group="{group}"
-    en="MariaDB runs on the active node only, and knows nothing of the replication." ja="MariaDB は稼働系ノードだけで動き、複製を意識しない。">
+    en="MariaDB runs on the active node only, and knows nothing of the replication." ja="MariaDB は稼働系ノードだけで動き、レプリケーションを意識しない。">
     <param name="binary" value="/usr/bin/mysqld_safe" en="The paths of MariaDB. Its configuration is on the disk, so both nodes have the same." ja="MariaDB のパス。両ノードで同じ設定になるよう、設定ファイルはディスク上に置く。"/>
     <param name="config" value="{directory}/my.cnf"/>
     <param name="datadir" value="{directory}/mariadb"/>

@@ -1,5 +1,5 @@
 <!-- SPDX-License-Identifier: GPL-2.0-or-later -->
-<part option="service" value="nat" en="A NAT gateway for the subnets of --route-tables." ja="--route-tables のサブネット用の NAT ゲートウェイ。">
+<part option="service" value="nat" en="A NAT gateway for the subnets of --route-tables" ja="--route-tables のサブネット用の NAT ゲートウェイ">
   <require name="route_tables" en="The tables of the subnets that use the gateway. The nodes' own subnets must not be among them."
     ja="ゲートウェイを使うサブネットのルートテーブル。ノード自身のサブネットのものは含めないでください。"/>
   <require name="clients"/>

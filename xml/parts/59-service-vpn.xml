@@ -1,5 +1,5 @@
 <!-- SPDX-License-Identifier: GPL-2.0-or-later -->
-<part option="service" value="vpn" en="Only the gateways of --vpn-connection." ja="--vpn-connection のゲートウェイのみ。">
+<part option="service" value="vpn" en="Only the gateways of --vpn-connection" ja="--vpn-connection のゲートウェイのみ">
   <require name="vpn_connection"/>
   <refuse if="ways" en="--service vpn moves routes, and has no address of its own." ja="--service vpn はルートを切り替えるサービスで、独自のアドレスは持ちません。"/>
   <refuse if="ticket" en="The gateways of both regions always run; leave out --ticket." ja="ゲートウェイは両リージョンで常に稼働します。--ticket を外してください。"/>

@@ -12,7 +12,7 @@
   <refuse if="region_ips !dns_name" en="Clients find the address of the active region by a name; give --dns-name." ja="クライアントは名前で稼働中のリージョンを見つけます。--dns-name を指定してください。"/>
   <refuse if="region_ips !ip" en="--region-ips needs --ip for the first region." ja="--region-ips には、最初のリージョン用の --ip が必要です。"/>
   <refuse if="ticket" en="--regions is for one cluster, and --ticket for a cluster in each region; choose one." ja="--regions は 1 つのクラスター用、--ticket はリージョンごとのクラスター用です。どちらかを選んでください。"/>
-  <refuse if="routes" en="A gateway serves one VPC; leave out --regions." ja="ゲートウェイは 1 つの VPC 用です。--regions を外してください。"/>
+  <refuse if="routes" en="A gateway serves one VPC; leave out --regions." ja="ゲートウェイは単一の VPC でのみ使えます。--regions を外してください。"/>
   <notice if="region_ips" en="aws.sh creates no routes between regions; see docs/regions.md." ja="aws.sh はリージョン間のルートを作成しません。docs/ja/regions.md を参照してください。"/>
   <set name="has_sites" value="yes"/>
   <set name="interval" value="5"/>

@@ -61,12 +61,16 @@ check(void **state)
     const struct deadline d = deadline_in(&clock_system, NULL, 30000, -1);
     const struct quorum quorum = quorum_read(d);
     OCF_CIB struct cib c = {0};
+    OCF_FREE const struct xml_node **of_aws = NULL;
     struct findings findings = {0};
     struct err e = {0};
 
     (void)state;
     assert_int_equal(cib_read(d, &c, &e), 0);
-    resource_settings_check(&c, resource_find(&c, "vip"), &findings);
+    of_aws = xml_select_all(c.resources, ".//primitive[@provider='aws'][@type!='instance-health']");
+    for (size_t i = 0; of_aws[i] != NULL; i++) {
+        resource_settings_check(&c, of_aws[i], &findings);
+    }
     cluster_settings_check(&c, &quorum, &findings);
     watchdog_check(&c, &(struct watchdog_node){0}, &findings);
     volume_settings_check(&c, &findings);

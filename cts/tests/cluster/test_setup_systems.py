@@ -7,7 +7,6 @@ import shlex
 import pytest
 from harness import pcsd, services, setup, setup_job_server, status
 from harness.lab_names import lab_name
-from harness.machines import are_all_online
 from harness.manual import commands, instance, run
 from harness.setup import Operator, draw, formed
 from lab import peered_vpcs
@@ -69,6 +68,8 @@ def test_own_service_by_name_for_clients_behind_peering(form, agents, tmp_path):
         operator = Operator(lab)
         way = ["--dns-name", host, "--clients", "10.2.0.0/16"]
         operator.protect(drawn.name, form, *job_server(8123), *way)
+        query = ["crm_resource", "--resource", f"{drawn.name}-service", "--get-parameter", "start"]
+        assert lab.exec(operator.nodes[0], *query).stdout == job_server(8123)[3] + "\n"
         assert served_by(lab, "client-c", f"http://{host}:8123/") in drawn.node_names
         operator.accept(tmp_path, "client-c")
 
@@ -82,9 +83,8 @@ def test_database_behind_a_load_balancer_without_any_api(form, agents, tmp_path)
     scenario["target_groups"]["db"]["targets"] = []
     scenario["load_balancers"]["nlb"]["subnets"].append("private-d")
     scenario["clusters"] = {"db": list(scenario["nodes"])}
-    options = {"agents": agents, "with_cluster": False, "watchdog": True}
+    options = {"agents": agents, "form": form_by_pcs, "watchdog": True}
     with formed(lab_name(f"nlb{form}"), scenario, drawn, **options) as lab:
-        form_by_pcs(lab)
         for node in lab.topology.nodes:
             lab.cut(node, "aws")
         operator = Operator(lab)
@@ -104,7 +104,6 @@ def form_by_pcs(lab):
     pcsd.start(lab, *nodes)
     create = f"pcs host auth -u hacluster {listed}\npcs cluster setup db {listed} --enable --start"
     run(lab, next(iter(nodes)), create, answers=f"{pcsd.PASSWORD}\n")
-    until(lambda: are_all_online(lab), 300, "the cluster to form", 1)
 
 
 def check_no_commit_is_lost(operator, directory, follower, address, *options):
@@ -112,7 +111,9 @@ def check_no_commit_is_lost(operator, directory, follower, address, *options):
     schema = "CREATE USER shop PASSWORD 'secret'; CREATE TABLE t (n bigint); GRANT ALL ON t TO shop"
     as_postgres = ["runuser", "-u", "postgres", "--", "psql", "-h", "/tmp", "-c"]
     lab.exec(operator.active(follower), *as_postgres, schema)
-    psql = f"psql 'host={address} dbname=postgres user=shop password=secret connect_timeout=2' -qAtc"
+    psql = (
+        f"psql 'host={address} dbname=postgres user=shop password=secret connect_timeout=2' -qAtc"
+    )
     read = f"{psql} 'SELECT n FROM t'"
     until(lambda: lab.exec("client", "sh", "-c", read, check=False).returncode == 0, 120, read, 1)
     write = setup.writer(f'{psql} "INSERT INTO t VALUES ($n)"')

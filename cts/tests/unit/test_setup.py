@@ -12,6 +12,7 @@ import pytest
 from harness import release
 from harness.agent_runner import BUILD
 from harness.multi_region import SCENARIOS, _meaning
+from lab.state import REPOSITORY
 
 PROGRAM = BUILD / "bin" / "ocf-aws"
 TWO = "--nodes a=10.0.2.10,b=10.0.4.10"
@@ -72,7 +73,9 @@ DATA_OF |= {service: ["none"] for service in ("sap-hana", "sap-ascs-ers", "nat",
 
 def options_of(service, data, fencing, ways):
     has_watchdog = "watchdog" in fencing
-    nodes = THREE if has_watchdog and data == "replication" else TWO + " --quorum-device" * has_watchdog
+    nodes = (
+        THREE if has_watchdog and data == "replication" else TWO + " --quorum-device" * has_watchdog
+    )
     instances = ",".join(f"{node}=i-{node}" for node in re.findall(r"(\w)=10", nodes))
     return f"""{nodes} --instances {instances} --name shop --clients 10.0.0.0/16 --fencing {fencing}
         --service {service} {SERVICES[service]} --data {data} {DATA[data]}
@@ -124,14 +127,28 @@ def test_all_choices_are_combined():
 
 def test_pacemaker_accepts_each_pair(written):
     for file in written.glob("*.xml"):
-        # sbd sets this property.
-        sbd = '<nvpair id="sbd" name="have-watchdog" value="true"/></cluster_property_set>'
-        text = file.read_text()
-        if "stonith-watchdog-timeout" in text:
-            text = text.replace("</cluster_property_set>", sbd)
-        verify = ["crm_verify", "--verbose", "--xml-pipe"]
+        cib = ET.parse(file).getroot()
+        cib.set("have-quorum", "1")
+        for node in cib.iterfind(".//nodes/node"):
+            online = {"in_ccm": "true", "crmd": "online", "join": "member", "expected": "member"}
+            ET.SubElement(cib.find("status"), "node_state", node.attrib | online)
+        if cib.find(".//nvpair[@name='stonith-watchdog-timeout']") is not None:
+            of_sbd = {"id": "sbd", "name": "have-watchdog", "value": "true"}
+            ET.SubElement(cib.find(".//cluster_property_set"), "nvpair", of_sbd)
+        text = ET.tostring(cib, encoding="unicode")
+        verify = ["crm_verify", "-VV", "--xml-pipe"]
         done = subprocess.run(verify, input=text, capture_output=True, text=True, check=False)
-        assert (done.returncode, done.stderr) == (0, ""), (written / file.stem / "sheet.md").read_text()[:600]
+        assert (done.returncode, done.stderr) == (0, ""), file
+
+
+def test_checks_without_aws_find_nothing_in_any_pair(written):
+    program = BUILD / "tests" / "test_cluster_settings"
+    environment = os.environ | {"OCF_AWS_CONFIGURATIONS": str(written)}
+    done = subprocess.run(
+        [program], env=environment, cwd=REPOSITORY, capture_output=True, text=True, check=False
+    )
+    assert done.returncode == 0, done.stdout + done.stderr
+    assert str(written / "0.xml") in done.stdout
 
 
 def test_shellcheck_accepts_each_script(written):
@@ -167,7 +184,11 @@ CHANGED = {
         ".//rsc_location/rule[@score='5000']/..",
         ".//meta_attributes/nvpair[@value='5min']/..",
     ],
-    "nfs": [".//primitive[@id='vip']", ".//primitive[@id='address']", ".//nvpair[@name='rmtab_backup']"],
+    "nfs": [
+        ".//primitive[@id='vip']",
+        ".//primitive[@id='address']",
+        ".//nvpair[@name='rmtab_backup']",
+    ],
     "postgresql": [f".//primitive[@id='db']/{part}" for part in ("*/op[@role]", "meta_attributes")]
     + [".//nvpair[@name='bindir']"],
     "postgresql-two-nodes": [".//alert", ".//nvpair[@name='psql']"],
@@ -202,6 +223,7 @@ def test_ready_configurations_mean_what_they_meant():
         (f"{POSTGRESQL} --ip 10.1.0.1", "--disk NODE=VOLUME,... is missing"),
         (f"{POSTGRESQL} --ip 10.1.0.1 --disk a=vol-1", "--disk lacks the node b"),
         (f"{POSTGRESQL} --ip 10.1.0.1 --disk a=vol-1,a=vol-2", '--disk has "a" twice'),
+        (f"{POSTGRESQL} --ip 10.1.0.1 --disk a=vol-1,b=vol-1", '--disk has "vol-1" twice'),
         (f"{POSTGRESQL} --ip 10.1.0.1 --disk a=vol-1,x=vol-2", "x is no node"),
         (f"{POSTGRESQL} --ip 10.1.0.1 --disk a=sdf,b=sdf", '--disk "a=sdf" is not valid; allowed'),
         (f"{POSTGRESQL} --ip 10.1.0.1 {THREE} --data disk", "is for two nodes, but there are 3"),
@@ -217,7 +239,10 @@ def test_ready_configurations_mean_what_they_meant():
         (f"{NGINX} --prot 80", '"--prot" is no option'),
         (f"{NGINX} --nginx-config /etc/../x", "an absolute path"),
         (f"{NGINX} --nodes a=10.0.2.10", "only one node"),
-        (f"{NGINX} --regions a=eu-west-1,b=eu-west-2 --instances a=i-1,b=i-2", "cannot leave its VPC"),
+        (
+            f"{NGINX} --regions a=eu-west-1,b=eu-west-2 --instances a=i-1,b=i-2",
+            "cannot leave its VPC",
+        ),
         ("--name web --service nginx --ip 10.1.0.10/32", "without a prefix length"),
         ("--name web --service nginx", "Clients need a way"),
         ("--name web --service nginx --elastic-ip 52.9.0.12", "--clients NETWORK,... is missing"),
@@ -225,9 +250,12 @@ def test_ready_configurations_mean_what_they_meant():
         ("--name web --service systemd:a;b --ip 10.1.0.1", "systemd:UNIT"),
         ("--name web --service systemd:web --ip 10.1.0.1", "--check-port, --check-url or --check"),
         ("--name a'b --service nginx --ip 10.1.0.1", "up to 24 letters"),
-        ("--name ｗｅｂ --service nginx --ip 10.1.0.1", '"<U+FF57><U+FF45><U+FF42>" is not valid'),
+        ("--name 受注 --service nginx --ip 10.1.0.1", '"<U+53D7><U+6CE8>" is not valid'),
         ("--name fence --service nginx --ip 10.1.0.1 --clients ::/0", "choose another name"),
-        ("--name f --service nfs --disk a=vol-1,b=vol-2 --dns-name f.a.b --clients ::/0", "Give --ip"),
+        (
+            "--name f --service nfs --disk a=vol-1,b=vol-2 --dns-name f.a.b --clients ::/0",
+            "Give --ip",
+        ),
     ],
 )
 def test_what_cannot_work_is_refused_and_nothing_is_written(options, said, tmp_path):
@@ -278,7 +306,9 @@ def test_terminal_is_asked_until_its_answers_are_valid(tmp_path):
     keyboard, terminal = pty.openpty()
     os.write(keyboard, b"my shop\nshop\nsystemd:shop\n10.1.0.10\n8080\n")
     command = argv(tmp_path, "--clients 10.0.0.0/16")
-    done = subprocess.run(command, stdin=terminal, env={}, capture_output=True, text=True, check=True)
+    done = subprocess.run(
+        command, stdin=terminal, env={}, capture_output=True, text=True, check=True
+    )
     os.close(keyboard)
     os.close(terminal)
     assert '--name "my shop" is not valid' in done.stderr
