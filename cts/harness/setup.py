@@ -107,7 +107,7 @@ class Operator:
     def run(self, where: str, *argv: str) -> str:
         line = f"cd /root; exec {shlex.join(argv)} 2>&1"
         done = self.lab.exec(where, "sh", "-c", line, timeout_s=SCRIPT_S, check=False)
-        print(f"{where}# {shlex.join(argv[-3:])}\n{done.stdout}")
+        print(f"{where}:\n{done.stdout}")
         assert done.returncode == 0, done.stdout
         return done.stdout
 
@@ -153,17 +153,22 @@ class Operator:
         found = self.lab.cluster().find(path)
         return None if found is None else found.get("name")
 
-    def accept(self, directory: Path, client: str, *options: str) -> None:
-        """Pass the acceptance test, in which the active node loses its power."""
+    def accept(self, directory: Path, client: str, *options: str, case: str = "power-off") -> None:
+        """Pass a case of the acceptance test, by default that the active node loses its power."""
         with connected(self.lab, directory, client) as workstation:
-            run = workstation.start("--disrupt", "--yes", "--case=power-off", *options)
+            run = workstation.start("--disrupt", "--yes", f"--case={case}", *options)
             assert run.finish() == 0
             assert run.played()
 
 
+def write(command: str) -> str:
+    """Return a line that writes a new number $n by a command, and records it if that succeeds."""
+    return f"n=$(date +%s%N); {command} && echo $n >>{ACKNOWLEDGED}"
+
+
 def writer(command: str) -> str:
-    """Return the option with which each request of the acceptance test writes a new number $n."""
-    return f"--request=n=$(date +%s%N); {command} && echo $n >>{ACKNOWLEDGED}"
+    """Return the option with which each request of the acceptance test writes."""
+    return f"--request={write(command)}"
 
 
 def lost_writes(lab: Lab, client: str, stored: str) -> set[str]:

@@ -38,7 +38,7 @@ need() {
 ]]></step>
   <step of="node" rank="20" en="no unattended upgrades" ja="自動更新の停止"><![CDATA[
 # They would restart the cluster on all nodes in the same night.
-if systemctl is-enabled --quiet apt-daily-upgrade.timer 2>/dev/null; then
+if systemctl is-enabled apt-daily-upgrade.timer >/dev/null 2>&1; then
     systemctl disable --now apt-daily-upgrade.timer
 fi
 ]]></step>
@@ -51,7 +51,7 @@ for state in /run/systemd/netif/links/*; do
     printf '[Network]\nKeepConfiguration=yes\n' >"/etc/systemd/network/$file.d/ocf-aws.conf"
     networkctl reload
 done
-if systemctl is-enabled --quiet nm-cloud-setup.timer 2>/dev/null; then
+if systemctl is-enabled nm-cloud-setup.timer >/dev/null 2>&1; then
     systemctl disable --now nm-cloud-setup.timer nm-cloud-setup.service
 fi
 ]]></step>

@@ -156,14 +156,14 @@ fi
 ! is_blank "$check" || mkfs.ext4 -q "$check"
 install -m 644 "$file" "/etc/drbd.d/$name.res"
 mkdir -p "$directory"
-! is_blank "$data" || drbdadm create-md "$name" </dev/null
-if is_configured; then
-    crm_resource --refresh --node "$node"
-elif ! drbdadm role "$name" 2>/dev/null | grep -q 'Primary\|Secondary'; then
-    drbdadm up "$name"
+if is_blank "$data"; then
+    drbdadm create-md "$name" </dev/null
+    # On a replaced node the cluster has failed to start the disk.
+    ! is_configured || crm_resource --cleanup --node "$node"
 fi
+is_configured || drbdadm role "$name" 2>/dev/null | grep -q 'Primary\|Secondary' || drbdadm up "$name"
 ]]></step>
-  <step of="cluster" rank="30" uses="directory minor" en="the file system, only if the disk has none" ja="ファイルシステムの作成 (未作成の場合のみ)"><![CDATA[
+  <step of="cluster" rank="30" uses="prefix directory minor" en="the file system, only if the disk has none" ja="ファイルシステムの作成 (未作成の場合のみ)"><![CDATA[
 # await_disks PATTERN SECONDS
 await_disks() {
     limit=$(($(date +%s) + $2))
@@ -175,7 +175,11 @@ await_disks() {
 
 await_disks '(Inconsistent|UpToDate|Outdated)/(Inconsistent|UpToDate|Outdated)' 60
 # Two new disks have nothing to copy.
-[ "$state" != Inconsistent/Inconsistent ] || drbdadm new-current-uuid --clear-bitmap "$name/0"
+if [ "$state" = Inconsistent/Inconsistent ]; then
+    [ "$(wipefs --no-act --noheadings --output TYPE "/dev/disk/by-partlabel/${prefix}drbd")" = drbd ] ||
+        fail "the disk has data, but neither copy is known to be complete; choose one by: drbdadm primary --force $name"
+    drbdadm new-current-uuid --clear-bitmap "$name/0"
+fi
 echo "waiting until both disks are up to date"
 await_disks UpToDate/UpToDate 86400
 drbdadm primary "$name"

@@ -92,7 +92,15 @@ def test_database_behind_a_load_balancer_without_any_api(form, agents, tmp_path)
         choices = "--service postgresql --fencing watchdog --probe-port 3999 --target-group"
         operator.protect(drawn.name, form, *choices.split(), group)
         balancer = lab.topology.balancers["nlb"].addresses[0]
-        check_no_commit_is_lost(operator, tmp_path, f"{drawn.name}-probe", balancer)
+        insert, read = create_table(operator, f"{drawn.name}-probe", balancer)
+        # The acceptance test needs EC2 to take a node's power away, so the lab does that afterwards.
+        client = [f"--connect={balancer}:5432", setup.writer(insert)]
+        operator.accept(tmp_path, "client", *client, case="isolate")
+        active = operator.active(f"{drawn.name}-probe")
+        assert succeeds(lab, setup.write(insert))
+        lab.kill(active)
+        until(lambda: succeeds(lab, setup.write(insert)), 240, "a commit on another node", 1)
+        assert setup.lost_writes(lab, "client", read) == set()
 
 
 def form_by_pcs(lab):
@@ -106,19 +114,20 @@ def form_by_pcs(lab):
     run(lab, next(iter(nodes)), create, answers=f"{pcsd.PASSWORD}\n")
 
 
-def check_no_commit_is_lost(operator, directory, follower, address, *options):
+def create_table(operator, follower, address):
+    """Return the commands with which the client writes a row, and reads all."""
     lab = operator.lab
     schema = "CREATE USER shop PASSWORD 'secret'; CREATE TABLE t (n bigint); GRANT ALL ON t TO shop"
     as_postgres = ["runuser", "-u", "postgres", "--", "psql", "-h", "/tmp", "-c"]
     lab.exec(operator.active(follower), *as_postgres, schema)
-    psql = (
-        f"psql 'host={address} dbname=postgres user=shop password=secret connect_timeout=2' -qAtc"
-    )
+    psql = f"timeout 5 psql 'host={address} dbname=postgres user=shop password=secret' -qAtc"
     read = f"{psql} 'SELECT n FROM t'"
-    until(lambda: lab.exec("client", "sh", "-c", read, check=False).returncode == 0, 120, read, 1)
-    write = setup.writer(f'{psql} "INSERT INTO t VALUES ($n)"')
-    operator.accept(directory, "client", f"--connect={address}:5432", write, *options)
-    assert setup.lost_writes(lab, "client", read) == set()
+    until(lambda: succeeds(lab, read), 120, read, 1)
+    return f'{psql} "INSERT INTO t VALUES ($n)"', read
+
+
+def succeeds(lab, command):
+    return lab.exec("client", "sh", "-c", command, check=False).returncode == 0
 
 
 def test_replication_on_two_nodes(agents, tmp_path):
@@ -134,7 +143,9 @@ def test_replication_on_two_nodes(agents, tmp_path):
             mode = lab.exec(node, "stat", "-c", "%U %a", "/etc/ocf-aws/postgresql.password")
             assert mode.stdout == "root 600\n"
         rejoin = "--rejoin=/usr/libexec/ocf-aws/postgresql rejoin"
-        check_no_commit_is_lost(operator, tmp_path, f"{drawn.name}-vip", drawn.ip, rejoin)
+        insert, read = create_table(operator, f"{drawn.name}-vip", drawn.ip)
+        operator.accept(tmp_path, "client", rejoin, setup.writer(insert))
+        assert setup.lost_writes(lab, "client", read) == set()
 
 
 def test_second_service_and_second_runs_leave_the_first_service_alone(agents, tmp_path):
