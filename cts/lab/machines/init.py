@@ -15,7 +15,6 @@ import subprocess
 import sys
 import threading
 import time
-from collections.abc import Iterable
 from pathlib import Path
 
 from lab import init, netns
@@ -30,7 +29,7 @@ END_S = 10
 # The directory of the kernel's management console, in guest.directory().
 CONSOLE = "console"
 _FIRST_WORDS = b"Core dump limits"
-# The kernel cannot start itself anew from the timer of softdog. It ends instead.
+# From the timer of softdog the kernel cannot start itself anew: it ends or hangs. So it is killed.
 _RESET_WORDS = b"softdog: Initiating system reboot"
 _WITH_LIBRARIES = 'mount --bind "$0" /usr/lib/x86_64-linux-gnu; exec "$@"'
 _SSH_OPTIONS = (
@@ -51,8 +50,7 @@ def _kernel(state: State, member: Member) -> list[str]:
     disk = (files / guest.IMAGE).resolve()
     return [
         *("unshare", "--mount", "sh", "-ec", _WITH_LIBRARIES, str(disk.with_name(image.LIBRARIES))),
-        # Otherwise each boot has another layout of memory, and a failure cannot be repeated.
-        *("setarch", "--addr-no-randomize", str(disk.with_name(image.KERNEL))),
+        str(disk.with_name(image.KERNEL)),
         f"mem={MEMORY}",
         f"ubd0={files / guest.ROOT},{disk}",
         f"ubd1={files / guest.DATA}",
@@ -93,18 +91,19 @@ def _keep_connection(state: State, member: Member) -> None:
 
 
 def _follow_console(
-    state: State, name: str, console: Iterable[bytes], reset: threading.Event
+    state: State, name: str, kernel: subprocess.Popen[bytes], reset: threading.Event
 ) -> None:
     """Log the console. Record a reboot, for which the kernel starts itself anew, and a reset."""
     has_booted = False
-    for line in console:
-        if _FIRST_WORDS in line:
+    for line in kernel.stdout or ():
+        if _FIRST_WORDS in line and not reset.is_set():
             if has_booted:
                 state.event("power", node=name, state="off")
                 state.event("boot", node=name)
             has_booted = True
         if _RESET_WORDS in line:
             reset.set()
+            kernel.kill()
         os.write(sys.stderr.fileno(), line)
 
 
@@ -120,7 +119,7 @@ def _run_kernel(state: State, member: Member) -> str:
         start_new_session=True,
     )
     reset = threading.Event()
-    arguments = (state, member.name, kernel.stdout, reset)
+    arguments = (state, member.name, kernel, reset)
     console = threading.Thread(target=_follow_console, args=arguments, daemon=True)
     console.start()
     if kernel.wait() == 0:
