@@ -132,9 +132,7 @@ pcs cluster destroy --force
 set_password
 if [ "$name" = n1 ]; then
     await "$OTHER_NODE_S" "pcsd on n2 (TCP 2224)" authenticate
-    # n2 may be busy with its first boot.
-    pcs cluster setup web n1 addr="$address1" n2 addr="$address2" --enable --start --wait=180 \
-        --request-timeout=180
+    pcs cluster setup web n1 addr="$address1" n2 addr="$address2" --enable --start --wait=180
     create_resources
 fi
 await "$OTHER_NODE_S" "n1 to create the cluster" is_configured vip
