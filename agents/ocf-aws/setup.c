@@ -27,8 +27,10 @@ add_summary(struct terminal *t, struct parts *p, const struct xml_node *plan, co
     for (const struct xml_node **n = SELECT(plan, "notice"); *n != NULL; n++) {
         SAY(t, "Note: %s\n", "注意: %s\n", parts_text(*n, t->language));
     }
-    SAY(t, "\n1. Copy aws.sh to the AWS CLI of an administrator, and run (--dry-run only shows):\n",
-        "\n1. aws.sh を管理者権限の AWS CLI がある環境にコピーして実行します (--dry-run "
+    SAY(t,
+        "\n1. Copy the directory to the AWS CLI of an administrator, and run (--dry-run only "
+        "shows):\n",
+        "\n1. ディレクトリを管理者権限の AWS CLI がある環境にコピーして実行します (--dry-run "
         "を付けると表示のみ):\n");
     add_step(t, plan, directory, "aws");
     SAY(t, "2. Copy the directory to each node, and run as root, on %s first:\n",

@@ -37,7 +37,9 @@ def run(lab: Lab, block: str, *nodes: str) -> None:
     """
     prompts = set(re.findall(r"^(\w+)# ", block, flags=re.MULTILINE))
     assert len(prompts) <= 1, block
-    script = f"cd {_OWN_DIRECTORY}\n" + re.sub(r"^\w+# ", "", block, flags=re.MULTILINE)
+    script = f"mkdir -p {_OWN_DIRECTORY}; cd {_OWN_DIRECTORY}\n" + re.sub(
+        r"^\w+# ", "", block, flags=re.MULTILINE
+    )
     with ThreadPoolExecutor() as pool:
         chosen = prompts or nodes or lab.topology.nodes
         list(pool.map(lambda node: lab.exec(node, "sh", "-ec", script, timeout_s=SETTLE_S), chosen))

@@ -27,7 +27,7 @@ use_region() {
 change() {
     echo "aws $*"
     [ -n "$dry_run" ] || answer=$(aws "$@" 2>&1) || case $answer in
-    *AlreadyExists\)* | *.Duplicate\)*) ;;
+    *AlreadyExists\)* | *.Duplicate\)*) echo "  (exists already)" ;;
     *) fail "$answer" ;;
     esac
 }
@@ -150,7 +150,7 @@ for member in $members; do
         change ec2 modify-network-interface-attribute --network-interface-id "$eni" --groups $groups "$group"
 done
 ]]></step>
-  <step of="aws" rank="90" uses="name" if="calls_aws" en="the smallest policy (policy.json), in the role of the nodes" ja="ノードのロールに付ける最小限のポリシー (policy.json)"><![CDATA[
+  <step of="aws" rank="90" uses="name" if="calls_aws" en="the smallest policy (policy.json), in the role of the nodes or in a new one" ja="最小限のポリシー (policy.json) を、ノードのロールまたは新しいロールに付与"><![CDATA[
 printf '{"Version": "2012-10-17", "Statement": [%s\n]}\n' "$statements" >policy.json
 
 role_of() {

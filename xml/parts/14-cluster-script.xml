@@ -34,7 +34,7 @@ fi
 [ -z "$present" ] || fail "the cluster has$present, but not$missing. Nothing is replaced: run ocf-aws setup again" \
     "if another service has brought them, or else delete them or choose another --name"
 ]]></step>
-  <step of="cluster" rank="90" en="the resources, by pcs, crmsh or XML" ja="リソースの登録 (pcs、crmsh、XML のいずれか)"><![CDATA[
+  <step of="cluster" rank="90" en="resources, fencing and settings of the cluster, by pcs, crmsh or XML" ja="リソース、フェンシング、クラスター設定の登録 (pcs、crmsh、XML のいずれか)"><![CDATA[
 case $form in
 pcs) sh cluster.pcs ;;
 crm) crm configure load update cluster.crm ;;

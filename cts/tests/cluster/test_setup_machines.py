@@ -19,6 +19,12 @@ printf '[Service]\\nUser=nobody\\nExecStart=python3 /opt/jobs.py 8100 /srv/jobs\
     >/etc/systemd/system/jobs.service
 systemctl enable --now jobs
 """
+# By default MariaDB reserves 8 TiB of addresses, which a process of user-mode Linux does not have.
+SMALL_POOL = """
+mv /usr/sbin/mariadbd /usr/lib/mariadbd
+printf '#!/bin/sh\\nexec /usr/lib/mariadbd "$@" --loose-innodb-buffer-pool-size-max=256M\\n' >/usr/sbin/mariadbd
+chmod 755 /usr/sbin/mariadbd
+"""
 
 
 @contextlib.contextmanager
@@ -65,6 +71,7 @@ def test_mariadb(tmp_path):
     drawn = draw()
     with two_machines("setup1m", drawn) as (operator, disk):
         lab = operator.lab
+        run(lab, SMALL_POOL)
         machines.as_installed(lab, "mariadb")
         operator.protect(drawn.name, "crm", "--service", "mariadb", "--ip", drawn.ip, disk)
         schema = """CREATE DATABASE shop; CREATE TABLE shop.t (n bigint);

@@ -1,0 +1,57 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""The pcs script, the file for crmsh and the XML of a ready configuration mean the same.
+
+The tools change a CIB in a file. test_sap_*.py load those of SAP, whose agents are not installed,
+and test_watchdog_page.py those for which pcs wants a running sbd.
+"""
+
+import xml.etree.ElementTree as ET
+
+import pytest
+from harness import ready_configurations
+from harness.lab_names import lab_name
+from harness.multi_region import SCENARIOS, SCRIPT_S, _meaning, of_file
+from lab.handle import Lab
+
+pytestmark = pytest.mark.long
+
+NAMES = [
+    file.stem
+    for file in ready_configurations.files("*.xml")
+    if not file.stem.startswith(("sap-", "watchdog")) and not file.stem.endswith("-osaka")
+]
+LOAD = {
+    "pcs": """
+        pcs() {
+            case $1:$2 in
+            cluster:cib) cp /tmp/cib.xml "$3" ;;
+            cluster:cib-push) cp "$3" /tmp/cib.xml ;;
+            booth:*) ;;
+            *) command pcs "$@" ;;
+            esac
+        }
+        . "$0.sh"
+    """,
+    "crm": 'CIB_file=/tmp/cib.xml crm --force configure load update "$0-crmsh.conf"',
+}
+
+
+@pytest.fixture(scope="module")
+def lab(agents):
+    with Lab.running(lab_name("forms"), nodes=1, agents=agents, with_cluster=False) as running:
+        yield running
+
+
+@pytest.mark.parametrize("tool", LOAD)
+@pytest.mark.parametrize("name", NAMES)
+def test_form_means_what_the_xml_means(lab, name, tool):
+    empty = ET.fromstring(lab.exec("n1", "cibadmin", "--empty").stdout)
+    for node in ET.parse(SCENARIOS / f"{name}.xml").iterfind(".//nodes/node"):
+        ET.SubElement(empty.find(".//nodes"), "node", node.attrib)
+    lab.exec("n1", "sh", "-c", 'printf %s "$0" >/tmp/cib.xml', ET.tostring(empty).decode())
+    # The scripts that releases have installed serve both regions.
+    shared = name.removesuffix("-tokyo") if tool == "pcs" else name
+    arguments = [] if shared == name else ["tokyo"]
+    lab.exec("n1", "sh", "-ec", LOAD[tool], str(SCENARIOS / shared), *arguments, timeout_s=SCRIPT_S)
+    made = ET.fromstring(lab.exec("n1", "cat", "/tmp/cib.xml").stdout).find("configuration")
+    assert _meaning(made) == of_file(name)
