@@ -51,18 +51,28 @@ def copy(lab: Lab, source: Path, node: str, target: str) -> None:
         subprocess.run(lab.command(node, "sh", "-c", 'cat >"$0"', target), stdin=file, check=True)
 
 
-def stretch_operations(lab: Lab, file: str) -> None:
-    """Lengthen the times of the shell agents in n1's copy of a ready configuration. Their monitors
-    would take all of a machine's processor.
-    """
-    cib = ET.fromstring(lab.exec("n1", "cat", f"{_OWN_DIRECTORY}/{file}").stdout)
+def _stretched(xml: str) -> str:
+    """Lengthen the times of the shell agents, whose monitors would take all of a machine's processor."""
+    cib = ET.fromstring(xml)
     for primitive in cib.iterfind(".//primitive[@class='ocf']"):
         for op in [] if primitive.get("provider") == "aws" else primitive.iter("op"):
             for name in ("interval", "timeout"):
                 op.set(name, f"{STRETCH * int(op.attrib[name].removesuffix('s'))}s")
     text = ET.tostring(cib, encoding="unicode")
-    text = re.sub(r"#monitor_(\d+)", lambda found: f"#monitor_{STRETCH * int(found[1])}", text)
+    return re.sub(r"#monitor_(\d+)", lambda found: f"#monitor_{STRETCH * int(found[1])}", text)
+
+
+def stretch_operations(lab: Lab, file: str) -> None:
+    """Lengthen the times of the shell agents in n1's copy of a ready configuration."""
+    text = _stretched(lab.exec("n1", "cat", f"{_OWN_DIRECTORY}/{file}").stdout)
     lab.exec("n1", "sh", "-c", 'printf %s "$1" >"$0"', f"{_OWN_DIRECTORY}/{file}", text)
+
+
+def stretch_cluster(lab: Lab, node: str) -> None:
+    """Lengthen the times of the shell agents in a running cluster."""
+    scope = ["--scope", "configuration"]
+    text = _stretched(lab.exec(node, "cibadmin", "--query", *scope).stdout)
+    lab.exec(node, "cibadmin", "--modify", *scope, "--xml-text", text)
 
 
 def as_installed(lab: Lab, *units: str) -> None:

@@ -23,6 +23,7 @@ from harness.workstation import connected
 
 # aws.sh starts the AWS CLI up to sixty times, and pcs takes long on a machine.
 SCRIPT_S = 1200
+HOME = "/root"
 ACKNOWLEDGED = "/tmp/acknowledged"
 _FORM = """
 printf %s "$1" >/etc/corosync/corosync.conf
@@ -105,7 +106,7 @@ class Operator:
         return list(self.lab.topology.nodes)
 
     def run(self, where: str, *argv: str) -> str:
-        line = f"cd /root; exec {shlex.join(argv)} 2>&1"
+        line = f"cd {HOME}; exec {shlex.join(argv)} 2>&1"
         done = self.lab.exec(where, "sh", "-c", line, timeout_s=SCRIPT_S, check=False)
         print(f"{where}:\n{done.stdout}")
         assert done.returncode == 0, done.stdout
@@ -115,10 +116,10 @@ class Operator:
         """Run `setup` on the first node, and copy its directory to the other machines."""
         first, *others = self.nodes
         self.run(first, "ocf-aws", "setup", "--name", name, *options)
-        pack = self.lab.command(first, "tar", "-C", "/root", "-c", name)
+        pack = self.lab.command(first, "tar", "-C", HOME, "-c", name)
         archive = subprocess.run(pack, capture_output=True, check=True).stdout
         for machine in (self.desk, *others):
-            unpack = self.lab.command(machine, "tar", "-C", "/root", "-x")
+            unpack = self.lab.command(machine, "tar", "-C", HOME, "-x")
             subprocess.run(unpack, input=archive, check=True)
 
     def run_aws(self, name: str, *options: str) -> str:
@@ -128,7 +129,9 @@ class Operator:
     def run_on_nodes(self, name: str, form: str) -> None:
         for node in self.nodes:
             self.run(node, "sh", f"{name}/node.sh")
-        self.run(self.nodes[0], "sh", f"{name}/cluster.sh", form)
+        said = self.run(self.nodes[0], "sh", f"{name}/cluster.sh", form)
+        if self.lab.topology.has_machines and "already" not in said:
+            machines.stretch_cluster(self.lab, self.nodes[0])
 
     def protect(self, name: str, form: str, *options: str) -> None:
         """Go from the options to a cluster without problems."""

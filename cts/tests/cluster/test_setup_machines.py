@@ -50,7 +50,7 @@ def test_postgresql_with_existing_data(tmp_path):
 
         digest = f"head -c 2M {VOLUME} | sha256sum"
         before = lab.exec(other, "sh", "-ec", f"mkfs.ext4 -q {VOLUME}; {digest}").stdout
-        refused = lab.exec(other, "sh", f"/root/{drawn.name}/node.sh", check=False)
+        refused = lab.exec(other, "sh", f"{setup.HOME}/{drawn.name}/node.sh", check=False)
         assert f"{VOLUME} has data (ext4), and is unchanged" in refused.stderr
         assert lab.exec(other, "sh", "-c", digest).stdout == before
         lab.exec(other, "wipefs", "--all", VOLUME)
@@ -146,7 +146,7 @@ def test_samba_by_name(tmp_path):
         active = operator.active(f"{drawn.name}-name")
         run(lab, f"echo 'sync always = yes' >>/srv/{drawn.name}/smb.conf; sync", active)
         run(lab, f"smbcontrol -s /srv/{drawn.name}/smb.conf smbd reload-config", active)
-        password = lab.exec("client", "cat", f"/root/{drawn.name}/password").stdout.strip()
+        password = lab.exec("client", "cat", f"{setup.HOME}/{drawn.name}/password").stdout.strip()
         smb = f"smbclient -t 5 //{host}/{drawn.name} -U office%{password} -c"
         write = setup.writer(f'{smb} "put /etc/hostname $n" >/dev/null')
         operator.accept(tmp_path, "client", write)

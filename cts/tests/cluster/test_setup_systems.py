@@ -167,7 +167,7 @@ def test_second_service_and_second_runs_leave_the_first_service_alone(agents, tm
         for form in ("pcs", "crm", "xml"):
             operator.run_on_nodes(drawn.name, form)
         # These files were written before the cluster had a fence device.
-        refused = lab.exec(first, "sh", "/root/late/cluster.sh", "crm", check=False)
+        refused = lab.exec(first, "sh", f"{setup.HOME}/late/cluster.sh", "crm", check=False)
         assert "the cluster has fence health, but not late" in refused.stderr
         assert state(operator) == before
 
@@ -188,7 +188,7 @@ def test_second_service_and_second_runs_leave_the_first_service_alone(agents, tm
 def check_policy(operator, name):
     """Only reading is allowed for all resources."""
     lab = operator.lab
-    policy = json.loads(lab.exec(operator.desk, "cat", f"/root/{name}/policy.json").stdout)
+    policy = json.loads(lab.exec(operator.desk, "cat", f"{setup.HOME}/{name}/policy.json").stdout)
     for statement in policy["Statement"]:
         is_reading = all(action.startswith("ec2:Describe") for action in statement["Action"])
         assert is_reading or "*" not in "".join(statement["Resource"])
