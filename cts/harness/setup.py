@@ -83,9 +83,8 @@ def formed(
     **options: Any,
 ) -> Iterator[Lab]:
     """Run a cluster without any configuration, in an account that is not prepared for it."""
-    names = {"node_names": drawn.node_names, "node_hosts": drawn.node_hosts}
-    unformed = {"scenario": new_account(scenario), "with_cluster": False}
-    with logged_lab(name, **unformed, **names, **options) as lab:
+    options |= {"node_names": drawn.node_names, "node_hosts": drawn.node_hosts}
+    with logged_lab(name, scenario=new_account(scenario), with_cluster=False, **options) as lab:
         (cluster,) = lab.topology.clusters
         form = form or partial(_form, settings=corosync_conf(lab.topology, cluster))
         form(lab)
