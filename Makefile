@@ -9,6 +9,7 @@
 #   make check-long  the slow tests: clusters over regions, outages, and the like
 #   make check-manual  the commands and examples of the manual, run in clusters
 #   make check-machines  DRBD, NFS, softdog, systemd and cloud-init on guests (root, Debian 12)
+#   make check-setup  the systems that `ocf-aws setup` builds on such guests
 #   make check-platforms  build, unit tests and a failover with the compilers and libraries nearest to
 #                    those of PLATFORM="rhel9 rhel10 sles15 ubuntu24" (micromamba; root, or NO_LAB=1)
 #   make check-arm64  a cross build, and its unit tests in an emulator (root)
@@ -507,12 +508,18 @@ check-manual: deps
 	$(CHECK) --mark manual $(PYTEST)
 
 # Each lab keeps a processor busy. `make check` has run the unit tests that a build of the package has.
-.PHONY: check-machines
-check-machines: deps
+.PHONY: machines check-machines check-setup
+machines: deps
 	$(SUBMAKE) all
 	DEB_BUILD_OPTIONS="nocheck parallel=$$(nproc)" $(MAKE) --no-print-directory deb
 	$(PYTHON_RUN) -m lab.machines.image
-	$(CHECK) --mark machines --at-once $$(nproc) $(PYTEST)
+
+check-machines: machines
+	$(CHECK) --mark "machines and not setup" --at-once $$(nproc) $(PYTEST)
+
+# Each of these tests has its own lab.
+check-setup: machines
+	$(CHECK) --mark setup --at-once $$(nproc) --pytest=--dist=worksteal $(PYTEST)
 
 .PHONY: check-platforms check-arm64
 check-platforms: deps

@@ -7,7 +7,7 @@ import shlex
 import shutil
 import subprocess
 import threading
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
@@ -131,6 +131,13 @@ class Workstation:
         return self.run(
             shlex.join([str(PROGRAM), *own, "--client", self.client, *options, *self.nodes])
         )
+
+    def play(self, cases: Iterable[str], *options: str) -> list[str]:
+        """Pass some cases; returns the titles of those that applied, without the move back."""
+        chosen = [f"--case={case}" for case in cases]
+        run = self.start("--disrupt", "--yes", "--timeout=240", *chosen, *options)
+        assert run.finish() == 0
+        return [title for title in run.played() if not title.endswith("first node")]
 
 
 def wait_restored(lab: Lab, cluster: str | None = None) -> None:

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """The disks of a machine, and the files that it gets at its first boot."""
 
+import hashlib
 import io
 import tarfile
 from pathlib import Path
@@ -20,6 +21,13 @@ ln -s /usr/local/share/ca-certificates/lab.crt /etc/ssl/certs/{subject_hash}.0
 touch /etc/lab-seeded
 sync
 """
+# The second disk gets the names that Linux and udev give to the second volume of an instance.
+_VOLUME_NAMES = 'KERNEL=="ubdb", SYMLINK+="nvme1n1 disk/by-id/nvme-Amazon_Elastic_Block_Store_{}"\n'
+
+
+def volume_id(name: str) -> str:
+    """Return the id of the empty volume of a machine."""
+    return f"vol-0{hashlib.sha256(name.encode()).hexdigest()[:16]}"
 
 
 def prepare_node(state: State, name: str, disk: Path, package: Path) -> None:
@@ -60,7 +68,9 @@ def _prepare(state: State, name: str, disk: Path, contents: dict[str, bytes]) ->
     subject_hash = netns.run(
         ["openssl", "x509", "-noout", "-subject_hash", "-in", str(state.ca_pem)]
     )
+    serial = volume_id(name).replace("-", "")
     common = {
+        "etc/udev/rules.d/70-lab.rules": _VOLUME_NAMES.format(serial).encode(),
         "etc/lab-first-boot": _FIRST_BOOT.format(subject_hash=subject_hash.strip()).encode(),
         "root/.ssh/authorized_keys": Path(f"{guest.key(state)}.pub").read_bytes(),
         "usr/local/share/ca-certificates/lab.crt": state.ca_pem.read_bytes(),

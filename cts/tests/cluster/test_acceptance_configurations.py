@@ -9,7 +9,6 @@ import pytest
 from acceptance.cases import NAMES
 from harness import (
     multi_region,
-    replicated_disk,
     replicated_postgresql,
     sap,
     services,
@@ -73,19 +72,6 @@ def postgresql_two_nodes(name, agents):
         replicated_postgresql.prepare(lab)
         replicated_postgresql.load(lab)
         yield Prepared(lab, 10, options=(f"--rejoin={replicated_postgresql.SCRIPT} rejoin",))
-
-
-@contextlib.contextmanager
-def drbd_postgresql(name, _agents):
-    with replicated_disk.postgresql(name) as lab:
-        yield Prepared(lab, 3, cases=("move", "kill", "power-off"))
-
-
-@contextlib.contextmanager
-def nfs(name, _agents):
-    """The server runs in the kernel, so it has no process to kill."""
-    with replicated_disk.nfs(name) as lab:
-        yield Prepared(lab, 2, cases=("move", "power-off"))
 
 
 @contextlib.contextmanager
@@ -191,8 +177,6 @@ FOUR = {"nodes": 4, "quorum_device": "arbiter"}
 CONFIGURATIONS = {
     "postgresql": postgresql,
     "postgresql-two-nodes": postgresql_two_nodes,
-    "drbd-postgresql": drbd_postgresql,
-    "nfs": nfs,
     "sap-hana": sap_hana,
     "sap-ascs-ers": sap_ascs_ers,
     "fence-aws": web_server(
@@ -212,20 +196,19 @@ CONFIGURATIONS = {
     "elastic-ip": by_agent(BY_ELASTIC_IP, 9, f"public_ip={PUBLIC_IP}"),
     "secondary-ip": by_agent(BY_SECONDARY_IP, 10, f"ip={SECONDARY} 2001:db8:100:2::6"),
 }
-# test_drbd.py and test_nfs.py ask ocf-aws on their own clusters.
+# test_drbd.py and test_nfs.py do the same on their own clusters.
 ON_MACHINES = ("drbd-postgresql", "nfs")
 
 
 def test_no_ready_configuration_is_left_out():
     names = {path.stem for path in SCENARIOS.glob("*.xml")}
     assert {name.removesuffix("-tokyo").removesuffix("-osaka") for name in names} <= {
-        *CONFIGURATIONS
+        *CONFIGURATIONS,
+        *ON_MACHINES,
     }
 
 
-@pytest.mark.parametrize(
-    "name", [one for one in CONFIGURATIONS if not one.endswith("-ip") and one not in ON_MACHINES]
-)
+@pytest.mark.parametrize("name", [one for one in CONFIGURATIONS if not one.endswith("-ip")])
 def test_ocf_aws_finds_no_problem(name, agents):
     with CONFIGURATIONS[name](lab_name(f"s{list(CONFIGURATIONS).index(name)}"), agents) as prepared:
         lab = prepared.lab
@@ -237,21 +220,11 @@ def test_ocf_aws_finds_no_problem(name, agents):
         status.record(lab, first, f"ready-{name}")
 
 
-@pytest.mark.parametrize(
-    "name",
-    [
-        pytest.param(one, marks=[pytest.mark.machines] if one in ON_MACHINES else [])
-        for one in CONFIGURATIONS
-    ],
-)
+@pytest.mark.parametrize("name", CONFIGURATIONS)
 def test_configuration(name, agents, tmp_path):
     with (
         CONFIGURATIONS[name](lab_name(f"a{list(CONFIGURATIONS).index(name)}"), agents) as prepared,
         connected(prepared.lab, tmp_path, prepared.client, prepared.cluster) as workstation,
     ):
         wait_restored(prepared.lab, prepared.cluster)
-        cases = [f"--case={case}" for case in prepared.cases]
-        run = workstation.start("--disrupt", "--yes", "--timeout=240", *cases, *prepared.options)
-        assert run.finish() == 0
-        played = [title for title in run.played() if not title.endswith("first node")]
-        assert len(played) == prepared.played
+        assert len(workstation.play(prepared.cases, *prepared.options)) == prepared.played

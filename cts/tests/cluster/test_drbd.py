@@ -4,8 +4,10 @@
 import pytest
 from harness import ready_configurations, replicated_disk, status
 from harness.lab_names import lab_name
+from harness.machines import SETTLE_S
 from harness.replicated_disk import CASES, play
 from harness.replicated_postgresql import writing
+from harness.workstation import connected
 
 pytestmark = [pytest.mark.long, pytest.mark.machines]
 
@@ -25,6 +27,11 @@ def client(cluster, tmp_path_factory):
 def test_checks_find_nothing(cluster):
     assert ready_configurations.findings(cluster) == []
     status.wait_for(cluster, "n1", None)
+
+
+def test_acceptance_test_passes(cluster, tmp_path):
+    with connected(cluster, tmp_path) as workstation:
+        assert len(workstation.play(["move", "kill", "power-off"], f"--timeout={SETTLE_S}")) == 3
 
 
 @pytest.mark.parametrize("name", CASES, ids=lambda name: name.replace(" ", "_"))

@@ -8,6 +8,7 @@ from harness import nfs_client, ready_configurations, replicated_disk, status
 from harness.lab_names import lab_name
 from harness.machines import SETTLE_S, run
 from harness.replicated_disk import CASES, Case, play, wait_healthy
+from harness.workstation import connected
 from lab import history
 from lab.state import until
 
@@ -35,6 +36,12 @@ def client(cluster, tmp_path_factory):
 def test_checks_find_nothing(cluster):
     assert ready_configurations.findings(cluster) == []
     status.wait_for(cluster, "n1", None)
+
+
+def test_acceptance_test_passes(cluster, tmp_path):
+    """The server runs in the kernel, so it has no process to kill."""
+    with connected(cluster, tmp_path) as workstation:
+        assert len(workstation.play(["move", "power-off"], f"--timeout={SETTLE_S}")) == 2
 
 
 @pytest.mark.parametrize("name", NAMES, ids=lambda name: name.replace(" ", "_"))

@@ -11,7 +11,7 @@ from harness.machines import run
 from harness.setup import Operator, draw, formed
 from lab.topology import REGION, SCENARIOS, ZONE
 
-pytestmark = [pytest.mark.long, pytest.mark.machines]
+pytestmark = [pytest.mark.long, pytest.mark.machines, pytest.mark.setup]
 
 VOLUME = "/dev/nvme1n1"
 UNIT = """
