@@ -90,5 +90,5 @@ def boot_id(lab: Lab, node: str) -> str:
 
 def are_all_online(lab: Lab) -> bool:
     with contextlib.suppress(LabError):  # a node is off
-        return lab.online() == set(lab.topology.nodes)
+        return all(lab.online(name) == set(nodes) for name, nodes in lab.topology.clusters.items())
     return False

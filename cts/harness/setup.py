@@ -7,7 +7,6 @@ import shlex
 import subprocess
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
-from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -69,9 +68,16 @@ def draw(nodes: int = 2) -> Drawn:
     return drawn
 
 
-def _form(lab: Lab, settings: str) -> None:
-    for node in lab.topology.nodes:
-        lab.exec(node, "sh", "-ec", _FORM, "sh", settings, timeout_s=machines.SETTLE_S)
+def form_all(lab: Lab) -> None:
+    """Start each cluster of a lab without any configuration."""
+    for cluster, nodes in lab.topology.clusters.items():
+        settings = corosync_conf(lab.topology, cluster)
+        for node in nodes:
+            lab.exec(node, "sh", "-ec", _FORM, "sh", settings, timeout_s=machines.SETTLE_S)
+
+
+def wait_formed(lab: Lab) -> None:
+    until(lambda: machines.are_all_online(lab), machines.SETTLE_S, "the cluster to form", 2)
 
 
 @contextlib.contextmanager
@@ -79,16 +85,14 @@ def formed(
     name: str,
     scenario: dict[str, Any],
     drawn: Drawn,
-    form: Callable[[Lab], None] | None = None,
+    form: Callable[[Lab], None] = form_all,
     **options: Any,
 ) -> Iterator[Lab]:
     """Run a cluster without any configuration, in an account that is not prepared for it."""
     options |= {"node_names": drawn.node_names, "node_hosts": drawn.node_hosts}
     with logged_lab(name, scenario=new_account(scenario), with_cluster=False, **options) as lab:
-        (cluster,) = lab.topology.clusters
-        form = form or partial(_form, settings=corosync_conf(lab.topology, cluster))
         form(lab)
-        until(lambda: machines.are_all_online(lab), machines.SETTLE_S, "the cluster to form", 2)
+        wait_formed(lab)
         yield lab
 
 
@@ -98,11 +102,12 @@ class Operator:
 
     lab: Lab
     desk: str = "client"  # the machine with the AWS CLI
+    cluster: str | None = None  # in a lab with several
     _key: list[str] = field(default_factory=list)
 
     @property
     def nodes(self) -> list[str]:
-        return list(self.lab.topology.nodes)
+        return list(self.lab.topology.cluster(self.cluster))
 
     def run(self, where: str, *argv: str) -> str:
         line = f"cd {HOME}; exec {shlex.join(argv)} 2>&1"
@@ -135,6 +140,9 @@ class Operator:
     def protect(self, name: str, form: str, *options: str) -> None:
         """Go from the options to a cluster without problems."""
         self.write_files(name, *options)
+        self.run_files(name, form)
+
+    def run_files(self, name: str, form: str) -> None:
         self.run_aws(name)
         self.run_on_nodes(name, form)
         self.wait_well()
@@ -152,7 +160,7 @@ class Operator:
         return until(lambda: self._node_at(path), machines.SETTLE_S, f"{name} to start", 2)
 
     def _node_at(self, path: str) -> str | None:
-        found = self.lab.cluster().find(path)
+        found = self.lab.cluster(self.cluster).find(path)
         return None if found is None else found.get("name")
 
     def accept(self, directory: Path, client: str, *options: str, case: str = "power-off") -> None:

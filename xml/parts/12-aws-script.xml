@@ -25,7 +25,11 @@ use_region() {
 
 # Show and make a change. That it was made before is no error.
 change() {
-    echo "aws $*"
+    printf aws
+    for word in "$@"; do
+        case $word in *[!A-Za-z0-9_./:=,-]*) printf " '%s'" "$word" ;; *) printf ' %s' "$word" ;; esac
+    done
+    echo
     [ -n "$dry_run" ] || answer=$(aws "$@" 2>&1) || case $answer in
     *AlreadyExists\)* | *.Duplicate\)*) echo "  (exists already)" ;;
     *) fail "$answer" ;;

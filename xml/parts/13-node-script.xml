@@ -2,7 +2,7 @@
 <part>
   <header of="node" en="Prepares a node for {name}. Run it as root on each node, on {first_node} first, with the other files of its directory."
     ja="{name} 用にノードを準備する。ディレクトリごと各ノードにコピーし、{first_node} から順に root で実行する。"/>
-  <step of="node" rank="1" uses="nodes anchor"><![CDATA[
+  <step of="node" rank="1" uses="nodes anchor first_node import"><![CDATA[
 fail() {
     echo "node.sh: $*" >&2
     exit 1
@@ -22,12 +22,36 @@ is_configured() {
     echo "$resources" | grep -qF " id=\"$anchor\""
 }
 
-# Keep systemd from starting some units. Once the cluster has the service, they may be running for it.
+located=''
+! is_configured || located=$(crm_resource --resource "$anchor" --locate --quiet)
+
+is_active_here() {
+    echo "$located" | grep -qxF "$node"
+}
+
+# Keep systemd from starting some units. On the active node they may be running for the cluster.
 leave_to_cluster() {
     for each in "$@"; do
-        systemctl cat "$each" >/dev/null 2>&1 || continue
+        loaded=$(systemctl show --property=LoadState --value "$each")
+        [ "$loaded" != not-found ] || continue
         systemctl disable "$each"
-        is_configured || systemctl stop "$each"
+        is_active_here || systemctl stop "$each"
+    done
+}
+
+# spare UNIT DIRECTORY: end the script, because a unit serves data that the cluster would not take over.
+spare() {
+    ! is_active_here || return 0
+    [ "$node" != "$first_node" ] || [ -z "$import" ] || [ "$(realpath "$2")" != "$(realpath "$import")" ] || return 0
+    fail "the unit $1 serves $2, and keeps running. If the cluster shall serve that data, give --import to" \
+        "ocf-aws setup; if nobody needs it, run: systemctl stop $1"
+}
+
+# Print the working directories of the main processes of some units.
+directories_of() {
+    pids=$(systemctl show --property=MainPID --value "$@")
+    for pid in $pids; do
+        [ "$pid" = 0 ] || readlink "/proc/$pid/cwd"
     done
 }
 

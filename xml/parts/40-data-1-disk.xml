@@ -143,11 +143,24 @@ is_blank() {
     signatures=$(wipefs --no-act --noheadings --output TYPE "$1") && [ -z "$signatures" ]
 }
 
+# Databases on raw devices leave no signature. A new volume of EBS reads as zeros, or if it is encrypted
+# as random bytes, which cannot be compressed.
+looks_new() {
+    size=$((16 << 20))
+    cmp -s -n "$size" "$1" /dev/zero || [ "$(head -c "$size" "$1" | gzip -1 | wc -c)" -gt "$size" ]
+}
+
+is_disk_up() {
+    drbdadm role "$name" 2>/dev/null | grep -q 'Primary\|Secondary'
+}
+
 if grep -q '^version: 8' /proc/drbd; then file=drbd-8.4.conf; else file=drbd.conf; fi
 [ ! -e "/etc/drbd.d/$name.res" ] || cmp -s "$file" "/etc/drbd.d/$name.res" ||
     fail "/etc/drbd.d/$name.res differs from $file; remove it if DRBD does not use it, or choose another --name"
 if is_blank "$volume"; then
     [ ! -e "$data" ] || fail "another volume than $volume has the partition $data; correct --disk, or detach that volume"
+    looks_new "$volume" || fail "$volume has data of an unknown kind, and is unchanged; give a new volume," \
+        "or erase this one by: dd if=/dev/zero of=$volume bs=1M count=16"
     parted --script "$volume" mklabel gpt mkpart "${prefix}check" 1MiB 33MiB mkpart "${prefix}drbd" 33MiB 100%
     udevadm settle
 fi
@@ -156,12 +169,12 @@ fi
 ! is_blank "$check" || mkfs.ext4 -q "$check"
 install -m 644 "$file" "/etc/drbd.d/$name.res"
 mkdir -p "$directory"
-if is_blank "$data"; then
-    drbdadm create-md "$name" </dev/null
-    # On a replaced node the cluster has failed to start the disk.
-    ! is_configured || crm_resource --cleanup --node "$node"
-fi
-is_configured || drbdadm role "$name" 2>/dev/null | grep -q 'Primary\|Secondary' || drbdadm up "$name"
+! is_blank "$data" || drbdadm create-md "$name" </dev/null
+is_configured || is_disk_up || drbdadm up "$name"
+]]></step>
+  <step of="node" rank="90"><![CDATA[
+# On a replaced node the cluster has failed to start the disk.
+! is_configured || is_disk_up || crm_resource --cleanup --node "$node"
 ]]></step>
   <step of="cluster" rank="30" uses="prefix directory minor" en="the file system, only if the disk has none" ja="ファイルシステムの作成 (未作成の場合のみ)"><![CDATA[
 # await_disks PATTERN SECONDS

@@ -32,8 +32,15 @@
       en="This monitor hangs with the volume, whose check must fail first. Otherwise fencing would wait for a stop that hangs, too. So the timeout is longer than the interval and the timeout of that check together."
       ja="ボリュームが応答しないと、この監視も終わらない。この監視が先に失敗すると、終わらない停止処理を待つ分だけフェンシングが遅れる。そのため、タイムアウトはボリュームの監視の間隔とタイムアウトの合計より長くする。"/>
   </resource>
-  <step of="node" rank="35" uses="programs" en="the unit of PostgreSQL is stopped and disabled" ja="PostgreSQL のユニットの停止と無効化"><![CDATA[
+  <step of="node" rank="5" uses="programs"><![CDATA[
 need "$programs/pg_ctl" PostgreSQL
+served=$(directories_of postgresql.service 'postgresql@*')
+# The files of a new database have numbers below 16384.
+[ -z "$served" ] || echo "$served" | while read -r each; do
+    find "$each/base" -printf '%f\n' | awk '$0 + 0 >= 16384 { exit 1 }' || spare postgresql "$each"
+done
+]]></step>
+  <step of="node" rank="45" en="the unit of PostgreSQL is stopped and disabled" ja="PostgreSQL のユニットの停止と無効化"><![CDATA[
 leave_to_cluster postgresql
 [ -d /var/log/postgresql ] || install -d -o postgres -g postgres /var/log/postgresql
 ]]></step>

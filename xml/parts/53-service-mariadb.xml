@@ -32,8 +32,13 @@
     <line text="innodb_flush_log_at_trx_commit = 1" en="A commit is acknowledged once both disks have it. Only InnoDB keeps this promise." ja="両方のディスクに書き込んでからコミットを完了する。これを保証できるのは InnoDB だけである。"/>
     <line text="sync_binlog = 1"/>
   </file>
-  <step of="node" rank="35" en="the unit of MariaDB is stopped and disabled" ja="MariaDB のユニットの停止と無効化"><![CDATA[
+  <step of="node" rank="5"><![CDATA[
 need /usr/bin/mysqld_safe 'the server of MariaDB'
+served=$(directories_of mariadb)
+[ -z "$served" ] || ! find "$served" -name '*.frm' -printf '%P\n' | grep -qvE '^(mysql|performance_schema|sys)/' ||
+    spare mariadb "$served"
+]]></step>
+  <step of="node" rank="45" en="the unit of MariaDB is stopped and disabled" ja="MariaDB のユニットの停止と無効化"><![CDATA[
 leave_to_cluster mariadb
 ]]></step>
   <step of="cluster" rank="50" uses="import" en="the database, only if the disk has none" ja="データベースの作成または取り込み (未作成の場合のみ)"><![CDATA[

@@ -73,11 +73,16 @@
     <op name="stop" timeout="20s"/>
     <op name="monitor" interval="10s" timeout="20s"/>
   </resource>
-  <step of="node" rank="35" en="the unit of the NFS server is stopped and disabled" ja="NFS サーバーのユニットの停止と無効化"><![CDATA[
+  <step of="node" rank="5"><![CDATA[
 need exportfs 'the NFS server'
+! systemctl is-active --quiet nfs-server || exportfs -s | while read -r each _; do
+    spare nfs-server "$each"
+done
+]]></step>
+  <step of="node" rank="45" en="the unit of the NFS server is stopped and disabled" ja="NFS サーバーのユニットの停止と無効化"><![CDATA[
 leave_to_cluster nfs-server
 # It would go on keeping the list of clients on the node's own disk, and they would lose their locks.
-is_configured || ! systemctl is-active --quiet nfsdcld || systemctl stop nfsdcld
+is_active_here || ! systemctl is-active --quiet nfsdcld || systemctl stop nfsdcld
 ]]></step>
   <step of="cluster" rank="50" uses="import" en="the exported directory, only if the disk has none" ja="エクスポートするディレクトリの作成 (未作成の場合のみ)"><![CDATA[
 # All users may create files. The server treats a client's root as nobody.

@@ -35,9 +35,17 @@
     <line text="read only = no"/>
     <line text="strict sync = yes" en="A client's flush returns once both disks have the data." ja="クライアントのフラッシュは、両方のディスクに書き込んでから完了する。"/>
   </file>
-  <step of="node" rank="35" uses="samba_user" en="the units of Samba are stopped and disabled" ja="Samba のユニットの停止と無効化"><![CDATA[
+  <step of="node" rank="5" uses="samba_user"><![CDATA[
 need smbd Samba
 id -- "$samba_user" >/dev/null || fail "$node has no user $samba_user; create it, with the same number on all nodes"
+# A new installation shares directories only for printing.
+for unit in smbd smb; do
+    ! systemctl is-active --quiet "$unit" || testparm -s 2>/dev/null | sed -n 's/^\tpath = //p' | while read -r each; do
+        case $each in /var/tmp | /var/spool/samba | /var/lib/samba/*) ;; *) spare "$unit" "$each" ;; esac
+    done
+done
+]]></step>
+  <step of="node" rank="45" en="the units of Samba are stopped and disabled" ja="Samba のユニットの停止と無効化"><![CDATA[
 leave_to_cluster smbd nmbd smb nmb
 ]]></step>
   <step of="cluster" rank="50" uses="import samba_user" en="the share and its user, only if the disk has none" ja="共有とユーザーの作成 (未作成の場合のみ)"><![CDATA[

@@ -5,11 +5,12 @@ import contextlib
 from pathlib import Path
 
 import pytest
-from harness import machines, setup, setup_job_server
+from harness import machines, nfs_client, setup, setup_job_server
 from harness.lab_names import lab_name
 from harness.machines import run
 from harness.setup import Operator, draw, formed
-from lab.topology import REGION, SCENARIOS, ZONE
+from lab.machines.seed import volume_id
+from lab.topology import REGION, SCENARIOS, VIP, ZONE
 
 pytestmark = [pytest.mark.long, pytest.mark.machines, pytest.mark.setup]
 
@@ -28,36 +29,58 @@ chmod 755 /usr/sbin/mariadbd
 
 
 @contextlib.contextmanager
-def two_machines(name, drawn, scenario=None):
-    """Yield an operator, and the option for the volumes."""
+def two_machines(name, drawn, scenario=None, **options):
+    """Yield an operator, and the option for the volumes: one by its id, and one by its device."""
     scenario = scenario or SCENARIOS["three-zones"](2)
-    with formed(lab_name(name), scenario, drawn, machines=True) as lab:
-        yield Operator(lab), "--disk=" + ",".join(f"{node}={VOLUME}" for node in drawn.node_names)
+    first, other = drawn.node_names
+    with formed(lab_name(name), scenario, drawn, machines=True, **options) as lab:
+        yield Operator(lab), f"--disk={first}={volume_id(first)},{other}={VOLUME}"
+
+
+def refusal(operator, node, name):
+    done = operator.lab.exec(node, "sh", f"{setup.HOME}/{name}/node.sh", check=False)
+    assert done.returncode == 1
+    return done.stderr
+
+
+def check_unit_is_spared(operator, name, unit, add_data):
+    """The distribution's unit serves other data on the second node, until the operator stops it."""
+    lab, node = operator.lab, operator.nodes[1]
+    run(lab, add_data, node)
+    said = refusal(operator, node, name)
+    assert f"the unit {unit} serves /" in said
+    run(lab, f"systemctl is-active {unit}; {said.partition('run: ')[2]}", node)
+
+
+def check_volume_is_spared(operator, node, name):
+    """First the volume has a file system, and then its data without a signature."""
+    lab, digest = operator.lab, f"head -c 2M {VOLUME} | sha256sum"
+    for command, found in (("mkfs.ext4 -q", "(ext4)"), ("wipefs -qa", "of an unknown kind")):
+        before = lab.exec(node, "sh", "-ec", f"{command} {VOLUME}; {digest}").stdout
+        said = refusal(operator, node, name)
+        assert f"has data {found}, and is unchanged" in said
+        assert lab.exec(node, "sh", "-c", digest).stdout == before
+    run(lab, said.partition("erase this one by: ")[2], node)
 
 
 def test_postgresql_with_existing_data(tmp_path):
-    """System 1. Debian's own database is taken over, and a volume with data is refused."""
+    """System 1. Debian's own database is taken over. The second volume is an encrypted one."""
     drawn = draw()
     with two_machines("setup1", drawn) as (operator, disk):
         lab, (first, other) = operator.lab, operator.nodes
         machines.as_installed(lab, "postgresql")
-        schema = """CREATE USER shop PASSWORD 'secret'; CREATE TABLE t (n bigint);
-            GRANT ALL ON t TO shop; INSERT INTO t VALUES (42)"""
-        run(lab, "pg_ctlcluster 15 main status || pg_ctlcluster 15 main start", first)
-        lab.exec(first, "runuser", "-u", "postgres", "--", "psql", "-c", schema)
+        schema = """runuser -u postgres -- psql -c "CREATE USER shop PASSWORD 'secret';
+            CREATE TABLE t (n bigint); GRANT ALL ON t TO shop; INSERT INTO t VALUES (42)" """
+        run(lab, schema, first)
+        run(lab, f"head -c $(blockdev --getsize64 {VOLUME}) /dev/urandom >{VOLUME}", other)
         options = ["--ip", drawn.ip, disk, "--import", "/var/lib/postgresql/15/main"]
         operator.write_files(drawn.name, "--service", "postgresql", *options)
+        check_unit_is_spared(operator, drawn.name, "postgresql", schema)
+        check_volume_is_spared(operator, first, drawn.name)
+        # A refused volume does not cost an outage.
+        run(lab, "pg_isready", first)
 
-        digest = f"head -c 2M {VOLUME} | sha256sum"
-        before = lab.exec(other, "sh", "-ec", f"mkfs.ext4 -q {VOLUME}; {digest}").stdout
-        refused = lab.exec(other, "sh", f"{setup.HOME}/{drawn.name}/node.sh", check=False)
-        assert f"{VOLUME} has data (ext4), and is unchanged" in refused.stderr
-        assert lab.exec(other, "sh", "-c", digest).stdout == before
-        lab.exec(other, "wipefs", "--all", VOLUME)
-
-        operator.run_aws(drawn.name)
-        operator.run_on_nodes(drawn.name, "pcs")
-        operator.wait_well()
+        operator.run_files(drawn.name, "pcs")
         operator.run_on_nodes(drawn.name, "pcs")
         psql = f"psql 'host={drawn.ip} dbname=postgres user=shop password=secret connect_timeout=5'"
         read = f"{psql} -Atc 'SELECT n FROM t'"
@@ -73,14 +96,33 @@ def test_mariadb(tmp_path):
         lab = operator.lab
         run(lab, SMALL_POOL)
         machines.as_installed(lab, "mariadb")
-        operator.protect(drawn.name, "crm", "--service", "mariadb", "--ip", drawn.ip, disk)
         schema = """CREATE DATABASE shop; CREATE TABLE shop.t (n bigint);
             GRANT ALL ON shop.* TO shop IDENTIFIED BY 'secret'"""
+        operator.write_files(drawn.name, "--service", "mariadb", "--ip", drawn.ip, disk)
+        check_unit_is_spared(operator, drawn.name, "mariadb", f'mysql -e "{schema}"')
+        operator.run_files(drawn.name, "crm")
         local = ["mysql", f"--defaults-file=/srv/{drawn.name}/my.cnf", "-e"]
         lab.exec(operator.active(f"{drawn.name}-vip"), *local, schema)
         sql = f"mariadb --connect-timeout=5 -h {drawn.ip} -ushop -psecret -N shop -e"
         operator.accept(tmp_path, "client", setup.writer(f'{sql} "INSERT INTO t VALUES ($n)"'))
         assert setup.lost_writes(lab, "client", f"{sql} 'SELECT n FROM t'") == set()
+
+
+def test_nfs(tmp_path):
+    drawn = draw()
+    with two_machines("setupnfs", drawn, machine_clients=[nfs_client.CLIENT]) as (operator, disk):
+        lab, operator.desk = operator.lab, "client-c"
+        machines.as_installed(lab, "nfs-server")
+        operator.write_files("nfs", "--service", "nfs", "--ip", VIP, disk)
+        check_unit_is_spared(operator, "nfs", "nfs-server", "exportfs 10.0.0.0/16:/opt")
+        operator.run_files("nfs", "xml")
+        active = operator.active("nfs-address")
+        (heir,) = set(operator.nodes) - {active}
+        with nfs_client.writing(lab, tmp_path / "written") as client:
+            client.wait_write()
+            lab.kill(active)
+            client.wait_write()
+            assert client.losses(heir) == []
 
 
 def behind_a_transit_gateway():
@@ -142,7 +184,10 @@ def test_samba_by_name(tmp_path):
         machines.as_installed(lab, "smbd")
         run(lab, "useradd --uid 1500 office")
         options = f"--service samba --samba-user office --dns-name {host} {disk}"
-        operator.protect(drawn.name, "pcs", *options.split())
+        operator.write_files(drawn.name, *options.split())
+        share = "printf '[old]\\npath = /opt\\n' >>/etc/samba/smb.conf"
+        check_unit_is_spared(operator, drawn.name, "smbd", share)
+        operator.run_files(drawn.name, "xml")
         active = operator.active(f"{drawn.name}-name")
         run(lab, f"echo 'sync always = yes' >>/srv/{drawn.name}/smb.conf; sync", active)
         run(lab, f"smbcontrol -s /srv/{drawn.name}/smb.conf smbd reload-config", active)

@@ -5,13 +5,14 @@ import json
 import shlex
 
 import pytest
-from harness import pcsd, services, setup, setup_job_server, status
+from harness import pcsd, services, setup, setup_job_server, status, vpn
+from harness.clusters import logged_lab
 from harness.lab_names import lab_name
 from harness.manual import commands, instance, run
 from harness.setup import Operator, draw, formed
 from lab import peered_vpcs
 from lab.state import until
-from lab.topology import PUBLIC_IP, REGION, SCENARIOS, SECONDARY, WEB_PORT, ZONE
+from lab.topology import CITIES, OSAKA, PUBLIC_IP, REGION, SCENARIOS, SECONDARY, WEB_PORT, ZONE
 
 pytestmark = pytest.mark.long
 
@@ -101,6 +102,31 @@ def test_database_behind_a_load_balancer_without_any_api(form, agents, tmp_path)
         lab.kill(active)
         until(lambda: succeeds(lab, setup.write(insert)), 240, "a commit on another node", 1)
         assert setup.lost_writes(lab, "client", read) == set()
+
+
+def test_fencing_by_the_agent_of_the_distribution(agents, tmp_path):
+    drawn = draw()
+    with formed(lab_name("setupaws"), SCENARIOS["three-zones"](2), drawn, agents=agents) as lab:
+        operator = Operator(lab)
+        instances = ",".join(f"{node}={instance(lab, node)}" for node in operator.nodes)
+        choices = ["--ip", drawn.ip, "--fencing", "fence_aws", "--instances", instances]
+        operator.protect(drawn.name, "crm", *job_server(8100), *choices)
+        operator.accept(tmp_path, "client")
+
+
+def test_watchdog_fences_when_ec2_refuses(agents):
+    drawn, scenario = draw(3), SCENARIOS["three-zones"](3)
+    scenario["clusters"] = {"db": list(scenario["nodes"])}
+    options = {"agents": agents, "form": form_by_pcs, "watchdog": True}
+    with formed(lab_name("setuplevels"), scenario, drawn, **options) as lab:
+        operator, url = Operator(lab), f"http://{drawn.ip}:8100/"
+        choices = ["--ip", drawn.ip, "--fencing", "ec2+watchdog"]
+        operator.protect(drawn.name, "pcs", *job_server(8100), *choices)
+        active = served_by(lab, "client", url)
+        lab.fault("ec2", "denied", action="StopInstances")
+        lab.freeze(active)
+        assert served_by(lab, "client", url) != active
+        assert [reset.node for reset in lab.resets()] == [active]
 
 
 def form_by_pcs(lab):
@@ -241,3 +267,28 @@ def test_nat_gateway(agents):
         lab.kill(active)
         until(lambda: lab.exec("client-c", *ping, check=False).returncode == 0, 180, "NAT", 1)
         assert operator.active(f"{drawn.name}-routes") != active
+
+
+def test_vpn_gateways(agents):
+    """Each region has a cluster of two gateways."""
+    scenario = setup.new_account(SCENARIOS["vpn"](0))
+    options = {"scenario": scenario, "with_cluster": False, "agents": agents}
+    with logged_lab(lab_name("setupvpn"), **options) as lab:
+        setup.form_all(lab)
+        setup.wait_formed(lab)
+        vpn.configure(lab)
+        for node in lab.topology.nodes:  # The nodes share this directory with the host.
+            lab.exec(node, "mount", "-t", "tmpfs", "tmpfs", "/etc/sysctl.d")
+        for region, ends in ((OSAKA, (2, 1)), (REGION, (1, 2))):
+            city, far = CITIES[region], vpn.other(region)
+            choices = f"""--service vpn --vpn-connection {CITIES[far]}
+                --vpn-networks {",".join(vpn.networks(far))}
+                --ping-source 10.1.{ends[0]}.250 --ping-target 10.1.{ends[1]}.250"""
+            operator = Operator(lab, desk=f"{city}-client", cluster=city)
+            operator.protect("gateway", "xml", *choices.split())
+        ping = ["ping", "-c1", "-w3", lab.topology.member("osaka-client").enis[0].ip]
+        lab.exec("tokyo-client", *ping)
+        active = operator.active("gateway-routes")
+        lab.kill(active)
+        until(lambda: lab.exec("tokyo-client", *ping, check=False).returncode == 0, 180, "VPN", 1)
+        assert operator.active("gateway-routes") != active
