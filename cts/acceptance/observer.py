@@ -20,6 +20,8 @@ from acceptance.remote.status import Status
 from acceptance.services import Service
 
 INTERVAL_S = 0.5
+# A slow node is asked less often, or the test would cause the timeouts that it then reports.
+_SLOW_INTERVAL_S = 3
 # Nodes learn of a stop and the following start at slightly different times.
 _OVERLAP_S = 1
 
@@ -97,8 +99,10 @@ _NOTHING = Status("<pacemaker-result/>")
 def _watch_node(one: Node, boot: str, record: Record) -> None:
     connections = one.machine.connections
     while not record.enough_views.is_set():
+        asked, pause_s = time.monotonic(), INTERVAL_S
         try:
             at, text = one.machine.timed(node.crm_mon, timeout_s=5)
+            pause_s = min(max(2 * (time.monotonic() - asked), INTERVAL_S), _SLOW_INTERVAL_S)
             if one.machine.connections != connections:
                 if one.machine.call(node.boot) == boot:
                     raise Failed(tr("the connection to {host} has ended", host=one.machine.host))
@@ -109,7 +113,7 @@ def _watch_node(one: Node, boot: str, record: Record) -> None:
             record.error = error
             return
         record.views.append(View(at, one.name, _NOTHING if text is None else Status(text)))
-        record.enough_views.wait(INTERVAL_S)
+        record.enough_views.wait(pause_s)
 
 
 def _watch_client(asker: Machine, record: Record, stop: threading.Event) -> None:

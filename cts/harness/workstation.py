@@ -195,6 +195,8 @@ def connected(
     """
     if not shutil.which("dropbear"):
         raise LabError("dropbear is not installed; run 'make deps'")
+    if guest.is_machine(lab.files, client):
+        raise LabError(f"the operator cannot use the network of the machine '{client}'")
     workstation = Workstation(lab, client, list(lab.topology.cluster(cluster)), directory)
     key = directory / "key"
     subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", key], check=True)

@@ -40,7 +40,7 @@ def test_checks_find_nothing(cluster):
 
 def test_acceptance_test_passes(cluster, tmp_path):
     """The server runs in the kernel, so it has no process to kill."""
-    with connected(cluster, tmp_path) as workstation:
+    with connected(cluster, tmp_path, "client-c") as workstation:
         assert len(workstation.play(["move", "power-off"], f"--timeout={SETTLE_S}")) == 2
 
 
