@@ -84,6 +84,12 @@ def _parser() -> argparse.ArgumentParser:
     add("--port", type=_port, help="the TCP port of the service on its node")
     add("--connect", type=_place, metavar="HOST:PORT", help="where the client asks")
     add("--request", metavar="COMMAND", help="how the client asks; exit code 0 is an answer")
+    add(
+        "--interval",
+        type=lambda text: _number(text, 1, 10),
+        metavar="SECONDS",
+        help="between two requests, for a service that cannot take several a second",
+    )
     add("--rejoin", metavar="COMMAND", help="repairs a node on which a start has failed")
     add("--fis-role", type=_role, metavar="ARN", help="let AWS FIS make faults with this role")
     add(
@@ -103,7 +109,7 @@ def _options(arguments: list[str]) -> argparse.Namespace:
     options = parser.parse_args(arguments)
     if options.disrupt and not options.client:
         parser.error("--disrupt needs --client HOST, a machine from which the service is asked")
-    for name in ("yes", "case", "rejoin", "fis_role"):
+    for name in ("yes", "case", "interval", "rejoin", "fis_role"):
         if getattr(options, name) and not options.disrupt:
             parser.error(f"--{name.replace('_', '-')} needs --disrupt")
     if options.client in options.hosts:
@@ -195,7 +201,7 @@ def _test(
         raise Failed(tr("a check has failed; correct that before the cluster is disrupted"))
     plan = _plan(cluster, found, options, run)
     _confirm(plan, run, screen, ask=not options.yes)
-    Player(cluster, asker, run, screen).play_all(plan)
+    Player(cluster, asker, run, screen, options.interval).play_all(plan)
 
 
 def _write(run: Run, directory: Path) -> None:

@@ -127,11 +127,15 @@ def _watch_client(asker: Machine, record: Record, stop: threading.Event) -> None
 
 @contextlib.contextmanager
 def observing(
-    cluster: Cluster, asker: Machine, service: Service, boots: dict[str, str]
+    cluster: Cluster,
+    asker: Machine,
+    service: Service,
+    boots: dict[str, str],
+    interval_s: float | None,
 ) -> Iterator[Record]:
     """Fill a record for the duration of a with statement. `boots` has node.boot() of each node."""
     record, stop = Record(service), threading.Event()
-    asker.call(client.start, service.target)
+    asker.call(client.start, service.target, interval_s)
     threading.Thread(target=_watch_client, args=(asker, record, stop), daemon=True).start()
     for one in cluster.nodes.values():
         threading.Thread(

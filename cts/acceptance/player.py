@@ -30,6 +30,8 @@ class Player:
     asker: Machine
     run: Run
     screen: Screen
+    # Between two requests of the client; None for its default.
+    interval_s: float | None = None
     # The test repairs a cluster only after it has begun to break it.
     has_begun: bool = False
 
@@ -127,7 +129,7 @@ class Player:
             return []
         self.has_begun = True
         self.cluster.arm()
-        with observing(self.cluster, self.asker, service, boots) as record:
+        with observing(self.cluster, self.asker, service, boots, self.interval_s) as record:
             machines = [self.asker, *(one.machine for one in self.cluster.nodes.values())]
             connections = {machine: machine.connections for machine in machines}
             trial = Trial(

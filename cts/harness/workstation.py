@@ -128,6 +128,10 @@ class Workstation:
     def start(self, *options: str) -> Acceptance:
         """Start the acceptance test for all nodes and the client."""
         own = ["--ssh", f"ssh -F {self.settings}", "--output", str(self.directory)]
+        if self.lab.topology.has_machines and "--disrupt" in options:
+            own.append(
+                "--interval=3"
+            )  # five forks a second would take all of a machine's processor
         return self.run(
             shlex.join([str(PROGRAM), *own, "--client", self.client, *options, *self.nodes])
         )

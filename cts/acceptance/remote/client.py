@@ -61,17 +61,18 @@ def _record(target: Dict[str, Any]) -> None:
     _results.append((time.time(), answered, address))
 
 
-def _keep_asking(target: Dict[str, Any], stop: threading.Event) -> None:
-    while not stop.wait(COMMAND_INTERVAL_S if target.get("command") else INTERVAL_S):
+def _keep_asking(target: Dict[str, Any], interval_s: float, stop: threading.Event) -> None:
+    while not stop.wait(interval_s):
         threading.Thread(target=_record, args=(target,), daemon=True).start()
 
 
-def start(target: Dict[str, Any]) -> None:
+def start(target: Dict[str, Any], interval_s: Optional[float]) -> None:
     global _asking
     stop()
     _asking = threading.Event()
     del _results[:]
-    threading.Thread(target=_keep_asking, args=(target, _asking), daemon=True).start()
+    interval_s = interval_s or (COMMAND_INTERVAL_S if target.get("command") else INTERVAL_S)
+    threading.Thread(target=_keep_asking, args=(target, interval_s, _asking), daemon=True).start()
 
 
 def stop() -> None:

@@ -90,6 +90,7 @@ def test_page_names_each_case_and_option(page, capsys):
         ("--client c --disrupt --case reboot", "invalid choice: 'reboot'"),
         ("--port 0", "--port: '0' is not a number from 1 to 65535"),
         ("--timeout 10min", "--timeout: '10min' is not a number from 30 to 7200"),
+        ("--interval 0", "--interval: '0' is not a number from 1 to 10"),
         ("--connect db.example", "--connect: 'db.example' is not HOST:PORT"),
         ("--connect http://db:80", "--connect: 'http://db:80' is not HOST:PORT"),
         ("--fis-role fis", "--fis-role: 'fis' is not arn:aws:iam::ACCOUNT:role/NAME"),
