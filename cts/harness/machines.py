@@ -2,6 +2,7 @@
 """Labs whose nodes are machines, and an operator who follows the manual on them."""
 
 import contextlib
+import os
 import re
 import subprocess
 import xml.etree.ElementTree as ET
@@ -11,6 +12,7 @@ from pathlib import Path
 from typing import Any
 
 from lab.handle import Lab
+from lab.machines import guest, seed, set_up
 from lab.state import LabError
 
 from harness.clusters import logged_lab
@@ -82,6 +84,17 @@ def as_installed(lab: Lab, *units: str) -> None:
 
 def keep_the_address(lab: Lab) -> None:
     run(lab, commands("docs/operating-system.md", "Keep the address")[0])
+
+
+def replace_by_new(lab: Lab, node: str) -> None:
+    """Give the name and the address of a node to a new instance with new volumes, and install ocf-aws."""
+    lab.terminate(node)
+    files = guest.directory(lab.files, node)
+    (files / guest.ROOT).unlink()
+    for size in (0, seed.DATA_BYTES):
+        os.truncate(files / guest.DATA, size)
+    lab.replace(node)
+    set_up.install(lab.files, lab.topology, [node], with_cluster=False)
 
 
 def boot_id(lab: Lab, node: str) -> str:

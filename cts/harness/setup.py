@@ -68,12 +68,16 @@ def draw(nodes: int = 2) -> Drawn:
     return drawn
 
 
+def join(lab: Lab, cluster: str, node: str) -> None:
+    """Start the cluster on a node that has no configuration."""
+    settings = corosync_conf(lab.topology, cluster)
+    lab.exec(node, "sh", "-ec", _FORM, "sh", settings, timeout_s=machines.SETTLE_S)
+
+
 def form_all(lab: Lab) -> None:
-    """Start each cluster of a lab without any configuration."""
     for cluster, nodes in lab.topology.clusters.items():
-        settings = corosync_conf(lab.topology, cluster)
         for node in nodes:
-            lab.exec(node, "sh", "-ec", _FORM, "sh", settings, timeout_s=machines.SETTLE_S)
+            join(lab, cluster, node)
 
 
 def wait_formed(lab: Lab) -> None:
@@ -120,9 +124,12 @@ class Operator:
         """Run `setup` on the first node, and copy its directory to the other machines."""
         first, *others = self.nodes
         self.run(first, "ocf-aws", "setup", "--name", name, *options)
-        pack = self.lab.command(first, "tar", "-C", HOME, "-c", name)
+        self.copy_files(name, self.desk, *others, source=first)
+
+    def copy_files(self, name: str, *targets: str, source: str) -> None:
+        pack = self.lab.command(source, "tar", "-C", HOME, "-c", name)
         archive = subprocess.run(pack, capture_output=True, check=True).stdout
-        for machine in (self.desk, *others):
+        for machine in targets:
             unpack = self.lab.command(machine, "tar", "-C", HOME, "-x")
             subprocess.run(unpack, input=archive, check=True)
 

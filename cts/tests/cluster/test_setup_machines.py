@@ -9,7 +9,9 @@ from harness import machines, nfs_client, setup, setup_job_server
 from harness.lab_names import lab_name
 from harness.machines import run
 from harness.setup import Operator, draw, formed
+from lab import history
 from lab.machines.seed import volume_id
+from lab.state import until
 from lab.topology import REGION, SCENARIOS, VIP, ZONE
 
 pytestmark = [pytest.mark.long, pytest.mark.machines, pytest.mark.setup]
@@ -196,3 +198,36 @@ def test_samba_by_name(tmp_path):
         write = setup.writer(f'{smb} "put /etc/hostname $n" >/dev/null')
         operator.accept(tmp_path, "client", write)
         assert setup.lost_writes(lab, "client", f"{smb} ls | awk '$3 > 0 {{print $1}}'") == set()
+
+
+def test_replaced_node_can_take_over():
+    """As docs/setup.md says. The package has started Debian's own database on the new instance."""
+    drawn = draw()
+    with two_machines("setupnew", drawn) as (operator, disk):
+        lab, vip = operator.lab, f"{drawn.name}-vip"
+        operator.protect(drawn.name, "xml", "--service", "postgresql", "--ip", drawn.ip, disk)
+        active = operator.active(vip)
+        (new,) = set(operator.nodes) - {active}
+        psql = ["runuser", "-u", "postgres", "--", "psql", "-h", "/tmp", "-Atc"]
+        started = lab.exec(active, *psql, "SELECT pg_postmaster_start_time()").stdout
+        run(lab, "systemctl stop corosync", new)
+        lab.exec(active, *psql, "CREATE TABLE t AS SELECT 42")
+
+        machines.replace_by_new(lab, new)
+        run(lab, "systemctl enable --now postgresql", new)
+        setup.join(lab, lab.name, new)
+        operator.run_aws(drawn.name)
+        setup.wait_formed(lab)
+        run(lab, "crm_resource --wait", active)
+        operator.copy_files(drawn.name, new, source=operator.desk)
+        operator.run(new, "sh", f"{drawn.name}/node.sh")
+        operator.wait_well()
+        assert lab.exec(active, *psql, "SELECT pg_postmaster_start_time()").stdout == started
+
+        lab.kill(active)
+        until(lambda: has_started(lab, new, vip), machines.SETTLE_S, "the takeover", 5)
+        assert lab.exec(new, *psql, "TABLE t").stdout == "42\n"
+
+
+def has_started(lab, node, resource):
+    return any(one.node == node for one in history.active_periods(lab, resource))
