@@ -25,7 +25,7 @@ def off(state: State, topology: Topology, name: str) -> None:
     if first:
         if volume.ROOT in volume.kinds_of(state, name):
             _rescue_log(state, name, first)
-        first.kill()
+        process.end_namespace(first)
     _end_hibernation(state, topology, name)
 
 

@@ -155,6 +155,20 @@ def thaw(first: Process, but: Collection[Process] = ()) -> None:
             process.signal(signal.SIGCONT)
 
 
+def end_namespace(first: Process) -> None:
+    """Kill every process of the pid namespace that has this process 1, also if they are frozen."""
+    # The namespace ends only when each stopped nsenter has gone on, and has waited for its command.
+    if first.stopped:
+        with contextlib.suppress(FileNotFoundError):  # it has ended
+            for process in set(_sharing("pid", first)) - {first}:
+                with contextlib.suppress(ProcessLookupError):
+                    process.signal(signal.SIGKILL)
+            for process in set(_sharing("net", first)) - {first}:
+                with contextlib.suppress(ProcessLookupError):
+                    process.signal(signal.SIGCONT)
+    first.kill()
+
+
 @contextlib.contextmanager
 def paused(first: Process, but: Collection[str]) -> Iterator[None]:
     """Stop the processes of a pid namespace for a with statement, except programs with these names.

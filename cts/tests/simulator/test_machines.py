@@ -161,6 +161,12 @@ def test_frozen_node_continues_after_thaw(served: Lab) -> None:
     assert served.ask(own) == "n1"
 
 
+def test_frozen_node_with_a_running_command_can_lose_its_power(served: Lab) -> None:
+    served.freeze("n1")
+    served.kill("n1")
+    assert not served.is_running("n1")
+
+
 def test_hibernated_node_is_silent_and_resumes_with_its_processes(served: Lab) -> None:
     node = served.topology.member("n2")
 
