@@ -169,7 +169,8 @@ fi
 ! is_blank "$check" || mkfs.ext4 -q "$check"
 install -m 644 "$file" "/etc/drbd.d/$name.res"
 mkdir -p "$directory"
-! is_blank "$data" || drbdadm create-md "$name" </dev/null
+# Without --force DRBD takes the random bytes of a new encrypted volume for data.
+! is_blank "$data" || drbdadm create-md --force "$name" </dev/null
 is_configured || is_disk_up || drbdadm up "$name"
 ]]></step>
   <step of="node" rank="90"><![CDATA[
