@@ -6,6 +6,7 @@ import random
 import shlex
 import subprocess
 from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
@@ -140,9 +141,20 @@ class Operator:
     def run_on_nodes(self, name: str, form: str) -> None:
         for node in self.nodes:
             self.run(node, "sh", f"{name}/node.sh")
-        said = self.run(self.nodes[0], "sh", f"{name}/cluster.sh", form)
-        if self.lab.topology.has_machines and "already" not in said:
-            machines.stretch_cluster(self.lab, self.nodes[0])
+        first = self.nodes[0]
+
+        def is_loaded() -> bool:
+            query = ["cibadmin", "--query", "--xpath", "//primitive"]
+            return self.lab.exec(first, *query, check=False).returncode == 0
+
+        must_stretch = self.lab.topology.has_machines and not is_loaded()
+        with ThreadPoolExecutor() as pool:
+            script = pool.submit(self.run, first, "sh", f"{name}/cluster.sh", form)
+            # The first monitors run while the script still waits for the last start.
+            if must_stretch:
+                until(lambda: script.done() or is_loaded(), SCRIPT_S, "the configuration", 5)
+                machines.stretch_cluster(self.lab, first)
+            script.result()
 
     def protect(self, name: str, form: str, *options: str) -> None:
         """Go from the options to a cluster without problems."""
