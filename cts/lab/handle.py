@@ -3,6 +3,7 @@
 
 import contextlib
 import json
+import os
 import shutil
 import subprocess
 import sys
@@ -28,7 +29,7 @@ from lab import (
     volume,
 )
 from lab.aws.client import Control
-from lab.aws.settings import Settings
+from lab.aws.settings import PROFILES, Settings
 from lab.machines import guest, set_up
 from lab.state import CLEAN_ENV, LabError, State, until
 from lab.topology import (
@@ -95,7 +96,11 @@ class Lab:
         `node_hosts` the last numbers of the nodes' addresses. There are two nodes by default, or one
         for each name or number. `with_copies` prepares for start_copy(). With `machines` the nodes and
         `machine_clients` are those of lab.machines, and the nodes install `package`.
+        $AWS_LAB_PROFILE names one of PROFILES.
         """
+        profile = os.environ.get("AWS_LAB_PROFILE")
+        if profile and profile not in PROFILES:
+            raise LabError(f"AWS_LAB_PROFILE={profile}: allowed are {', '.join(PROFILES)}")
         if agents and not agents.is_dir():
             raise LabError(f"there are no agents in {agents}; run 'make' first")
         count = own_names.count_nodes(nodes, node_names or (), node_hosts or ())
@@ -133,6 +138,8 @@ class Lab:
             cluster.require_fencing(document)
         lab = cls(name)
         lifecycle.up(lab.files, document, progress)
+        if profile:
+            lab.control.settings(**PROFILES[profile])
         return lab
 
     @classmethod

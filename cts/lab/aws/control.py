@@ -389,6 +389,8 @@ class Control:
                 checked[name] = self._number(name, value, low)
         for name, value in checked.items():
             setattr(settings, name, value)
+        if "balancer_delay_s" in checked:
+            self._daemon.sync()
         if checked.get("quotas"):
             self._daemon.gateway.quotas.refill()
         self._daemon.follow_settings()

@@ -33,6 +33,7 @@ from lab.aws.httpd import Server, listen
 from lab.aws.imds import Imds, RoleCredentials, Validity, Where
 from lab.aws.lab_json import LabError
 from lab.aws.power import Power
+from lab.aws.propagation import Propagation
 from lab.aws.seed import Seeder, stacks
 from lab.aws.sts import Issuer, Sts
 from lab.aws.turnover import Turnover
@@ -86,6 +87,7 @@ class Daemon:
         self.context = Context(
             cloud, endpoints, self._addresses(), self._fault_table(endpoints), store, authorizer
         )
+        self._propagation = Propagation(self.context.settings, cloud.snapshot())
         self.dns = NameServers(self.context)
         self.dns.view.follow(cloud.snapshot())
         self.gateway = Gateway(
@@ -173,13 +175,16 @@ class Daemon:
         event = {**now, **cause, "changes": differences(old, new)}
         self._events.write(json.dumps(event) + "\n")
         self.dns.view.follow(new)
-        self._follow(new)
+        if self._dataplane is not None:
+            for delay_s in self._propagation.add(new, time.monotonic()):
+                timer = threading.Timer(delay_s, self._follow)
+                timer.daemon = True
+                timer.start()
+            self._follow()
 
-    def _follow(self, snapshot: dict[str, Any]) -> None:
-        if self._dataplane is None:
-            return
+    def _follow(self) -> None:
         try:
-            self._dataplane.apply(snapshot)
+            self.sync()
         except Exception:
             # AWS's state has changed already, so the request must still succeed.
             log.exception("the data plane could not apply AWS's state")
@@ -187,8 +192,8 @@ class Daemon:
     def sync(self) -> dict[str, Any]:
         """Apply AWS's state to the data plane again."""
         with self.context.cloud.lock:
-            if self._dataplane is not None:
-                self._dataplane.apply(self.context.cloud.snapshot())
+            if self._dataplane is not None and not self._stop.is_set():
+                self._dataplane.apply(self._propagation.in_effect(time.monotonic()))
         return {}
 
     def follow_instance(self, node: str) -> None:

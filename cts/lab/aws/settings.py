@@ -19,6 +19,12 @@ class Settings:
     clock_offset_s: float = 0.0
     quotas: bool = True
     latency_ms: float = 0.0
+    # How long after a call packets follow a route, an Elastic IP and a secondary address, and how much
+    # longer than its health check says a load balancer uses a target that has failed.
+    route_delay_s: float = 0.0
+    association_delay_s: float = 0.0
+    address_delay_s: float = 0.0
+    balancer_delay_s: float = 0.0
     page_token_s: float = 3600.0  # lifetime of EC2's NextToken
     more_routes: int = 0  # see lab.aws.pages.with_more_routes()
     # How long an instance is "stopping", which is the time its OS has to shut down; the same with
@@ -35,3 +41,14 @@ class Settings:
     terminated_s: float = 3600.0  # how long EC2 lists a terminated instance
     skip_os_shutdown: bool = True  # whether EC2 honours SkipOsShutdown
     os_shutdown: bool = True  # whether the OS of a stopping instance is asked to shut down
+
+
+# README.md has the sources.
+_SLOW = {
+    "latency_ms": 200,
+    "route_delay_s": 5,
+    "association_delay_s": 6,
+    "address_delay_s": 5,
+    "balancer_delay_s": 35,
+}
+PROFILES = {"fast": dict.fromkeys(_SLOW, 0), "slow": _SLOW}
