@@ -503,7 +503,8 @@ expected: deps
 	$(PYTHON_RUN) -m tools.findings_page
 	REWRITE_EXPECTED=1 OCF_AWS_BUILD=$(abspath $(B)) $(PYTHON_RUN) -m pytest -q cts/tests/unit/test_status_output.py
 
-check-manual: deps
+check-manual:
+	cts/deps clients
 	$(SUBMAKE) all
 	$(CHECK) --mark manual $(PYTEST)
 

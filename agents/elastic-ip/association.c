@@ -27,6 +27,20 @@ fill_private_ip(struct ocf_ctx *ctx, struct elastic_ip *p)
     }
 }
 
+bool
+association_known_private_ip(struct ocf_ctx *ctx, struct addr *ret)
+{
+    const struct elastic_ip *p = ctx->params;
+    const struct deadline from_cache = deadline_cap(ctx->deadline, 0);
+    struct instance_nic nic = {0};
+    struct err ignored = {0};
+
+    *ret = p->private_ip;
+    return ret->family != 0 ||
+           (aws_client_nic(&ctx->client, p->interface, from_cache, &nic, &ignored) == 0 &&
+            instance_primary_ip(&ctx->client.instance, &nic, from_cache, ret, &ignored) == 0);
+}
+
 /* Return 1 if IMDS shows `public_ip` as associated with private_ip, 0 if not, or an error. */
 static int
 is_associated(struct ocf_ctx *ctx, const struct addr *public_ip, struct deadline d, struct err *e)

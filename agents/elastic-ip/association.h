@@ -12,6 +12,7 @@ struct elastic_ip {
     struct addr public_ip;
     const char *interface;
     struct addr private_ip; /* if not set, the primary address of the interface is used */
+    bool reset_connections;
     /* The following members are not parameters. They hold the results of the last read. */
     struct instance_nic nic;
     struct ec2_elastic_ip now;
@@ -30,5 +31,8 @@ extern const struct link_ops association_links;
  * \return false if there is no such address, or if IMDS does not answer
  */
 bool association_find_displaced(struct ocf_ctx *ctx, struct addr *ret);
+
+/*! \brief Find the private address of the association. Returns false if that needs a request. */
+bool association_known_private_ip(struct ocf_ctx *ctx, struct addr *ret);
 
 #endif

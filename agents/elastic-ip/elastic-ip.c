@@ -3,6 +3,7 @@
 #include "association.h"
 #include "check/check.h"
 #include "ocf/active_marker.h"
+#include "vip/open_connections.h"
 #include "vip/replies.h"
 
 static const struct param rows[] = {
@@ -103,6 +104,16 @@ check_traffic(struct ocf_ctx *ctx, struct ocf_probe *ret)
 }
 
 static void
+follow_connections(struct ocf_ctx *ctx)
+{
+    const struct elastic_ip *p = ctx->params;
+    struct client_addresses of = {.is_translated = true};
+
+    of.local.n = association_known_private_ip(ctx, &of.local.items[0]);
+    open_connections_follow(ctx, p->reset_connections, &of);
+}
+
+static void
 preflight(struct ocf_ctx *ctx)
 {
     const struct elastic_ip *p = ctx->params;
@@ -135,6 +146,7 @@ main(int argc, char **argv)
     static const struct param_table tables[] = {
         {rows, 0},
         {aws_params_interface_rows, offsetof(struct elastic_ip, interface)},
+        {open_connections_rows, offsetof(struct elastic_ip, reset_connections)},
         {aws_params_rows, offsetof(struct elastic_ip, aws)},
         {aws_params_drift_rows, offsetof(struct elastic_ip, aws)},
         {0}};
@@ -155,8 +167,9 @@ main(int argc, char **argv)
         .release_local = release_local,
         .release_remote = release_remote,
         .check_traffic = check_traffic,
+        .follow_connections = follow_connections,
         .preflight = preflight,
         .check_cluster = check_all};
 
-    return ocf_main(&agent, argc, argv);
+    return tickler_or_ocf_main(&agent, argc, argv);
 }

@@ -161,6 +161,28 @@ check_drain(struct ocf_ctx *ctx)
     }
 }
 
+/* Nothing but the load balancer can end the connections to a node that is lost. */
+static void
+check_termination(struct ocf_ctx *ctx)
+{
+    const struct params *p = ctx->params;
+    struct aws_session *session = NULL;
+    struct err e = {0};
+    int rc = ocf_aws(ctx, &session, &e);
+
+    if (rc == 0) {
+        rc = elbv2_keeps_connections(session, p->target_group_arn, ctx->deadline, &e);
+    }
+    if (rc > 0) {
+        OCF_FINDING(ctx, "balancer-keeps-connections", "region", session->region, "arn",
+                    p->target_group_arn);
+    } else if (rc < 0 && err_class(rc) == ERR_CLASS_DENIED) {
+        OCF_FINDING(ctx, "balancer-attributes-not-read", "error", e.text);
+    } else {
+        ocf_finding_of(ctx, "elasticloadbalancing:DescribeTargetGroupAttributes", &e);
+    }
+}
+
 static void
 preflight(struct ocf_ctx *ctx)
 {
@@ -176,6 +198,8 @@ preflight(struct ocf_ctx *ctx)
         ocf_finding_of(ctx, "elasticloadbalancing:DescribeTargetHealth", &e);
         if (p->drain_ms > 0) {
             check_drain(ctx);
+        } else if (e.code == 0) {
+            check_termination(ctx);
         }
     }
 }

@@ -136,6 +136,12 @@ check_traffic(struct ocf_ctx *ctx, struct ocf_probe *ret)
 }
 
 static void
+follow_connections(struct ocf_ctx *ctx)
+{
+    vip_follow_connections(ctx, &((const struct route_table_vip *)ctx->params)->vip);
+}
+
+static void
 preflight(struct ocf_ctx *ctx)
 {
     const struct route_table_vip *p = ctx->params;
@@ -174,6 +180,7 @@ main(int argc, char **argv)
         {vip_rows, offsetof(struct route_table_vip, vip)},
         {route_create_rows, offsetof(struct route_table_vip, routes)},
         {route_rows, offsetof(struct route_table_vip, routes)},
+        {open_connections_rows, offsetof(struct route_table_vip, vip.reset_connections)},
         {aws_params_rows, offsetof(struct route_table_vip, aws)},
         {aws_params_drift_rows, offsetof(struct route_table_vip, aws)},
         {0}};
@@ -195,9 +202,10 @@ main(int argc, char **argv)
         .restore_local = restore_local,
         .release_local = release_local,
         .check_traffic = check_traffic,
+        .follow_connections = follow_connections,
         .preflight = preflight,
         .check_cluster = check_all,
         .done = done};
 
-    return ocf_main(&agent, argc, argv);
+    return tickler_or_ocf_main(&agent, argc, argv);
 }

@@ -100,6 +100,12 @@ check_traffic(struct ocf_ctx *ctx, struct ocf_probe *ret)
 }
 
 static void
+follow_connections(struct ocf_ctx *ctx)
+{
+    vip_follow_connections(ctx, &((const struct secondary *)ctx->params)->vip);
+}
+
+static void
 preflight(struct ocf_ctx *ctx)
 {
     const struct secondary *s = ctx->params;
@@ -128,6 +134,7 @@ main(int argc, char **argv)
         {rows, 0},
         {aws_params_interface_rows, offsetof(struct secondary, vip.interface)},
         {vip_rows, offsetof(struct secondary, vip)},
+        {open_connections_rows, offsetof(struct secondary, vip.reset_connections)},
         {aws_params_rows, offsetof(struct secondary, aws)},
         {aws_params_drift_rows, offsetof(struct secondary, aws)},
         {0}};
@@ -150,8 +157,9 @@ main(int argc, char **argv)
         .release_local = release_local,
         .release_remote = release_remote,
         .check_traffic = check_traffic,
+        .follow_connections = follow_connections,
         .preflight = preflight,
         .check_cluster = check_all};
 
-    return ocf_main(&agent, argc, argv);
+    return tickler_or_ocf_main(&agent, argc, argv);
 }

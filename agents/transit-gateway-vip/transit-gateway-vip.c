@@ -173,6 +173,12 @@ check_attachments(const struct ocf_ctx *ctx, const struct takeover *t)
 }
 
 static void
+follow_connections(struct ocf_ctx *ctx)
+{
+    vip_follow_connections(ctx, &((const struct takeover *)ctx->params)->vip);
+}
+
+static void
 preflight(struct ocf_ctx *ctx)
 {
     struct takeover *t = ctx->params;
@@ -205,6 +211,7 @@ main(int argc, char **argv)
         {aws_params_interface_rows, offsetof(struct takeover, vip.interface)},
         {vip_rows, offsetof(struct takeover, vip)},
         {route_rows, offsetof(struct takeover, routes)},
+        {open_connections_rows, offsetof(struct takeover, vip.reset_connections)},
         {aws_params_rows, offsetof(struct takeover, aws)},
         {aws_params_drift_rows, offsetof(struct takeover, aws)},
         {0}};
@@ -230,9 +237,10 @@ main(int argc, char **argv)
         .release_local = release_local,
         .write_deferred = lost_regions_write_deferred,
         .check_traffic = check_traffic,
+        .follow_connections = follow_connections,
         .preflight = preflight,
         .check_cluster = check_all,
         .done = takeover_done};
 
-    return ocf_main(&agent, argc, argv);
+    return tickler_or_ocf_main(&agent, argc, argv);
 }

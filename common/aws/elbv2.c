@@ -101,3 +101,30 @@ elbv2_describe_target_health(struct aws_session *s, const char *target_group_arn
     *ret = all;
     return 0;
 }
+
+int
+elbv2_keeps_connections(struct aws_session *s, const char *target_group_arn, struct deadline d,
+                        struct err *e)
+{
+    OCF_AWS_CALL struct aws_call c;
+    const struct xml_node *set = NULL;
+
+    aws_call_init(&c, &service, "DescribeTargetGroupAttributes");
+    aws_call_param(&c, target_group_arn, "TargetGroupArn");
+    TRY(aws_call_one(s, &c, d, e));
+    set = xml_find(xml_root(c.answer, "DescribeTargetGroupAttributesResponse"),
+                   "DescribeTargetGroupAttributesResult/Attributes");
+    if (set == NULL) {
+        return aws_invalid_reply(e, ERR_MALFORMED,
+                                 "DescribeTargetGroupAttributes: answer has no attributes");
+    }
+    for (const struct xml_node *n = xml_first(set); n != NULL; n = xml_next(n)) {
+        const char *key = xml_text(n, "Key");
+        const char *value = xml_text(n, "Value");
+
+        if (key != NULL && value != NULL && strcmp(key, ELBV2_TERMINATION_KEY) == 0) {
+            return strcmp(value, "false") == 0;
+        }
+    }
+    return 0;
+}

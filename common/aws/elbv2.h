@@ -58,4 +58,16 @@ int elbv2_describe_target_health(struct aws_session *s, const char *target_group
                                  struct elbv2_targets *ret, struct deadline d,
                                  struct err *e) OCF_MUST_CHECK;
 
+#define ELBV2_TERMINATION_KEY "target_health_state.unhealthy.connection_termination.enabled"
+
+/*!
+ * \brief Find out whether a target group keeps connections to unhealthy targets open
+ *
+ * \return 1 if it does, else 0; errors as elbv2_describe_health_check()
+ *
+ * Source: Elastic Load Balancing API Reference 2015-12-01, DescribeTargetGroupAttributes.
+ */
+int elbv2_keeps_connections(struct aws_session *s, const char *target_group_arn, struct deadline d,
+                            struct err *e) OCF_MUST_CHECK;
+
 #endif

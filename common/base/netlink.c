@@ -17,7 +17,8 @@
 void
 netlink_init(struct netlink *n, uint16_t type, uint16_t flags, const void *info, size_t len)
 {
-    *n = (struct netlink){.info_len = len, .answer = BUF_INIT(ANSWER_MAX)};
+    *n = (struct netlink){
+        .protocol = NETLINK_ROUTE, .info_len = len, .answer = BUF_INIT(ANSWER_MAX)};
     n->request = mnl_nlmsg_put_header(n->request_data);
     n->request->nlmsg_type = type;
     n->request->nlmsg_flags = NLM_F_REQUEST | flags;
@@ -37,7 +38,8 @@ on_message(const struct nlmsghdr *h, void *arg)
 {
     struct netlink *n = arg;
     /* The kernel answers RTM_GETLINK with RTM_NEWLINK, RTM_GETADDR with RTM_NEWADDR, and so on. */
-    int expected = n->request->nlmsg_type - RTM_GETLINK + RTM_NEWLINK;
+    int expected =
+        n->request->nlmsg_type + (n->protocol == NETLINK_ROUTE ? RTM_NEWLINK - RTM_GETLINK : 0);
 
     if (h->nlmsg_type != expected || mnl_nlmsg_get_payload_len(h) < n->info_len) {
         return fail_with(EBADMSG);
@@ -76,7 +78,7 @@ exchange(struct netlink *n)
     static const struct timeval limit = {.tv_sec = ANSWER_TIMEOUT_S};
     mnl_cb_t on_control[] = {[NLMSG_ERROR] = on_end, [NLMSG_DONE] = on_end};
     _Alignas(struct nlmsghdr) char chunk[CHUNK_SIZE];
-    OCF_CLEANUP(close_p) struct mnl_socket *s = mnl_socket_open2(NETLINK_ROUTE, SOCK_CLOEXEC);
+    OCF_CLEANUP(close_p) struct mnl_socket *s = mnl_socket_open2(n->protocol, SOCK_CLOEXEC);
     int verdict = MNL_CB_OK;
 
     if (s == NULL || mnl_socket_bind(s, 0, MNL_SOCKET_AUTOPID) < 0 ||

@@ -10,12 +10,14 @@
 /*
  * A request to the kernel through rtnetlink, and its answer. The request consists of a fixed
  * struct, such as struct ifaddrmsg, followed by attributes. Each message of the answer begins with
- * a struct of the same type.
+ * a struct of the same type. For another protocol, set `protocol` and `info_len` after
+ * netlink_init().
  */
 struct netlink {
     struct nlmsghdr *request; /* add attributes with mnl_attr_put() */
     _Alignas(struct nlmsghdr) char request_data[256];
-    size_t info_len;                /* size of the fixed struct */
+    int protocol;                   /* NETLINK_ROUTE */
+    size_t info_len;                /* size of the fixed struct of the answer */
     struct buf answer;              /* all messages */
     size_t next;                    /* offset of the next message in `answer` */
     const struct nlmsghdr *message; /* the current message */

@@ -13,7 +13,8 @@
 
 /* Start a program with its output sent to `output_fd` (/dev/null if -1). Returns 0 or an errno. */
 static int
-spawn(const char *const argv[], const char *const environment[], int output_fd, pid_t *ret)
+spawn(const char *file, const char *const argv[], const char *const environment[], int output_fd,
+      pid_t *ret)
 {
     posix_spawn_file_actions_t files;
     posix_spawnattr_t attributes;
@@ -35,7 +36,7 @@ spawn(const char *const argv[], const char *const environment[], int output_fd, 
         no_memory();
     }
     /* Casting away const is safe, because posix_spawnp() does not modify the strings. */
-    error = posix_spawnp(ret, argv[0], &files, &attributes, (char *const *)argv,
+    error = posix_spawnp(ret, file, &files, &attributes, (char *const *)argv,
                          environment == NULL ? environ : (char *const *)environment);
     (void)posix_spawnattr_destroy(&attributes);
     (void)posix_spawn_file_actions_destroy(&files);
@@ -76,7 +77,7 @@ program_run(const char *const argv[], const char *const environment[], struct de
     int rc = 0;
 
     if (error == 0) {
-        error = spawn(argv, environment, pipe_fds[1], &pid);
+        error = spawn(argv[0], argv, environment, pipe_fds[1], &pid);
         base_close_p(&pipe_fds[1]);
     }
     if (error != 0) {
@@ -96,4 +97,14 @@ program_run(const char *const argv[], const char *const environment[], struct de
         return err_set(e, ERR_SYSTEM, "%s was ended by signal %d", argv[0], WTERMSIG(status));
     }
     return WEXITSTATUS(status);
+}
+
+int
+program_detach_self(const char *const argv[], const char *const environment[], struct err *e)
+{
+    pid_t pid = 0;
+    /* An upgrade may have replaced the program's file. */
+    int error = spawn("/proc/self/exe", argv, environment, -1, &pid);
+
+    return error == 0 ? 0 : err_set(e, ERR_SYSTEM, "cannot run %s: %s", argv[0], strerror(error));
 }

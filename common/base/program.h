@@ -23,4 +23,12 @@
 int program_run(const char *const argv[], const char *const environment[], struct deadline d,
                 struct buf *output, struct err *e) OCF_MUST_CHECK;
 
+/*!
+ * \brief Execute this program again without input and output, and do not wait for it
+ *
+ * \return 0 or -ERR_SYSTEM
+ */
+int program_detach_self(const char *const argv[], const char *const environment[],
+                        struct err *e) OCF_MUST_CHECK;
+
 #endif

@@ -26,6 +26,9 @@
  *   degraded AGENT RESOURCE        empty: a monitor had a degraded result
  *   degradedMS AGENT RESOURCE      empty: likewise, for the monitor whose interval is MS
  *   faultMS AGENT RESOURCE         see ocf/open_fault.c
+ *   connections-shared AGENT RESOURCE
+ *                                  see vip/tickler.h
+ *   tickling AGENT RESOURCE        see vip/tickler.c
  *   known-routes AGENT RESOURCE    see vip/known_routes.h
  *   lost-routes AGENT RESOURCE     see vip/known_routes.h
  *   parameters AGENT RESOURCE      see OCF_PARAMS_KEY in ocf/actions.h

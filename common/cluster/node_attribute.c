@@ -157,6 +157,17 @@ node_attribute_set_data(const char *name, const char *value, bool is_private, st
     return cib_ask(argv, d, NULL, e);
 }
 
+int
+node_attribute_set_private(const char *node, const char *name, const char *value, struct deadline d,
+                           struct err *e)
+{
+    const char *action = value == NULL ? "--delete" : "--update";
+    const char *const argv[] = {"attrd_updater", "--private", "--node", node, "--name", name,
+                                action,          value,       NULL};
+
+    return cib_ask(argv, d, NULL, e);
+}
+
 void
 node_attribute_each(const char *name, struct deadline d,
                     void (*take)(void *arg, const char *node, const char *value), void *arg)

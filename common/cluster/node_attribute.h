@@ -28,6 +28,10 @@ int node_own_name(struct deadline d, char ret[NODE_ATTRIBUTE_MAX], struct err *e
 int node_attribute_set_data(const char *name, const char *value, bool is_private, struct deadline d,
                             struct err *e) OCF_MUST_CHECK;
 
+/*! \brief As node_attribute_set_data(), for a private attribute of any node. NULL deletes it. */
+int node_attribute_set_private(const char *node, const char *name, const char *value,
+                               struct deadline d, struct err *e) OCF_MUST_CHECK;
+
 /*!
  * \brief Call \p take for each node that has an attribute, even a private one
  *

@@ -97,6 +97,14 @@ void ocf_print_findings(const struct ocf_ctx *ctx);
 /*! \brief Run the agent's probe. */
 void ocf_probe(struct ocf_ctx *ctx, struct ocf_probe *ret);
 
+static inline void
+ocf_follow_connections(struct ocf_ctx *ctx)
+{
+    if (ctx->agent->follow_connections != NULL && ctx->operation != OCF_OP_RELOAD) {
+        ctx->agent->follow_connections(ctx);
+    }
+}
+
 /*! \brief Reset the timer of unknown_limit, and delete the node attribute unknown-RESOURCE. */
 void ocf_forget_unknown(const struct ocf_ctx *ctx);
 

@@ -91,6 +91,13 @@ struct ocf_agent {
     void (*check_traffic)(struct ocf_ctx *ctx, struct ocf_probe *p);
 
     /*!
+     * Look after the clients' connections; see vip/open_connections.h. Called by a start before
+     * acquire(), by a recurring monitor of the active node before it asks AWS, by a stop
+     * after the release, and after preflight(). It must not send requests. May be NULL.
+     */
+    void (*follow_connections)(struct ocf_ctx *ctx);
+
+    /*!
      * Check permissions and objects at AWS for validate-all with OCF_CHECK_LEVEL=10. Prints the
      * results with OCF_FINDING(). May be NULL.
      */

@@ -238,6 +238,9 @@ ocf_monitor(struct ocf_ctx *ctx)
     bool may_repair = may_write && ctx->aws_params->on_drift == ON_DRIFT_REPAIR;
     struct ocf_probe p;
 
+    if (may_write) {
+        ocf_follow_connections(ctx);
+    }
     ocf_probe(ctx, &p);
     if (may_repair && p.local == OCF_INACTIVE) {
         repair_local(ctx, &p);

@@ -22,6 +22,9 @@
 #define POLL_FIRST_MS 200
 #define POLL_MAX_MS   2000
 
+/* After a longer start, the attempts to end old connections may be used up, so they begin again. */
+#define SLOW_START_MS 10000
+
 #define RELOAD_UNKNOWN_MS 15000 /* maximum time of a reload while AWS does not answer */
 
 /* The progress of a start or a reload. */
@@ -80,6 +83,9 @@ acquire_if_due(struct ocf_ctx *ctx, struct start *s, enum ocf_state local, struc
 
     if (s->last == OCF_ACQUIRE_ACCEPTED && now_ms - s->acquired_ms < OCF_READ_LAG_MS) {
         return 0;
+    }
+    if (s->n_acquires == 0) {
+        ocf_follow_connections(ctx); /* packets may arrive long before a read shows the change */
     }
     s->last = ctx->agent->acquire(ctx, rewrite, &e);
     s->last_error = e;
@@ -174,6 +180,9 @@ start_until_active(struct ocf_ctx *ctx, struct err *why)
 
         ocf_probe(ctx, &p);
         if (is_done(ctx, &s, &p, read_ms)) {
+            if (s.n_acquires == 0 || read_ms - s.begun_ms > SLOW_START_MS) {
+                ocf_follow_connections(ctx);
+            }
             return 0;
         }
         /* If the probe only ran out of time, keep the earlier error, which explains more. */

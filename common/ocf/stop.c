@@ -13,6 +13,7 @@
 int
 ocf_stop(struct ocf_ctx *ctx)
 {
+    const struct deadline whole = ctx->deadline;
     struct err e = {0};
     int rc = ctx->agent->release_local(ctx, &e);
     bool is_stopped = rc >= 0;
@@ -32,6 +33,8 @@ ocf_stop(struct ocf_ctx *ctx)
     if (rc < 0) {
         ocf_warn(ctx, "stopped; next start updates AWS", &e);
     }
+    ctx->deadline = whole;
+    ocf_follow_connections(ctx);
     ocf_entry_drop(ctx, OCF_PARAMS_KEY);
     log_notice("stop: released");
     return PCMK_OCF_OK;

@@ -134,6 +134,7 @@ ocf_validate(struct ocf_ctx *ctx)
     if (ctx->agent->preflight != NULL) {
         ctx->agent->preflight(ctx);
     }
+    ocf_follow_connections(ctx);
     worst = findings_worst_exit(ctx->findings);
     if (worst == NULL) {
         return PCMK_OCF_OK;

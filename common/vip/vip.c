@@ -307,3 +307,11 @@ vip_warn_of_left(const struct ocf_ctx *ctx, const struct vip_params *v)
         }
     }
 }
+
+void
+vip_follow_connections(const struct ocf_ctx *ctx, const struct vip_params *v)
+{
+    const struct client_addresses of = {.local = v->addresses};
+
+    open_connections_follow(ctx, v->reset_connections, &of);
+}

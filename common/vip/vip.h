@@ -2,6 +2,7 @@
 #ifndef OCF_AWS_VIP_H
 #define OCF_AWS_VIP_H
 
+#include "vip/open_connections.h"
 #include "vip/replies.h"
 
 /*
@@ -31,8 +32,9 @@ struct vip_params {
     struct param_addresses addresses; /* parameter `ip`, which each agent defines itself */
     const char *interface;            /* parameter `interface`, see aws_params_interface_rows */
     bool assign_address;
-    const char *label; /* IPv4 label without the interface name, or NULL if none */
-    bool assigned;     /* set by vip_assign(); this is not a parameter */
+    bool reset_connections; /* see open_connections_rows */
+    const char *label;      /* IPv4 label without the interface name, or NULL if none */
+    bool assigned;          /* set by vip_assign(); this is not a parameter */
 };
 
 /*!
@@ -94,6 +96,9 @@ int vip_remove(struct ocf_ctx *ctx, const struct vip_params *v, struct err *e) O
 
 /*! \brief Print a warning for each address that vip_remove() has kept. */
 void vip_warn_of_left(const struct ocf_ctx *ctx, const struct vip_params *v);
+
+/*! \brief For follow_connections(). */
+void vip_follow_connections(const struct ocf_ctx *ctx, const struct vip_params *v);
 
 /* Where the addresses of an agent must lie. */
 enum vip_place { VIP_OUTSIDE_VPC, VIP_INSIDE_SUBNET };

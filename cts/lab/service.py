@@ -1,15 +1,15 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """The service that clusters run in the demo and the tests; it answers with the name of its machine.
 
-`service.py PORT` answers every HTTP request. It needs only Python's standard library, so every
-machine can run it as ocf:heartbeat:anything.
+`service.py PORT` answers every HTTP request, except those for /wait. It needs only Python's standard
+library, so every machine can run it as ocf:heartbeat:anything.
 """
 
 import socket
 import sys
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
-REQUEST_TIMEOUT_S = 5
+REQUEST_TIMEOUT_S = 60
 
 
 class _Server(ThreadingHTTPServer):
@@ -25,6 +25,10 @@ class _Handler(BaseHTTPRequestHandler):
     timeout = REQUEST_TIMEOUT_S
 
     def do_GET(self) -> None:
+        if self.path == "/wait":
+            self.connection.settimeout(None)
+            self.rfile.read()
+            return
         body = socket.gethostname().encode()
         self.send_response(200)
         self.send_header("Content-Length", str(len(body)))

@@ -38,6 +38,7 @@ PARSERS = (
     *("fields", "hosted_zone", "http", "http_probe", "http_retry", "imds", "instance", "json"),
     *("netif", "netlink", "param", "parse", "profile", "region_cache", "resolver"),
     *("return_path", "route53", "route53_rate", "known_routes", "sigv4", "sts", "xml"),
+    "connections",
 )
 
 

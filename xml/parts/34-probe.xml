@@ -24,7 +24,8 @@ change elbv2 modify-target-group --target-group-arn "$target_group" --health-che
     --health-check-port "$probe_port" --health-check-path / --health-check-interval-seconds 5 \
     --health-check-timeout-seconds 2 --healthy-threshold-count 2 --unhealthy-threshold-count 2
 change elbv2 modify-target-group-attributes --target-group-arn "$target_group" \
-    --attributes Key=load_balancing.cross_zone.enabled,Value=true
+    --attributes Key=load_balancing.cross_zone.enabled,Value=true \
+    Key=target_health_state.unhealthy.connection_termination.enabled,Value=true
 for member in $members; do
     take "$member"
     [ "$type" = instance ] || instance=$address

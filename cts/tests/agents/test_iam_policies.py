@@ -124,13 +124,17 @@ def policy_of(agent: str) -> dict[str, Any]:
     return json.loads((REPOSITORY / "xml" / "iam" / f"{agent}.json").read_text())
 
 
-# Only a node with two interfaces needs this permission; test_packet_path.py tests that.
-UNUSED = ("elastic-ip", "ec2:DescribeNetworkInterfaces")
+UNUSED = {
+    # Only a node with two interfaces needs this; test_packet_path.py tests that.
+    ("elastic-ip", "ec2:DescribeNetworkInterfaces"),
+    # Only a resource without `drain` uses this; test_nlb_health_probe.py tests that.
+    ("nlb-health-probe", "elasticloadbalancing:DescribeTargetGroupAttributes"),
+}
 TAKEN = [
     (agent, item)
     for agent in sorted(USES)
     for item in actions_of(policy_of(agent))
-    if (agent, item) != UNUSED
+    if (agent, item) not in UNUSED
 ]
 
 

@@ -27,7 +27,10 @@ from harness.agent_runner import (
     Runner,
     ocf_environment,
 )
+from harness.aws_daemon import allow
+from harness.clusters import keep_connections
 from harness.lab_names import lab_name
+from harness.manual import administrator
 from harness.ocf import DEGRADED, FAILED, NOT_RUNNING, OK, SHORT_MS, WRONG, WRONG_HERE
 from lab.handle import Lab
 from lab.haproxy import HAProxy
@@ -709,6 +712,23 @@ def test_target_health_when_aws_is_silent_or_refuses(here: Runner, machines: Lab
     denied = here.monitor("n1", **asked)
     assert denied.code == DEGRADED
     assert "elasticloadbalancing:DescribeTargetHealth" in denied.reason
+
+
+def test_target_group_that_keeps_connections_is_named(probe: Runner, machines: Lab) -> None:
+    def validate(**more: str) -> str:
+        arn = target_group(machines, "db")
+        done = probe("n1", "validate-all", depth=10, target_group_arn=arn, **more)
+        assert done.code == OK
+        return done.stderr
+
+    keep_connections(machines, "db")
+    assert "keeps connections" not in validate(drain="15s")
+    (remedy,) = re.findall(r"aws elbv2 modify-target-group-attributes .*=true", validate())
+    machines.exec("client", "env", *administrator(machines), *remedy.split())
+    assert "keeps connections" not in validate()
+    # The policy of the last release is still enough.
+    machines.control.set_policy(ROLE, [allow("elasticloadbalancing:DescribeTargetHealth")])
+    assert re.search("not checked.*DescribeTargetGroupAttributes", validate())
 
 
 def test_target_group_without_the_node(here: Runner, machines: Lab) -> None:

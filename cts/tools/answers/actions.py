@@ -114,6 +114,11 @@ ACTIONS = {
         )
     ),
     "DescribeSpotInstanceRequests": Action(read=("spotInstanceRequestSet/item/type",)),
+    "DescribeTargetGroupAttributes": Action(
+        "TargetGroupArn={group}",
+        _below("DescribeTargetGroupAttributesResult/Attributes/member", "Key Value"),
+        ELB,
+    ),
     "DescribeTargetGroups": Action(
         "TargetGroupArns.member.1={group}",
         _below(

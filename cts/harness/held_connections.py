@@ -1,0 +1,100 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""Clients that keep their connections, and what the cluster knows of these."""
+
+import contextlib
+import re
+import subprocess
+import tempfile
+from collections.abc import Iterator
+from dataclasses import dataclass
+from pathlib import Path
+
+from lab import held_client
+from lab.handle import Lab
+from lab.state import until
+
+KINDS = SENDS, WAITS = "sends", "waits"
+WAIT_S = 180
+
+
+@dataclass(frozen=True)
+class Held:
+    """A running lab.held_client."""
+
+    count: int
+    _record: Path
+
+    @property
+    def ends(self) -> list[float]:
+        """The times at which connections have ended so far."""
+        return list(map(float, self._record.read_text().split("\n")[1:-1]))
+
+    @property
+    def ended(self) -> float | None:
+        """The time at which the last connection ended; None while one is open."""
+        ends = self.ends
+        return max(ends) if len(ends) == self.count else None
+
+    def wait_ended(self) -> float:
+        return until(lambda: self.ended, WAIT_S, "the client's connections to end", 0.2)
+
+
+@contextlib.contextmanager
+def in_background(lab: Lab, where: str, *argv: str) -> Iterator[Path]:
+    """Run a command for a with statement, which begins at its first line. Yields its output file."""
+    with tempfile.NamedTemporaryFile() as file:
+        command, record = lab.command(where, *argv), Path(file.name)
+        program = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=file)
+        try:
+            until(lambda: "\n" in record.read_text(), WAIT_S, f"{argv[0]} on {where}", 0.1)
+            yield record
+        finally:
+            program.kill()
+            program.wait()
+
+
+@contextlib.contextmanager
+def holding(
+    lab: Lab, where: str, host: str, port: int, kind: str = WAITS, count: int = 1
+) -> Iterator[Held]:
+    """Keep connections open for a with statement."""
+    argv = ["python3", "-I", held_client.__file__, host, str(port), kind, str(count)]
+    with in_background(lab, where, *argv) as record:
+        yield Held(count, record)
+
+
+@contextlib.contextmanager
+def of_each_kind(lab: Lab, where: str, host: str, port: int) -> Iterator[dict[str, Held]]:
+    with contextlib.ExitStack() as stack:
+        yield {kind: stack.enter_context(holding(lab, where, host, port, kind)) for kind in KINDS}
+
+
+def _shared(lab: Lab, node: str, resource: str) -> Iterator[str]:
+    """Yield the connections that a node has got, as common/vip/connections.h encodes them."""
+    number, has_more = 0, True
+    while has_more:
+        name = f"#aws-connections-{resource}#{number}"
+        shown = lab.exec(
+            node, "attrd_updater", "--query", "--node", node, "--name", name, check=False
+        ).stdout
+        digits = "0" * 72
+        for rest in re.findall(r"([0-9a-f]+),", shown):
+            digits = digits[: -len(rest)] + rest
+            yield digits
+        number, has_more = number + 1, "+" in shown
+
+
+def shared_ports(lab: Lab, node: str, resource: str) -> list[int]:
+    """Return the client's port of each connection that a node would reset after a takeover."""
+    return [int(digits[-4:], 16) for digits in _shared(lab, node, resource)]
+
+
+def wait_shared(lab: Lab, client: str, host: str, node: str, resource: str) -> None:
+    """Wait until a node knows all connections that a client has to an address."""
+
+    def is_known() -> bool:
+        lines = lab.exec(client, "ss", "-Htn", "state", "established", "dst", f"[{host}]").stdout
+        ports = {int(line.split()[2].rpartition(":")[2]) for line in lines.splitlines()}
+        return ports <= set(shared_ports(lab, node, resource))
+
+    until(is_known, WAIT_S, f"{node} to know the connections of {resource}", 0.5)
