@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Any
 
-from acceptance import checks, experiments, measurements
+from acceptance import checks, experiments, measurements, open_connections
 from acceptance.cluster import Cluster
 from acceptance.configuration import Resource, is_true
 from acceptance.connection import Unreachable
@@ -112,9 +112,14 @@ def _expect_restart(trial: Trial) -> None:
 
 def _power_off(trial: Trial) -> None:
     options = {"InstanceId.1": trial.active.instance, "Force": "true", "SkipOsShutdown": "true"}
+    is_held = open_connections.hold(trial)
     trial.standby.machine.call(aws.require_ec2, trial.active.region, "StopInstances", options)
+    if is_held:
+        open_connections.send_when_lost(trial)
     trial.expect_failover()
     trial.judge_time()
+    if is_held:
+        open_connections.measure(trial)
     _expect_restart(trial)
 
 

@@ -41,6 +41,7 @@ class Resource:
     notices_within_s: float | None
     on_fail: str  # of its first monitor
     checks_volume: bool
+    interval_s: float = 0  # of its most frequent monitor
 
     def parameter(self, name: str, default: str = "") -> str:
         return self.values.get(name, [default])[0]
@@ -161,4 +162,5 @@ class Configuration:
             notices_within_s=sum(min(recurring)) if recurring else None,
             on_fail=monitors[0].get("on-fail", "restart") if monitors else "",
             checks_volume=element.get("type") == "Filesystem" and "20" in levels,
+            interval_s=min(recurring)[0] if recurring else 0,
         )

@@ -29,7 +29,7 @@ _SSH_OPTIONS = ("BatchMode=yes", "ConnectTimeout=15", "ServerAliveInterval=5")
 # Each module imports only those before it.
 _MODULES = (
     *("commands", "status", "aws", "processes", "node"),
-    *("recovery", "faults", "client", "server"),
+    *("recovery", "faults", "client", "held", "server"),
 )
 # The functions of these modules may run twice.
 _REPEATABLE = (node.__name__, client.__name__)

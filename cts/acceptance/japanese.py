@@ -24,6 +24,17 @@ JAPANESE = {
     "Standby stopped and started ({options})": "待機系ノードの停止と起動 ({options})",
     "Address of {id} removed by hand": "{id} のアドレスを手動で削除",
     "Target of {id} changed by hand in AWS": "{id} の切り替え先を AWS 上で手動で変更",
+    "the service to stop answering": "サービスの応答の停止",
+    "open connections to end": "確立済みの接続の終了",
+    "a client that waits": "応答待ちのクライアント",
+    "a client that sends": "送信中のクライアント",
+    "{who} still hangs; check reset_connections, security groups and firewalls": (
+        "{who}が待ち続けています。reset_connections、セキュリティグループ、ファイアウォールを確認してください"
+    ),
+    "{who} was not measured: the server had closed its connection": (
+        "{who}は、サーバーが先に接続を閉じたため、測定できませんでした"
+    ),
+    "{who} learned of the loss after {seconds:.1f} s": "{who}は、{seconds:.1f} 秒後に切断を検知しました",
     "Planned move": "計画切り替え",
     "Planned move back": "計画切り替え (切り戻し)",
     "Active node powered off by EC2": "EC2 による稼働系ノードの電源断",

@@ -142,6 +142,7 @@ class Player:
                 standbys[0],
                 lambda what: self.screen.progress(tr("waiting for {what}", what=what)),
                 lambda what, value: self.run.measurements.append((what, value)),
+                self.asker,
             )
             self._play(case, trial)
             record.enough_views.set()

@@ -12,6 +12,7 @@ from typing import TypeVar
 
 from acceptance.cluster import Cluster, Node
 from acceptance.configuration import Resource, is_true, seconds
+from acceptance.connection import Machine
 from acceptance.language import tr
 from acceptance.observer import INTERVAL_S, Record, View
 from acceptance.remote.status import Action, Failure, Status
@@ -69,6 +70,7 @@ class Trial:
     standby: Node
     progress: Callable[[str], None]
     measure: Callable[[str, str], None]
+    asker: Machine
     # The time of the fault.
     began: float = 0
     # When the cluster noticed the fault, and when the fencing was complete; 0 if it did not apply.

@@ -17,19 +17,20 @@ import sys
 import tempfile
 import time
 from collections.abc import Iterator
-from contextlib import ExitStack, contextmanager
-from dataclasses import asdict
+from contextlib import ExitStack, contextmanager, suppress
+from dataclasses import asdict, replace
 from pathlib import Path
 
+from harness import held_connections
 from harness.agent_runner import AGENTS, BUILD
 from harness.progress import logs_kept_on_error, say
 from harness.service_watch import Watch
 from lab.cluster import FENCE_AGENTS
 from lab.handle import Lab
-from lab.state import LabError, clean_up_on_sigterm
+from lab.state import LabError, clean_up_on_sigterm, until
 
 from tools import compare_release, compare_report, debian_archive
-from tools.compare_agents import PAIRS, Agent, Pair, configure_aws, create, fence_by
+from tools.compare_agents import MONITOR_S, PAIRS, Agent, Pair, configure_aws, create, fence_by
 from tools.compare_report import Event, Result
 from tools.platforms.toolchain import PlatformError
 
@@ -44,6 +45,8 @@ OUR_FENCE_AGENT, THEIR_FENCE_AGENT = FENCE_AGENTS
 # The cluster tries a node again this long after a failed start.
 FAILURE_TIMEOUT_S = 60
 RECOVERY_S = 4 * FAILURE_TIMEOUT_S
+# A connection that is still open this long after the failover counts as hanging.
+HANGS_S = 30
 
 
 @contextmanager
@@ -109,8 +112,14 @@ def _fail_over(lab: Lab, pair: Pair, agent: Agent) -> Iterator[Result]:
         watch = watches[agent.name]
         _move(lab, watch)
         yield _result(agent.name, watch, Event.MOVE)
-        _kill(lab, watch)
-        yield _result(agent.name, watch, Event.KILL)
+        with held_connections.of_each_kind(lab, pair.client, pair.host, pair.port) as held:
+            time.sleep(1.25 * MONITOR_S)
+            _kill(lab, watch)
+            result = _result(agent.name, watch, Event.KILL)
+            with suppress(LabError):
+                until(lambda: all(one.ended for one in held.values()), HANGS_S, "their end")
+            held_s = {kind: one.ended and one.ended - watch.began for kind, one in held.items()}
+        yield replace(result, held_s=held_s)
 
 
 def _fence(lab: Lab, fence_agent: str) -> Result:
@@ -194,7 +203,8 @@ def main() -> int:
     (OUTPUT / "comparison.json").write_text(json.dumps(document, indent=1) + "\n")
     table = compare_report.table([*names, (THEIR_FENCE_AGENT, OUR_FENCE_AGENT)], results)
     load = f"load average of the last 15 minutes {os.getloadavg()[2]:.1f} on {os.cpu_count()} CPUs"
-    report = f"{table}\n\n{', '.join([*versions, load])}"
+    held = compare_report.table_of_held(names, results)
+    report = f"{table}\n\n{held}\n\n{', '.join([*versions, load])}"
     (OUTPUT / "comparison.md").write_text(report + "\n")
     (OUTPUT / "comparison.svg").write_text(compare_report.draw(names, results))
     print(report)

@@ -3,9 +3,10 @@
 
 import statistics
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from enum import StrEnum
 
+from harness.held_connections import KINDS
 from lab.timeline import FAINT, FONT, INK, NODE_COLOURS, WIDTH, caption, rectangle
 
 
@@ -27,6 +28,8 @@ class Result:
     stops: int  # how often the cluster stopped the service
     fenced: list[str]
     calls: int  # of all nodes to the APIs of AWS, without IMDS
+    # For each kind of client with an open connection, when that has ended; None if it hangs.
+    held_s: dict[str, float | None] = field(default_factory=dict)
 
 
 # The agent of ClusterLabs and the one of this project.
@@ -77,6 +80,20 @@ def table(pairs: list[Names], results: list[Result]) -> str:
         reaction = _reaction(outages) if outages else ""
         calls = str(min(move.calls for move in moves)) if moves else ""
         rows.append([f"`{agent}`", *cells, reaction, calls])
+    return _markdown(head, rows)
+
+
+def table_of_held(pairs: list[Names], results: list[Result]) -> str:
+    """Format the seconds from each killed node until its open connections ended."""
+    rows = []
+    for agent in (name for pair in pairs for name in pair):
+        values = [[one.held_s[kind] for one in _of(results, agent, Event.KILL)] for kind in KINDS]
+        cells = [", ".join("hangs" if s is None else _shown(s) for s in each) for each in values]
+        rows.append([f"`{agent}`", *cells])
+    return _markdown(["agent", *(f"client that {kind}" for kind in KINDS)], rows)
+
+
+def _markdown(head: list[str], rows: list[list[str]]) -> str:
     lines = [f"| {' | '.join(cells)} |" for cells in (head, *rows)]
     return "\n".join([lines[0], f"|{'---|' * len(head)}", *lines[1:]])
 

@@ -13,7 +13,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
 
-from harness import services
+from harness import held_connections, services
 from harness.progress import logs_kept_on_error, say
 from lab import client, history, timeline
 from lab.aws.client import ControlError
@@ -46,6 +46,8 @@ class Step:
     victim: str
     new_node: str
     requests: list[Request]
+    # For each kind of client that keeps its connection, the time at which that has ended.
+    ended: dict[str, float]
 
     @property
     def lost(self) -> list[Request]:
@@ -67,6 +69,14 @@ class Step:
         return (
             f"{self.outage_s:.2f} s without an answer, "
             f"{len(self.lost)} of {len(self.requests)} requests lost"
+        )
+
+    @property
+    def summary_of_held(self) -> str:
+        """How long the clients with an open connection did not know that it was lost."""
+        lost = self.lost[0].t if self.lost else self.served_again
+        return ", ".join(
+            f"one that {kind} after {max(t - lost, 0):.2f} s" for kind, t in self.ended.items()
         )
 
 
@@ -113,10 +123,15 @@ def observe(lab: Lab, title: str, record: Path, action: Callable[[str, str], Non
     """
     victim = active_node(lab)
     new_node = next(name for name in lab.topology.nodes if name != victim)
-    began = time.monotonic()
-    action(victim, new_node)
-    step = Step(title, began, victim, new_node, wait_served(record, new_node, began))
+    with held_connections.of_each_kind(lab, "client", VIP, SERVICE_PORT) as held:
+        held_connections.wait_shared(lab, "client", VIP, new_node, VIP_RESOURCE)
+        began = time.monotonic()
+        action(victim, new_node)
+        requests = wait_served(record, new_node, began)
+        ended = {kind: one.wait_ended() for kind, one in held.items()}
+    step = Step(title, began, victim, new_node, requests, ended)
     say(f"the client is served by {new_node}: {step.summary}")
+    say(f"open connections have ended: {step.summary_of_held}")
     owners = lab.route_owners(ROUTE)
     if set(owners.values()) != {new_node}:
         raise LabError(f"the client is served by {new_node}, but AWS routes {ROUTE} to {owners}")
@@ -248,7 +263,8 @@ def write_report(directory: Path, lab: Lab, steps: list[Step], record: Path) -> 
     (directory / "timeline.svg").write_text(picture)
     rows = "".join(
         f"<tr><td>{html.escape(step.title)}</td><td>{step.victim} to {step.new_node}</td>"
-        f"<td>{step.outage_s:.2f} s</td><td>{len(step.lost)}</td></tr>"
+        f"<td>{step.outage_s:.2f} s</td><td>{len(step.lost)}</td>"
+        f"<td>{step.summary_of_held}</td></tr>"
         for step in steps
     )
     versions = lab.exec("n1", "pacemakerd", "--version").stdout.splitlines()[0]
@@ -265,7 +281,8 @@ img {{ max-width: 100% }}
 private route table. A client sends a request every {client.INTERVAL_S * 1000:.0f} ms and gives
 each {client.TIMEOUT_S:g} s. Made {time.strftime("%Y-%m-%d %H:%M:%S %Z")}
 with {html.escape(versions)}.</p>
-<table><tr><th>Step</th><th>Service</th><th>Without an answer</th><th>Requests lost</th></tr>
+<table><tr><th>Step</th><th>Service</th><th>Without an answer</th><th>Requests lost</th>
+<th>Open connections end</th></tr>
 {rows}</table>
 <p><img src="timeline.svg" alt="Who answered, where the routes led, and which node was up"></p>
 </body></html>

@@ -91,6 +91,16 @@ def test_commands_of_the_operator_are_in_no_output(workstation, port):
 
 
 @pytest.mark.long
+@pytest.mark.parametrize(("resets", "said"), [("false", "still hangs"), ("true", "learned of")])
+def test_power_off_shows_whether_open_connections_end(workstation, resets, said):
+    change = f"crm_resource -r vip -p reset_connections -v {resets}; crm_resource --wait"
+    workstation.lab.exec("n1", "sh", "-ec", change)
+    run = workstation.start(*DISRUPT, "--case=power-off")
+    assert run.finish() == 0
+    assert f"a client that waits {said}" in run.report()
+
+
+@pytest.mark.long
 class TestProgramsOfNoResource:
     @pytest.fixture
     def stranger(self, workstation):

@@ -3,7 +3,7 @@
 
 from xml.etree import ElementTree
 
-from tools.compare_report import Event, Result, draw, table
+from tools.compare_report import Event, Result, draw, table, table_of_held
 
 PAIRS = [("awseip", "elastic-ip"), ("awsvip", "secondary-ip")]
 
@@ -59,3 +59,14 @@ def test_bars_are_as_long_as_the_medians() -> None:
     assert abs(outages[0] / outages[2] - 160.4 / 170) < 0.01
     texts = [text.text for text in picture.findall(f"{svg}text")]
     assert [text for text in texts if text.endswith(" s")][::4] == ["7.0 s", "12 s", "160 s"]
+
+
+def test_connection_that_has_not_ended_is_shown_as_hanging() -> None:
+    held = ({"sends": 26.2, "waits": None}, {"sends": 9.5, "waits": 9.61})
+    results = [
+        Result(name, Event.KILL, 9, 0, [], 1, one) for name, one in zip(PAIRS[0], held, strict=True)
+    ]
+    assert table_of_held(PAIRS[:1], results).splitlines()[2:] == [
+        "| `awseip` | 26 | hangs |",
+        "| `elastic-ip` | 9.5 | 9.6 |",
+    ]
