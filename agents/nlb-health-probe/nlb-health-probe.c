@@ -177,7 +177,7 @@ check_termination(struct ocf_ctx *ctx)
         OCF_FINDING(ctx, "balancer-keeps-connections", "region", session->region, "arn",
                     p->target_group_arn);
     } else if (rc < 0 && err_class(rc) == ERR_CLASS_DENIED) {
-        OCF_FINDING(ctx, "balancer-attributes-not-read", "error", e.text);
+        OCF_FINDING(ctx, "balancer-not-checked", "error", e.text);
     } else {
         ocf_finding_of(ctx, "elasticloadbalancing:DescribeTargetGroupAttributes", &e);
     }

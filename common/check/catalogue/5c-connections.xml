@@ -19,7 +19,7 @@
     <details-ja>drain を設定したリソースでは接続の維持が必要なため、確認しません。</details-ja>
     <page>clients.md#behind-a-load-balancer</page>
   </finding>
-  <finding id="balancer-attributes-not-read" scope="resource" severity="note">
+  <finding id="balancer-not-checked" scope="resource" severity="note">
     <cause>it was not checked whether the target group ends connections to a lost node: {error}</cause>
     <cause-ja>ターゲットグループが故障したノードへの接続を終了するかどうかは、確認していません: {error}</cause-ja>
     <remedy>add the action to the policy of the nodes</remedy>
