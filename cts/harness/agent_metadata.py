@@ -81,7 +81,7 @@ class Parameter:
     def only_tunes(self) -> bool:
         """Return whether a start uses the default instead of a wrong value."""
         is_duration = re.fullmatch(r"\d+(ms|s|min)?", self.default or "") is not None
-        return is_duration or self.name in ("on_unknown", "on_drift")
+        return is_duration or self.name in ("on_unknown", "on_drift", "reset_connections")
 
 
 def metadata(agent: str) -> ElementTree.Element:
