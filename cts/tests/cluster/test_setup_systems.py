@@ -279,12 +279,13 @@ def test_vpn_gateways(agents):
         vpn.configure(lab)
         for node in lab.topology.nodes:  # The nodes share this directory with the host.
             lab.exec(node, "mount", "-t", "tmpfs", "tmpfs", "/etc/sysctl.d")
+        operator = Operator(lab)
         for region, ends in ((OSAKA, (2, 1)), (REGION, (1, 2))):
             city, far = CITIES[region], vpn.other(region)
             choices = f"""--service vpn --vpn-connection {CITIES[far]}
                 --vpn-networks {",".join(vpn.networks(far))}
                 --ping-source 10.1.{ends[0]}.250 --ping-target 10.1.{ends[1]}.250"""
-            operator = Operator(lab, desk=f"{city}-client", cluster=city)
+            operator.desk, operator.cluster = f"{city}-client", city
             operator.protect("gateway", "xml", *choices.split())
         ping = ["ping", "-c1", "-w3", lab.topology.member("osaka-client").enis[0].ip]
         lab.exec("tokyo-client", *ping)
