@@ -87,7 +87,7 @@ is_active_here || ! systemctl is-active --quiet nfsdcld || systemctl stop nfsdcl
   <step of="cluster" rank="50" uses="import" en="the exported directory, only if the disk has none" ja="エクスポートするディレクトリの作成 (未作成の場合のみ)"><![CDATA[
 # All users may create files. The server treats a client's root as nobody.
 create_export() {
-    if [ -n "$import" ]; then cp -a "$import" "$new"; else install -d -m 1777 "$new"; fi
+    if [ -n "$import" ]; then cp -a "$import" "$new"; else install -d -m 777 "$new"; fi
 }
 create_once "$directory/data" create_export
 mkdir -p "$directory/state"
