@@ -47,6 +47,10 @@ spare() {
         "ocf-aws setup; if nobody needs it, run: systemctl stop $1"
 }
 
+cannot_look() {
+    fail "cannot tell which data the unit $1 serves, so it keeps running. If nobody needs it, run: systemctl stop $1"
+}
+
 # Print the working directories of the main processes of some units.
 directories_of() {
     pids=$(systemctl show --property=MainPID --value "$@")

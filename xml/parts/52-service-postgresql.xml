@@ -37,7 +37,8 @@ need "$programs/pg_ctl" PostgreSQL
 served=$(directories_of postgresql.service 'postgresql@*')
 # The files of a new database have numbers below 16384.
 [ -z "$served" ] || echo "$served" | while read -r each; do
-    find "$each/base" -printf '%f\n' | awk '$0 + 0 >= 16384 { exit 1 }' || spare postgresql "$each"
+    files=$(find "$each/base" -ignore_readdir_race -printf '%f\n') || cannot_look postgresql
+    echo "$files" | awk '$0 + 0 >= 16384 { exit 1 }' || spare postgresql "$each"
 done
 ]]></step>
   <step of="node" rank="45" en="the unit of PostgreSQL is stopped and disabled" ja="PostgreSQL のユニットの停止と無効化"><![CDATA[

@@ -35,8 +35,10 @@
   <step of="node" rank="5"><![CDATA[
 need /usr/bin/mysqld_safe 'the server of MariaDB'
 served=$(directories_of mariadb)
-[ -z "$served" ] || ! find "$served" -name '*.frm' -printf '%P\n' | grep -qvE '^(mysql|performance_schema|sys)/' ||
-    spare mariadb "$served"
+if [ -n "$served" ]; then
+    files=$(find "$served" -ignore_readdir_race -name '*.frm' -printf '%P\n') || cannot_look mariadb
+    ! printf %s "$files" | grep -qvE '^(mysql|performance_schema|sys)/' || spare mariadb "$served"
+fi
 ]]></step>
   <step of="node" rank="45" en="the unit of MariaDB is stopped and disabled" ja="MariaDB のユニットの停止と無効化"><![CDATA[
 leave_to_cluster mariadb

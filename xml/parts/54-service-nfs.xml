@@ -75,7 +75,9 @@
   </resource>
   <step of="node" rank="5"><![CDATA[
 need exportfs 'the NFS server'
-! systemctl is-active --quiet nfs-server || exportfs -s | while read -r each _; do
+served=''
+! systemctl is-active --quiet nfs-server || served=$(exportfs -s) || cannot_look nfs-server
+[ -z "$served" ] || echo "$served" | while read -r each _; do
     spare nfs-server "$each"
 done
 ]]></step>

@@ -40,7 +40,9 @@ need smbd Samba
 id -- "$samba_user" >/dev/null || fail "$node has no user $samba_user; create it, with the same number on all nodes"
 # A new installation shares directories only for printing.
 for unit in smbd smb; do
-    ! systemctl is-active --quiet "$unit" || testparm -s 2>/dev/null | sed -n 's/^\tpath = //p' | while read -r each; do
+    systemctl is-active --quiet "$unit" || continue
+    served=$(testparm -s 2>/dev/null) || cannot_look "$unit"
+    printf '%s\n' "$served" | sed -n 's/^\tpath = //p' | while read -r each; do
         case $each in /var/tmp | /var/spool/samba | /var/lib/samba/*) ;; *) spare "$unit" "$each" ;; esac
     done
 done

@@ -45,10 +45,14 @@ def refusal(operator, node, name):
     return done.stderr
 
 
-def check_unit_is_spared(operator, name, unit, add_data):
-    """The distribution's unit serves other data on the second node, until the operator stops it."""
+def check_unit_is_spared(operator, name, unit, add_data, lister):
+    """The distribution's unit serves other data on the second node, until the operator stops it. At first
+    the program that would list the data fails.
+    """
     lab, node = operator.lab, operator.nodes[1]
-    run(lab, add_data, node)
+    run(lab, f"{add_data}; ln -s /bin/false /usr/local/sbin/{lister}", node)
+    assert f"cannot tell which data the unit {unit} serves" in refusal(operator, node, name)
+    run(lab, f"rm /usr/local/sbin/{lister}", node)
     said = refusal(operator, node, name)
     assert f"the unit {unit} serves /" in said
     run(lab, f"systemctl is-active {unit}; {said.partition('run: ')[2]}", node)
@@ -77,7 +81,7 @@ def test_postgresql_with_existing_data(tmp_path):
         run(lab, f"head -c $(blockdev --getsize64 {VOLUME}) /dev/urandom >{VOLUME}", other)
         options = ["--ip", drawn.ip, disk, "--import", "/var/lib/postgresql/15/main"]
         operator.write_files(drawn.name, "--service", "postgresql", *options)
-        check_unit_is_spared(operator, drawn.name, "postgresql", schema)
+        check_unit_is_spared(operator, drawn.name, "postgresql", schema, "find")
         check_volume_is_spared(operator, first, drawn.name)
         # A refused volume does not cost an outage.
         run(lab, "pg_isready", first)
@@ -101,7 +105,7 @@ def test_mariadb(tmp_path):
         schema = """CREATE DATABASE shop; CREATE TABLE shop.t (n bigint);
             GRANT ALL ON shop.* TO shop IDENTIFIED BY 'secret'"""
         operator.write_files(drawn.name, "--service", "mariadb", "--ip", drawn.ip, disk)
-        check_unit_is_spared(operator, drawn.name, "mariadb", f'mysql -e "{schema}"')
+        check_unit_is_spared(operator, drawn.name, "mariadb", f'mysql -e "{schema}"', "find")
         operator.run_files(drawn.name, "crm")
         local = ["mysql", f"--defaults-file=/srv/{drawn.name}/my.cnf", "-e"]
         lab.exec(operator.active(f"{drawn.name}-vip"), *local, schema)
@@ -116,7 +120,7 @@ def test_nfs(tmp_path):
         lab, operator.desk = operator.lab, "client-c"
         machines.as_installed(lab, "nfs-server")
         operator.write_files("nfs", "--service", "nfs", "--ip", VIP, disk)
-        check_unit_is_spared(operator, "nfs", "nfs-server", "exportfs 10.0.0.0/16:/opt")
+        check_unit_is_spared(operator, "nfs", "nfs-server", "exportfs 10.0.0.0/16:/opt", "exportfs")
         operator.run_files("nfs", "xml")
         active = operator.active("nfs-address")
         (heir,) = set(operator.nodes) - {active}
@@ -188,7 +192,7 @@ def test_samba_by_name(tmp_path):
         options = f"--service samba --samba-user office --dns-name {host} {disk}"
         operator.write_files(drawn.name, *options.split())
         share = "printf '[old]\\npath = /opt\\n' >>/etc/samba/smb.conf"
-        check_unit_is_spared(operator, drawn.name, "smbd", share)
+        check_unit_is_spared(operator, drawn.name, "smbd", share, "testparm")
         operator.run_files(drawn.name, "xml")
         active = operator.active(f"{drawn.name}-name")
         run(lab, f"echo 'sync always = yes' >>/srv/{drawn.name}/smb.conf; sync", active)
