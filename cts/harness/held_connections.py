@@ -15,6 +15,13 @@ from lab.state import until
 
 KINDS = SENDS, WAITS = "sends", "waits"
 WAIT_S = 180
+_SERVER = """
+import resource, socket, sys
+resource.setrlimit(resource.RLIMIT_NOFILE, resource.getrlimit(resource.RLIMIT_NOFILE)[1:] * 2)
+server = socket.create_server(("::", int(sys.argv[1])), family=socket.AF_INET6, dualstack_ipv6=True, backlog=4096)
+print(flush=True)
+held = list(iter(server.accept, None))
+"""
 
 
 @dataclass(frozen=True)
@@ -51,6 +58,11 @@ def in_background(lab: Lab, where: str, *argv: str) -> Iterator[Path]:
         finally:
             program.kill()
             program.wait()
+
+
+def serving(lab: Lab, where: str, port: int) -> contextlib.AbstractContextManager[Path]:
+    """Run a server that accepts any number of connections, and never answers."""
+    return in_background(lab, where, "python3", "-c", _SERVER, str(port))
 
 
 @contextlib.contextmanager

@@ -15,7 +15,7 @@ from harness.held_connections import (
     SENDS,
     WAIT_S,
     holding,
-    in_background,
+    serving,
     shared_ports,
     wait_shared,
 )
@@ -25,32 +25,28 @@ from lab import client, history
 from lab.aws.settings import PROFILES
 from lab.handle import SERVICE_PORT
 from lab.state import until
-from lab.topology import OWN_ADDRESSES, PUBLIC_IP, REGION, SECONDARY, VIP, VIP6
+from lab.topology import OWN_ADDRESSES, PUBLIC_IP, REGION, SCENARIOS, SECONDARY, VIP, VIP6
 
 OWN = OWN_ADDRESSES[REGION]
+OWN6, SECONDARY6 = "2001:db8:201::10", "2001:db8:100:2::50"
 PORT = 7000
 RESOURCES = {
-    "route-table-vip": {"ip": OWN},
+    "route-table-vip": {"ip": f"{OWN} {OWN6}"},
     "transit-gateway-vip": {"ip": f"{VIP} {VIP6}"},
-    "secondary-ip": {"ip": SECONDARY},
+    "secondary-ip": {"ip": f"{SECONDARY} {SECONDARY6}"},
     "elastic-ip": {"public_ip": PUBLIC_IP},
 }
 ROUTED = "route-table-vip"
 # Each way in, as client, address and resource.
 WAYS = [
     ("tokyo", OWN, ROUTED),
+    ("tokyo", OWN6, ROUTED),
     ("singapore", VIP, "transit-gateway-vip"),
     ("singapore", VIP6, "transit-gateway-vip"),
     ("tokyo", SECONDARY, "secondary-ip"),
+    ("tokyo", SECONDARY6, "secondary-ip"),
     ("outside", PUBLIC_IP, "elastic-ip"),
 ]
-SERVER = """
-import resource, socket, sys
-resource.setrlimit(resource.RLIMIT_NOFILE, resource.getrlimit(resource.RLIMIT_NOFILE)[1:] * 2)
-server = socket.create_server(("::", int(sys.argv[1])), family=socket.AF_INET6, dualstack_ipv6=True, backlog=4096)
-print(flush=True)
-held = list(iter(server.accept, None))
-"""
 
 
 @pytest.fixture(scope="module")
@@ -68,16 +64,15 @@ def cluster(agents):
             ET.SubElement(
                 operations, "op", id=f"{agent}-{name}", name=name, interval=interval, timeout="60s"
             )
-    options = {"scenario": "everything", "agents": agents, "source_dest_check": False}
+    scenario = SCENARIOS["everything"](2)
+    for table in scenario["regions"][REGION]["vpcs"]["main"]["route_tables"].values():
+        table["routes"][f"{OWN6}/128"] = "n1"
+    options = {"scenario": scenario, "agents": agents, "source_dest_check": False}
     with logged_lab(lab_name("held"), **options) as lab:
         lab.exec(
             "n1", "cibadmin", "--create", "--scope=resources", "-X", ET.tostring(group).decode()
         )
         yield lab
-
-
-def serving(lab, where, port=PORT):
-    return in_background(lab, where, "python3", "-c", SERVER, str(port))
 
 
 @pytest.fixture
@@ -86,7 +81,7 @@ def nodes(cluster):
     until(lambda: are_all_online(cluster), WAIT_S, "both nodes", 1)
     cluster.exec("n1", "crm_resource", "--wait")
     active = until(lambda: started_on(cluster, "elastic-ip"), WAIT_S, "the addresses", 1)
-    with serving(cluster, active):
+    with serving(cluster, active, PORT):
         yield active, "n2" if active == "n1" else "n1"
     cluster.repair()
     cluster.control.settings(**PROFILES["fast"])
@@ -140,7 +135,7 @@ def test_quiet_cluster_writes_nothing_and_other_connections_are_not_listed(clust
     own, outside = (cluster.topology.member(name).enis[0].ip for name in (active, "outside"))
     with (
         holding(cluster, "tokyo", own, PORT),
-        serving(cluster, "outside"),
+        serving(cluster, "outside", PORT),
         holding(cluster, "outside", PUBLIC_IP, PORT, count=2),
     ):
         wait_shared(cluster, "outside", PUBLIC_IP, standby, "elastic-ip")
@@ -167,21 +162,22 @@ def test_list_follows_a_standby_that_rejoins_and_connections_that_end(cluster, n
 @pytest.mark.parametrize(
     ("event", "profile", "count"),
     [
-        ("killed", "fast", 3),
+        ("killed", "fast", 4),
         *(pytest.param(event, "slow", 10000, marks=pytest.mark.long) for event in EVENTS),
     ],
 )
 def test_all_connections_end(cluster, nodes, tmp_path, event, profile, count):
-    """The delays are printed, for `pytest -rP`."""
+    """Each agent has `count` connections. The delays are printed, for `pytest -rP`."""
     active, standby = nodes
     cluster.control.settings(**PROFILES[profile])
     with contextlib.ExitStack() as stack:
         enter, clients = stack.enter_context, {}
         enter(cluster.serving(standby))
-        for port, (where, host, _) in enumerate(WAYS, PORT + 1):
+        for port, (where, host, resource) in enumerate(WAYS, PORT + 1):
+            share = count // [way[2] for way in WAYS].count(resource)
             enter(serving(cluster, active, port))
             clients[host] = [
-                enter(holding(cluster, where, host, port, count=count)),
+                enter(holding(cluster, where, host, port, count=share)),
                 enter(holding(cluster, where, host, port, SENDS)),
             ]
         for where, host, resource in WAYS:
@@ -252,6 +248,7 @@ def test_tickles_wait_for_an_address_that_another_resource_adds(cluster, nodes):
 
     def address(node, change):
         cluster.exec(node, "ip", "address", change, f"{OWN}/32", "dev", "lo")
+        cluster.exec(node, "ip", "address", change, f"{OWN6}/128", "dev", "lo")
 
     with parameter(cluster, "assign_address", "false"):
         address(active, "add")
@@ -268,6 +265,22 @@ def test_tickles_wait_for_an_address_that_another_resource_adds(cluster, nodes):
             address(active, "add")
             held.wait_ended()
         address(active, "del")
+
+
+@pytest.mark.long
+def test_list_is_read_again_when_the_cluster_does_not_answer(cluster, nodes):
+    """The first query on the new node hangs, as with an overloaded pacemaker-attrd."""
+    active, standby = nodes
+    slow_once = f"""#!/bin/sh
+        case $* in *--all*connections-{ROUTED}*) ! mkdir /tmp/hung || exec sleep 99 ;; esac
+        exec /tmp/attrd_updater "$@"
+        """
+    replace = 'cp $1 /tmp; echo "$0" >/tmp/slow; chmod +x /tmp/slow; mount --bind /tmp/slow $1'
+    with holding(cluster, "tokyo", OWN, PORT) as held:
+        cluster.exec(standby, "sh", "-ec", replace, slow_once, "/usr/sbin/attrd_updater")
+        move(cluster, active, standby)
+        held.wait_ended()
+        cluster.exec(standby, "sh", "-ec", "rmdir /tmp/hung; umount -l /usr/sbin/attrd_updater")
 
 
 @pytest.mark.long
