@@ -79,6 +79,9 @@ run_action(const struct fence_options *o, int cancel_fd)
     f.deadline =
         deadline_in(&clock_system, NULL, o->waits ? delay_ms + wait_ms : READ_MS, cancel_fd);
     f.request = f.deadline;
+    if (o->stops) {
+        log_info("%s begins", o->action_name);
+    }
     if (deadline_sleep(f.deadline, delay_ms) < 0) {
         return FENCE_EXIT_FAILED;
     }

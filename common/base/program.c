@@ -7,9 +7,10 @@
 #include <poll.h>
 #include <signal.h>
 #include <spawn.h>
+#include <sys/param.h>
 #include <sys/wait.h>
 
-#define POLL_MS 10 /* interval for checking whether the program has exited */
+#define POLL_MS 10 /* the longest pause between two checks whether the program has exited */
 
 /* Start a program with its output sent to `output_fd` (/dev/null if -1). Returns 0 or an errno. */
 static int
@@ -59,8 +60,8 @@ wait_for(pid_t pid, int output_fd, struct deadline d, struct buf *output, int *r
         }
         buf_add(output, part, (size_t)n);
     }
-    while (waitpid(pid, ret_status, WNOHANG) == 0) {
-        TRY(deadline_sleep(d, POLL_MS));
+    for (uint64_t pause_ms = 1; waitpid(pid, ret_status, WNOHANG) == 0; pause_ms++) {
+        TRY(deadline_sleep(d, MIN(pause_ms, POLL_MS)));
     }
     return 0;
 }
