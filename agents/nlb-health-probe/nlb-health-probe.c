@@ -10,8 +10,9 @@
 #include "health_port.h"
 #include "listener.h"
 
-#define DEPTH_AWS     20
-#define DRAIN_SPARE_S 5 /* added to the suggested `drain`, so that clients have time to move */
+#define DEPTH_AWS 20
+/* Added to the suggested `drain`: a load balancer may use an unhealthy target for 40 s more. */
+#define DRAIN_SPARE_S 45
 
 /*
  * Check whether a target is this node. The id of a target is an IP address or an instance id.

@@ -585,7 +585,7 @@ def test_drain_shorter_than_the_health_check_warns(probe: Runner, machines: Lab)
         short = preflight("20s")
         assert short.code == OK
         assert "WARNING: drain: 20s is too short: the target group needs 60s" in short.stderr
-        assert "(30s x 2); set drain=65s" in short.stderr
+        assert "(30s x 2); set drain=105s" in short.stderr
         assert "too short" not in preflight("65s").stderr
 
 

@@ -22,6 +22,7 @@ from harness.manual import commands, instance, prepare_services, run
 from harness.ocf import OK
 from harness.service_watch import PATIENT_S, SETTLE_S, Watch, WatchedGroup
 from harness.transit_gateways import OSAKA, REGIONS, SINGAPORE, TOKYO, Transit
+from lab.aws.settings import PROFILES
 from lab.client import read
 from lab.handle import SYSTEMCTL, Lab
 from lab.state import until
@@ -238,7 +239,8 @@ def test_load_balancer_follows_a_service_on_one_node(balanced: Lab, tmp_path: Pa
 
 
 def test_planned_move_of_a_service_on_all_nodes(balanced: Lab, tmp_path: Path) -> None:
-    """No request is lost."""
+    """No request is lost, although the balancer gives the node up late."""
+    balanced.control.settings(**PROFILES["slow"])
     (create,) = commands("docs/agents/nlb-health-probe.md", "A service on all nodes")
     clusters.keep_connections(balanced, *balanced.control.topology()["target_groups"])
     run(balanced, "n1", create)
@@ -256,7 +258,7 @@ def test_planned_move_of_a_service_on_all_nodes(balanced: Lab, tmp_path: Path) -
     with balanced.asking(url, record, resolve="A", timeout_s=PATIENT_S):
         both = {"n1", "n2"}
         until(lambda: both <= {each.who for each in read(record)}, SETTLE_S, "both nodes to answer")
-        balanced.exec("n1", "pcs", "node", "standby", "n1", "--wait")
+        balanced.exec("n1", "pcs", "node", "standby", "n1", "--wait", timeout_s=2 * SETTLE_S)
         wait_healthy("n2")
         balanced.exec("n1", "pcs", "node", "unstandby", "n1")
         wait_healthy("n1", "n2")

@@ -17,9 +17,8 @@ from harness.clusters import BY_ELASTIC_IP, BY_NAME, BY_ROUTE, BY_SECONDARY_IP, 
 from harness.ec2 import Ec2
 from harness.lab_names import lab_name
 from harness.owners import RECORD
-from harness.service_watch import PATIENT_S, SETTLE_S, STEADY_ANSWERS, Watch, WatchedGroup
+from harness.service_watch import SETTLE_S, Watch, WatchedGroup
 from lab import history
-from lab.client import read
 from lab.handle import Lab
 from lab.state import until
 from lab.topology import PUBLIC_IP, RECORD_TTL_S, REGION, SECONDARY, VIP, ZONE
@@ -28,9 +27,6 @@ LAB_NAME = lab_name("methods")
 GROUP, ADDRESS = "group", "address"
 MONITOR_S = 5
 PROBE_PORT = 3999
-# Longer than the balancer needs to find a target unhealthy: two checks, five seconds apart.
-DRAIN_S = 15
-CLONED_LAB_NAME = lab_name("cloned")
 TARGET_GROUP = "db"
 
 pytestmark = pytest.mark.long
@@ -84,7 +80,7 @@ def _kill_listener(lab: Lab, node: str) -> None:
 BY_BALANCER = Access("nlb-health-probe", "nlb", "", _healthy_targets, resolve="A")
 _ROUTE = f"ip={VIP} disable_source_dest_check=true"
 _RECORD = f"name={RECORD} zone={ZONE} zone_visibility=private"
-_PROBE = f"port={PROBE_PORT} drain={DRAIN_S}s"
+_PROBE = f"port={PROBE_PORT}"
 PROBE = Method(BY_BALANCER, services.postgresql, _kill_listener, _PROBE, agent_first=False)
 METHODS = [
     Method(BY_ROUTE, services.nginx, _remove_address, _ROUTE),
@@ -192,40 +188,3 @@ def test_undone_by_hand(cluster: Cluster, watch: Watch) -> None:
     assert watch.answered_by == [node]
     assert watch.fail_count(ADDRESS) == 1
     assert watch.fenced == []
-
-
-# --- cloned groups ---------------------------------------------------------------------------
-
-
-@pytest.fixture
-def cloned(agents: Path) -> Iterator[Cluster]:
-    """PostgreSQL and the probe on both nodes, like replicas that may all answer."""
-    with _running(CLONED_LAB_NAME, PROBE, agents) as cluster:
-        lab = cluster.lab
-        clusters.keep_connections(lab, TARGET_GROUP)
-        lab.exec("n1", "pcs", "resource", "clone", GROUP, "interleave=true")
-        both = set(lab.topology.nodes)
-        until(lambda: _healthy_targets(lab) == both, SETTLE_S, "both nodes to be healthy")
-        yield cluster
-
-
-def test_drain_moves_clients_before_the_service_stops(tmp_path: Path, cloned: Cluster) -> None:
-    """A node is put on standby and comes back: no request of any client is lost."""
-    lab, record = cloned.lab, tmp_path / "client.jsonl"
-
-    def answered_by(nodes: set[str]) -> bool:
-        last = read(record)[-STEADY_ANSWERS:]
-        return len(last) == STEADY_ANSWERS and {request.who for request in last} <= nodes
-
-    with lab.asking(cloned.url, record, resolve=BY_BALANCER.resolve, timeout_s=PATIENT_S):
-        until(lambda: answered_by({"n1", "n2"}), SETTLE_S, "the client to be served")
-        with clusters.on_standby(lab, "n1"):
-            lab.exec("n1", "crm_resource", "--wait")
-            assert _healthy_targets(lab) == {"n2"}
-            until(lambda: answered_by({"n2"}), SETTLE_S, "n2 to serve the client")
-        both = {"n1", "n2"}
-        until(lambda: _healthy_targets(lab) == both, SETTLE_S, "n1 to be healthy again")
-        until(lambda: answered_by(both), SETTLE_S, "the client to be served")
-    requests = read(record)
-    assert {request.who for request in requests} == both
-    assert [request for request in requests if not request.ok] == []
