@@ -55,7 +55,11 @@ def run(options: argparse.Namespace, nodes: int, directory: Path) -> History:
         events = schedule.make(options.seed, options.minutes, targets(cluster))
         (directory / "schedule.txt").write_text(schedule.text(events))
         print(schedule.text(events), end="", flush=True)
-        with cluster.clients(directory) as records, record.owners_recorded(cluster):
+        with (
+            cluster.clients(directory) as records,
+            record.idle_clients(cluster, records),
+            record.owners_recorded(cluster),
+        ):
             record.wait_agreed(cluster, records)
             began = time.monotonic()
             say(f"starting {len(events)} events")
@@ -88,6 +92,8 @@ def figures(histories: list[History]) -> str:
     wrong = sum(len(judge.violations(history)) for history in histories)
     missed = sum(len(history.missed) for history in histories)
     more = f" ({missed} more found no agent to kill)" if missed else ""
+    reset = sum(len(group.reset_connections) for one in histories for group in one.groups)
+    more += f"; {reset} idle connections were reset" if reset else ""
     return f"{events} events, {moves} failovers, {wrong} violations{more}"
 
 

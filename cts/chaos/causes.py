@@ -194,7 +194,8 @@ def deadline(
             bounds.append(event.began + within_s + RETRY_PAUSE_S)
     else:
         bounds = [case.since_event(), *case.since_fencing(), *case.since_start()]
-    return min(*bounds, event.began + MAX_RECOVERY_S)
+    lag_s = group.lag_s if group and effect == OUTAGE else 0.0
+    return min(*bounds, event.began + MAX_RECOVERY_S) + lag_s
 
 
 @dataclass(frozen=True)

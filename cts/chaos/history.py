@@ -58,6 +58,8 @@ class Group:
     holdings: dict[str, tuple[ActivePeriod, ...]]  # of each resource, by their start
     end: FinalOwners
     client: str = ""  # the machine of the client
+    lag_s: float = 0.0  # how late the lab's profile lets packets follow the group
+    reset_connections: tuple[tuple[float, ...], ...] = ()  # when each was opened, and reset
 
 
 @dataclass(frozen=True)

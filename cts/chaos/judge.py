@@ -144,6 +144,19 @@ def _had_group(held: list[ActivePeriod], period: AnswerPeriod) -> bool:
     return covered is not None and covered >= period.ended
 
 
+def _connections_spared(history: History) -> Findings:
+    """A connection is reset only if its group was stopped or lost since it was opened."""
+    for group in history.groups:
+        for opened, reset in group.reset_connections:
+            # A service resets connections that it has not accepted yet, before its stop has ended.
+            until = min(reset + TOLERANCE_S, history.ended)
+            if all(
+                any(held.began <= opened and until <= held.ended for held in found)
+                for found in group.holdings.values()
+            ):
+                yield reset, f"a connection to the active node of {group.name} was reset"
+
+
 @dataclass(frozen=True)
 class Outage:
     """A period without an answer to a group's clients, with the last event that can have caused it,
@@ -363,7 +376,7 @@ def _owner_in_aws(history: History) -> Findings:
         for active in active_periods(history, group):
             for began, ended, nodes in _wrong_owner_periods(group, active):
                 if (
-                    ended - began <= SHOWN_S
+                    ended - began <= SHOWN_S + group.lag_s
                     or _were_writes_delayed(history, group, active.node, began, ended)
                     or possible_causes(history, OUTAGE, began, ended, group=group)
                 ):
@@ -457,6 +470,7 @@ def _describe_events_at(history: History, t: float) -> str:
 _INVARIANTS = {
     "one owner": _one_owner,
     "answered by owner": _answered_by_owner,
+    "connections spared": _connections_spared,
     "clients served": _clients_served,
     "failover explained": _failovers_explained,
     "fenced first": _fenced_first,

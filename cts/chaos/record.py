@@ -35,9 +35,19 @@ _LEADS = (b'"kind": "aws"', b'"kind": "health"')
 _LOOK_S = 0.25
 # After all failures are undone: time for monitors, the TTL, clients and one failure-timeout.
 AGREE_S = 150
-# The longest action of an agent, except a start that waits for AWS.
-ENDED_S = 35
+# The tickles after a start take a minute. No action takes as long, except a start that waits for AWS.
+ENDED_S = 75
 LISTENER = "nlb-health-probe"
+# The agents that reset connections, and the setting that makes packets follow each agent late.
+_RESETTING = {
+    "route-table-vip": "route_delay_s",
+    "transit-gateway-vip": "route_delay_s",
+    "secondary-ip": "address_delay_s",
+    "elastic-ip": "association_delay_s",
+}
+_LAGS = _RESETTING | {LISTENER: "balancer_delay_s"}
+# The servers close a silent connection after a minute.
+_IDLE_EVERY_S, _IDLE_S = 2.0, 50.0
 
 
 # --- during the run ------------------------------------------------------------------------------
@@ -71,6 +81,22 @@ def owners_recorded(cluster: AllAgentsCluster) -> Iterator[None]:
         finally:
             over.set()
         watching.result()
+
+
+@contextmanager
+def idle_clients(cluster: AllAgentsCluster, records: dict[str, Path]) -> Iterator[None]:
+    """Keep connections of all ages open to the groups whose agents reset connections."""
+    with contextlib.ExitStack() as stack:
+        for name, group in cluster.groups.items():
+            if group.agent in _RESETTING:
+                url, file = f"idle:{group.url.partition(':')[2]}", _idle_record(records[name])
+                asking = cluster.lab.asking(url, file, group.client, None, _IDLE_EVERY_S, _IDLE_S)
+                stack.enter_context(asking)
+        yield
+
+
+def _idle_record(record: Path) -> Path:
+    return record.with_suffix(".idle.jsonl")
 
 
 # --- end of the run ------------------------------------------------------------------------------
@@ -178,7 +204,7 @@ def read(
         ended=ended,
         nodes=tuple(lab.topology.nodes),
         groups=tuple(
-            _group(lab, group, events, client.read(records[name]), ends[name], (began, ended))
+            _group(lab, group, events, records[name], ends[name], (began, ended))
             for name, group in cluster.groups.items()
         ),
         troubles=tuple(_troubles(played, ended)),
@@ -212,17 +238,18 @@ def _group(
     lab: Lab,
     group: Configured,
     events: list[dict[str, Any]],
-    requests: list[client.Request],
+    record: Path,
     end: FinalOwners,
     run: tuple[float, float],
 ) -> Group:
     began, ended = run
     shown = [event for event in events if event["kind"] == OWNERS and event["group"] == group.name]
+    idle = client.read(_idle_record(record)) if group.agent in _RESETTING else []
     return Group(
         name=group.name,
         resources=tuple(group.resources),
         nodes=group.nodes,
-        answers=tuple(_answers(requests, *run)),
+        answers=tuple(_answers(client.read(record), *run)),
         shown=tuple(AwsOwners(event["t"], tuple(event["nodes"])) for event in shown),
         holdings={
             resource: tuple(
@@ -235,6 +262,12 @@ def _group(
         },
         end=end,
         client=group.client,
+        lag_s=lab.control.settings()[_LAGS[group.agent]] if group.agent in _LAGS else 0.0,
+        reset_connections=tuple(
+            (one.t - began, one.t + one.ms / 1000 - began)
+            for one in idle
+            if one.error == client.RESET
+        ),
     )
 
 

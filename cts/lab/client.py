@@ -2,8 +2,9 @@
 """A client that sends requests until it is killed: `python -m lab.client URL [--interval S]
 [--timeout S]`.
 
-The URL is http://... or postgresql://... A web server's answer is taken as its name, a database's
-name is its cluster_name.
+The URL is http://..., postgresql://... or mariadb://... A web server's answer is taken as its name.
+PostgreSQL's name is its cluster_name, and MariaDB's the version in its greeting. With idle://... each
+connection stays silent until the timeout, and its error is RESET if it was reset before.
 
 The client sends one request each interval, on a new connection, whether or not the last one is
 answered. It prints a line of JSON when a request ends: "t" and "wall" are monotonic and wall-clock
@@ -25,6 +26,7 @@ import time
 import urllib.parse
 from dataclasses import dataclass
 from pathlib import Path
+from typing import NoReturn
 
 from dnslib import QTYPE, RCODE, DNSError, DNSRecord
 
@@ -32,7 +34,8 @@ INTERVAL_S = 0.05
 TIMEOUT_S = 0.5
 RESOLV_CONF = Path("/etc/resolv.conf")
 # Supported schemes, with their default ports.
-PORTS = {"http": 80, "postgresql": 5432}
+PORTS = {"http": 80, "postgresql": 5432, "mariadb": 3306, "idle": 80}
+RESET = "the open connection was reset"
 
 
 @dataclass(frozen=True)
@@ -174,10 +177,32 @@ async def _ask(service: _Service, names: Names | None) -> str:
         return await _ask_database(host, service.port)
     reader, writer = await asyncio.open_connection(host, service.port)
     try:
+        if service.scheme == "idle":
+            await _stay_idle(reader)
+        if service.scheme == "mariadb":
+            return _name_in_greeting(await reader.read(1024))
         writer.write(f"GET {service.path} HTTP/1.0\r\n\r\n".encode())
-        answer = await reader.read(-1)
+        return _name_in_page(await reader.read(-1))
     finally:
         writer.close()
+
+
+async def _stay_idle(reader: asyncio.StreamReader) -> NoReturn:
+    try:
+        await reader.read(-1)
+    except ConnectionResetError as error:
+        raise ConnectionError(RESET) from error
+    raise ConnectionError("the server has closed the connection")
+
+
+def _name_in_greeting(packet: bytes) -> str:
+    found = re.match(rb"\x0a(?:5\.5\.5-)?([^\0]+)\0", packet[4:])
+    if found is None:
+        raise ConnectionError(f"greeted with {packet[:60]!r}")
+    return found[1].decode()
+
+
+def _name_in_page(answer: bytes) -> str:
     head, _, body = answer.partition(b"\r\n\r\n")
     status = head.split(b"\r\n", 1)[0].split()
     if status[1:2] != [b"200"]:
@@ -209,7 +234,7 @@ def _service(url: str) -> _Service:
     except ValueError as error:
         raise argparse.ArgumentTypeError(f"'{url}' is not a URL: {error}") from error
     if parts.scheme not in PORTS or not host:
-        allowed = "http://HOST[:PORT][/PATH] or postgresql://HOST[:PORT]"
+        allowed = "http://HOST[:PORT][/PATH] or postgresql://HOST[:PORT], or the same with mariadb or idle"
         raise argparse.ArgumentTypeError(f"'{url}' is not {allowed}")
     return _Service(parts.scheme, host, port or PORTS[parts.scheme], parts.path or "/")
 

@@ -568,3 +568,17 @@ def test_alarm_needs_a_minute_of_wrong_routes(wrong_s: float, is_false: bool) ->
     shown = (AwsOwners(-10.0, ("n1",)), AwsOwners(200.0 - wrong_s, (None,)))
     run = changed(replace(CALM, alarms=(Alarm(200.0, VIP, "n2"),)), shown=shown)
     assert ("alarm explained" in broken(run)) == is_false
+
+
+@pytest.mark.parametrize(
+    ("opened", "reset", "rules"),
+    [(90, 116, set()), (116, 117, {"connections spared"}), (20, 60, {"connections spared"})],
+)
+def test_only_connections_of_the_lost_node_may_be_reset(opened, reset, rules):
+    assert broken(changed(FAILED_OVER, reset_connections=((opened, reset),))) == rules
+
+
+def test_slow_profile_adds_its_lag_to_the_limit_of_an_outage():
+    late = answered(FAILED_OVER, (100, None), (115 + causes.SHOWN_S + 4, "n2"))
+    assert broken(changed(late, lag_s=3)) == {"clients served"}
+    assert broken(changed(late, lag_s=5)) == set()
