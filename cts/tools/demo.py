@@ -75,8 +75,11 @@ class Step:
     def summary_of_held(self) -> str:
         """How long the clients with an open connection did not know that it was lost."""
         lost = self.lost[0].t if self.lost else self.served_again
-        return ", ".join(
-            f"one that {kind} after {max(t - lost, 0):.2f} s" for kind, t in self.ended.items()
+        return (
+            ", ".join(
+                f"one that {kind} after {max(t - lost, 0):.2f} s" for kind, t in self.ended.items()
+            )
+            or "not by this agent"
         )
 
 
@@ -116,6 +119,18 @@ def wait_served(record: Path, by: str, since: float) -> list[Request]:
     return until(steady, ANSWER_TIMEOUT_S, f"the client to be served by {by}", interval_s=0.2)
 
 
+def resets_connections(lab: Lab) -> bool:
+    """Return whether the agent of the address does that. Those of --agent and --agents may not."""
+    (resource,) = lab.cluster().findall(f"./resources//resource[@id='{VIP_RESOURCE}']")
+    shown = lab.exec(
+        "n1",
+        "crm_resource",
+        "--show-metadata",
+        resource.attrib["resource_agent"].replace("::", ":"),
+    )
+    return "reset_connections" in shown.stdout
+
+
 def observe(lab: Lab, title: str, record: Path, action: Callable[[str, str], None]) -> Step:
     """Do something to the active node and wait until the other one serves the client.
 
@@ -124,7 +139,10 @@ def observe(lab: Lab, title: str, record: Path, action: Callable[[str, str], Non
     victim = active_node(lab)
     new_node = next(name for name in lab.topology.nodes if name != victim)
     with held_connections.of_each_kind(lab, "client", VIP, SERVICE_PORT) as held:
-        held_connections.wait_shared(lab, "client", VIP, new_node, VIP_RESOURCE)
+        if resets_connections(lab):
+            held_connections.wait_shared(lab, "client", VIP, new_node, VIP_RESOURCE)
+        else:
+            held.clear()
         began = time.monotonic()
         action(victim, new_node)
         requests = wait_served(record, new_node, began)
