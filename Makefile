@@ -28,6 +28,8 @@
 #   make compare     ClusterLabs' agents and these, in the same cluster under the same failures, RUNS
 #                    times (3); AGENT="..." for some; DEBIAN=sid takes theirs from that suite (root)
 #   make compare-answers  the answers of AWS that are recorded in RECORDINGS=DIR against the lab's
+#   make bench-failover  what clients wait for in a move and a failover, RUNS times (5) under both
+#                    profiles of AWS; SERVICE="..." for some (root)
 #   make bench-fencing  outages when a node is killed, and who survives a split (root)
 #   make watchdog    failures in clusters that fence by watchdog, against the manual's limits (root);
 #                    SETUP="..." FAILURE="..." for some, RUNS of each, LABS at once (8), TOKEN (3000)
@@ -635,6 +637,12 @@ bench-postgresql: RUNS ?= 10
 bench-postgresql: deps
 	$(SUBMAKE) all
 	$(PYTHON_RUN) -m tools.postgresql --runs $(RUNS)
+
+.PHONY: bench-failover
+bench-failover:
+	cts/deps clients
+	$(SUBMAKE) all
+	$(PYTHON_RUN) -m tools.failover $(if $(RUNS),--runs $(RUNS)) $(if $(SERVICE),--service $(SERVICE))
 
 .PHONY: bench-fencing
 bench-fencing: deps

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """A client that writes numbered rows until it is killed.
 
-    python -m harness.database_writer CONNINFO SECONDS_BETWEEN_ROWS [PATIENCE]
+    python -m harness.database_writer CONNINFO SECONDS_BETWEEN_ROWS PATIENCE_IN_SECONDS
 
 It prints a line of JSON for each row: "t" is the monotonic time of the answer, "number" the row's
 number, "node" the node that has acknowledged its commit, or "error" the reason why none has. A row
@@ -18,8 +18,6 @@ from typing import Any
 
 import psycopg
 
-# How long the client waits for a connection or for a commit, by default.
-PATIENCE_S = 3.0
 PAUSE_AFTER_ERROR_S = 0.05
 
 
@@ -51,8 +49,7 @@ def _connect(conninfo: str) -> tuple[psycopg.Connection, str]:
 
 def main() -> None:
     """Write rows until killed."""
-    conninfo, pause_s = sys.argv[1], float(sys.argv[2])
-    patience_s = float(sys.argv[3]) if sys.argv[3:] else PATIENCE_S
+    conninfo, pause_s, patience_s = sys.argv[1], float(sys.argv[2]), float(sys.argv[3])
     signal.signal(signal.SIGALRM, _expire)
     connection: psycopg.Connection | None = None
     number, node = 0, ""

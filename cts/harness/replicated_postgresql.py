@@ -446,11 +446,12 @@ def writing(
     record: Path,
     progress: Callable[[str], None] = lambda _text: None,
     pause_s: float = 0.05,
+    patience_s: float = 3.0,
 ) -> Iterator[Writer]:
     """Run a client that writes for the duration of a with statement, with a pause between rows."""
     argv = ["env", f"PYTHONPATH={CLEAN_ENV['PYTHONPATH']}", sys.executable]
     argv += ["-m", "harness.database_writer", _CLIENT.format(VIP)]
-    argv += _ON_MACHINES if lab.topology.has_machines else [str(pause_s)]
+    argv += _ON_MACHINES if lab.topology.has_machines else [str(pause_s), str(patience_s)]
     with open(record, "wb") as output, open(record) as answers:
         client = subprocess.Popen(
             lab.command("client", *argv), stdin=subprocess.DEVNULL, stdout=output

@@ -10,7 +10,7 @@ from pathlib import Path
 from lab.handle import SERVICE, Lab
 from lab.state import LabError
 
-DATABASE_PORT, WEB_PORT = 5432, 8080
+DATABASE_PORT, MARIADB_PORT, WEB_PORT = 5432, 3306, 8080
 
 _POSTGRESQL_DATA, _POSTGRESQL_SOCKETS = "/srv/postgresql", "/run/postgresql"
 _POSTGRESQL_SETTINGS = """
@@ -20,6 +20,12 @@ port = {port}
 unix_socket_directories = '{sockets}'
 """
 _POSTGRESQL_CLIENTS = "host all all all trust"
+
+# The server greets clients with its version, which is the name of the node here.
+_CREATE_MARIADB = """
+install -d -o nobody /srv/mariadb
+printf '%s\\n' '[mysqld]' "version=$(uname -n)" skip-grant-tables skip-name-resolve >/srv/my.cnf
+"""
 
 _NGINX_FILE = "/srv/nginx.conf"
 _NGINX_SETTINGS = """
@@ -33,6 +39,7 @@ http {{
         listen {port};
         listen [::]:{port};
         location / {{ return 200 $hostname; }}
+        location /wait {{ auth_delay 1h; auth_basic held; auth_basic_user_file /dev/null; }}
         location /nginx_status {{ stub_status; }}
     }}
 }}
@@ -78,6 +85,15 @@ def postgresql(lab: Lab) -> Service:
     agent = ["ocf:heartbeat:pgsql", f"pgctl={directory}/pg_ctl", f"psql={directory}/psql"]
     agent += [f"pgdata={_POSTGRESQL_DATA}", f"socketdir={_POSTGRESQL_SOCKETS}"]
     return Service("database", "postgresql", DATABASE_PORT, agent)
+
+
+def mariadb(lab: Lab) -> Service:
+    """Prepare an empty database on each node. `cts/deps clients` installs its server."""
+    for node in lab.topology.nodes:
+        lab.exec(node, "sh", "-ec", _CREATE_MARIADB)
+    agent = """ocf:heartbeat:mysql binary=/usr/sbin/mariadbd user=nobody group=nogroup
+        config=/srv/my.cnf datadir=/srv/mariadb pid=/run/mariadb/pid socket=/run/mariadb/socket"""
+    return Service("database", "mariadb", MARIADB_PORT, agent.split())
 
 
 def nginx(lab: Lab) -> Service:

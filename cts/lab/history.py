@@ -39,6 +39,7 @@ _ALARM = re.compile(r"Setting reach-(\S+)\[(\S+)\].* -> 0: ")
 _TOLD = re.compile(
     "Result of|Requesting local|Discarding|Operation '|is now lost|Setting last-failure"
 )
+_EXECUTED = re.compile(r"executing - rsc:(\S+) action:(\w+)|(\S+) (\w+) \(call \d+.*\) exited")
 _RESULT = re.compile(r"Result of (\w+) operation for (\S+) on (\S+): (.*) \| .*key=(\S+)")
 
 
@@ -75,6 +76,17 @@ class Operation:
     resource: str
     node: str
     result: str
+
+
+@dataclass(frozen=True)
+class Execution:
+    """The time in which an agent has run an action other than a monitor."""
+
+    began: float
+    ended: float
+    node: str
+    resource: str
+    action: str
 
 
 @dataclass(frozen=True)
@@ -178,6 +190,17 @@ def operations(lab: Lab) -> list[Operation]:
         for t, _node, text in _log(lab)
         if (found := _OPERATION.search(text))
     ]
+
+
+def executions(lab: Lab) -> Iterator[Execution]:
+    """Yield the actions that have ended."""
+    begun = {}
+    for t, node, text in _log(lab, _EXECUTED):
+        found = _EXECUTED.search(text)
+        if found and found[1]:
+            begun[node, found[1], found[2]] = t
+        elif found and (key := (node, found[3], found[4])) in begun:
+            yield Execution(begun.pop(key), t, *key)
 
 
 def active_periods(lab: Lab, resource: str) -> list[ActivePeriod]:

@@ -18,10 +18,11 @@ from collections.abc import Sequence
 from dataclasses import asdict, dataclass
 from pathlib import Path
 
-from harness import resource_usage
+from harness import held_connections, resource_usage
 from harness.agent_runner import AGENTS, BUILD, INSTALLED, Runner, ocf_environment
+from harness.machines import are_all_online
 from lab.handle import Lab
-from lab.state import LabError
+from lab.state import LabError, until
 from lab.topology import REGION, VIP
 
 AGENT = "route-table-vip"
@@ -33,6 +34,7 @@ EMPTY = "int\nmain(void)\n{\n    return 0;\n}\n"
 # The node's path.
 CALLGRIND_OUT = "/tmp/callgrind.out"
 TOP = 12
+CONNECTIONS, HELD_PORT = (0, 1000, 10000), 7000
 FLOOR = "empty program, same libraries"
 MONITOR = f"{AGENT} monitor, warm"
 CLI = "aws ec2 describe-route-tables"
@@ -164,6 +166,24 @@ def shares(title: str, parts: dict[str, int], total: int) -> str:
     return "\n".join(lines)
 
 
+def instructions_by_connections(lab: Lab, monitor: Sequence[str]) -> dict[int, int]:
+    """Count those of a monitor that finds all connections new. Pacemaker's tools are not included."""
+    for node in lab.topology.nodes:
+        lab.start_cluster(node)
+    until(lambda: are_all_online(lab), held_connections.WAIT_S, "the cluster", 1)
+    found = {}
+    for count in CONNECTIONS:
+        lab.exec(NODE, *monitor)
+        with (
+            held_connections.serving(lab, NODE, HELD_PORT),
+            held_connections.holding(lab, "client", VIP, HELD_PORT, count=count),
+        ):
+            found[count] = profile(lab, monitor).total
+            held_connections.wait_shared(lab, "client", VIP, "n2", "vip")
+        print(f"A warm monitor with {count} connections: {found[count] / 1e6:.2f} M instructions")
+    return found
+
+
 def bench(lab: Lab, runs: int) -> dict:
     """Measure everything and print it; returns the contents of bench.json."""
     measuring = resource_usage.build(OUTPUT / "meter")
@@ -206,6 +226,7 @@ def bench(lab: Lab, runs: int) -> dict:
     return {
         "costs": [asdict(cost) for cost in costs],
         "cpu_ratio": ratio,
+        "by_connections": instructions_by_connections(lab, programs[MONITOR]) if profiles else {},
         "profiles": {name: asdict(found) for name, found in profiles.items()},
     }
 
