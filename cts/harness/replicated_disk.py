@@ -15,6 +15,7 @@ from lab.state import REPOSITORY, LabError, until
 from harness import machines, replicated_postgresql
 from harness.machines import SETTLE_S, run
 from harness.pages import blocks, section
+from harness.recommended import RECOMMENDED
 from harness.replicated_postgresql import until_it_boots
 
 PAGE = REPOSITORY / "docs" / "drbd.md"
@@ -184,8 +185,12 @@ def _kill_standby(s: Scene) -> None:
 
 
 def _cut(s: Scene) -> None:
+    """DRBD's handler takes the processor of the active machine, which then needs a longer lead."""
+    set_delay = "crm_attribute --name priority-fencing-delay --update"
+    run(s.lab, f"{set_delay} 90s", s.standby)
     with s.until_it_boots(s.standby):
         s.lab.cut(s.active, s.standby)
+    run(s.lab, f"{set_delay} {RECOMMENDED['fencing_delay']}", s.active)
     s.lab.heal()
 
 
