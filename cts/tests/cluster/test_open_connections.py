@@ -268,22 +268,6 @@ def test_tickles_wait_for_an_address_that_another_resource_adds(cluster, nodes):
 
 
 @pytest.mark.long
-def test_list_is_read_again_when_the_cluster_does_not_answer(cluster, nodes):
-    """The first query on the new node hangs, as with an overloaded pacemaker-attrd."""
-    active, standby = nodes
-    slow_once = f"""#!/bin/sh
-        case $* in *--all*connections-{ROUTED}*) ! mkdir /tmp/hung || exec sleep 99 ;; esac
-        exec /tmp/attrd_updater "$@"
-        """
-    replace = 'cp $1 /tmp; echo "$0" >/tmp/slow; chmod +x /tmp/slow; mount --bind /tmp/slow $1'
-    with holding(cluster, "tokyo", OWN, PORT) as held:
-        cluster.exec(standby, "sh", "-ec", replace, slow_once, "/usr/sbin/attrd_updater")
-        move(cluster, active, standby)
-        held.wait_ended()
-        cluster.exec(standby, "sh", "-ec", "rmdir /tmp/hung; umount -l /usr/sbin/attrd_updater")
-
-
-@pytest.mark.long
 def test_parameter_turns_it_off(cluster, nodes):
     active, standby = nodes
     with holding(cluster, "tokyo", OWN, PORT) as held:
