@@ -250,11 +250,6 @@ fence_stop_and_wait(struct fence *f, struct err *e)
         if (is_stop_due(f, &s)) {
             TRY(request_stop(f, &s, e));
         }
-        read_ms = deadline_now_ms(f->deadline);
-        rc = read_whether_stopped(f, &s, e);
-        if (rc > 0) {
-            return 0;
-        }
         /*
          * Exit if an operator has confirmed that the node is down, because the cluster does not
          * recover the node's resources while the agent is still running.
@@ -262,6 +257,11 @@ fence_stop_and_wait(struct fence *f, struct err *e)
         if (operator_has_confirmed(f)) {
             return err_set(e, ERR_CANCELLED, "the cluster already knows that %s is down",
                            f->options->nodename);
+        }
+        read_ms = deadline_now_ms(f->deadline);
+        rc = read_whether_stopped(f, &s, e);
+        if (rc > 0) {
+            return 0;
         }
         /* Earlier answers were about an instance that is not the node. */
         if (s.accepted && f->target.id[0] == '\0') {
