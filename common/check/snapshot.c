@@ -53,7 +53,8 @@ snapshot_take(struct deadline d, struct snapshot *ret, struct err *e)
     *ret = (struct snapshot){0};
     TRY(cib_read_all(d, &ret->cib, e));
     ret->quorum = quorum_read(d);
-    node_attribute_each(REPORT_ATTRIBUTE, d, take_report, ret);
+    /* A missing report is a finding of its own, and the CIB still tells the rest. */
+    (void)!node_attribute_each(REPORT_ATTRIBUTE, d, take_report, ret, NULL);
     ret->at_s = (uint64_t)deadline_wall_s(d);
     return 0;
 }

@@ -7,6 +7,7 @@
 #include "base/text.h"
 #include "cluster/cib.h"
 
+#include <crm/common/results.h>
 #include <stdio.h>
 
 #define QUERY_MS 2000 /* time limit for reading the current value */
@@ -168,9 +169,10 @@ node_attribute_set_private(const char *node, const char *name, const char *value
     return cib_ask(argv, d, NULL, e);
 }
 
-void
+int
 node_attribute_each(const char *name, struct deadline d,
-                    void (*take)(void *arg, const char *node, const char *value), void *arg)
+                    void (*take)(void *arg, const char *node, const char *value), void *arg,
+                    struct err *e)
 {
     static const char host[] = "\" host=\"";
     static const char value[] = "\" value=\"";
@@ -179,8 +181,13 @@ node_attribute_each(const char *name, struct deadline d,
                                 "attrd_updater", "--query", "--all",
                                 "--name",        name,      NULL};
     OCF_BUF struct buf output = BUF_INIT(CIB_OUTPUT_MAX);
-    char *lines = cib_ask(argv, d, &output, NULL) == 0 ? output.data : NULL;
+    int rc = program_run(argv, NULL, cib_deadline(d), &output, e);
+    char *lines = rc == 0 ? output.data : NULL;
 
+    /* The exit code for an attribute that no node has differs between versions. */
+    if (rc == CRM_EX_DISCONNECT || rc == CRM_EX_UNAVAILABLE || rc >= CRM_EX_TIMEOUT) {
+        return err_set(e, ERR_SYSTEM, "attrd_updater cannot read %s (exit code %d)", name, rc);
+    }
     /* Each line is: name="NAME" host="NODE" value="VALUE" */
     for (char *line = NULL; (line = strsep(&lines, "\n")) != NULL;) {
         char *node = strstr(line, host);
@@ -192,4 +199,5 @@ node_attribute_each(const char *name, struct deadline d,
             take(arg, node + strlen(host), text + strlen(value));
         }
     }
+    return rc < 0 ? rc : 0;
 }

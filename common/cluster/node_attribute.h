@@ -35,10 +35,11 @@ int node_attribute_set_private(const char *node, const char *name, const char *v
 /*!
  * \brief Call \p take for each node that has an attribute, even a private one
  *
- * No node has it if pacemaker-attrd does not answer.
+ * \return 0, also if no node has it; a negative code if pacemaker-attrd does not answer
  */
-void node_attribute_each(const char *name, struct deadline d,
-                         void (*take)(void *arg, const char *node, const char *value), void *arg);
+int node_attribute_each(const char *name, struct deadline d,
+                        void (*take)(void *arg, const char *node, const char *value), void *arg,
+                        struct err *e) OCF_MUST_CHECK;
 
 /*!
  * \brief Read a transient attribute of this node from the CIB

@@ -54,7 +54,7 @@ share(const struct ocf_ctx *ctx, const struct client_addresses *of, const char *
     open.n = MIN(open.n, CONNECTIONS_MAX);
     /* If this node fails before it has ended the old connections, the next one must do that. */
     keeps_old = is_stop || tickler_is_running(ctx) || !has_addresses(of);
-    shared_connections_read(ctx->instance, d, &shared);
+    TRY(shared_connections_read(ctx->instance, d, &shared, e));
     if (keeps_old) {
         shared_connections_get(&shared, &open);
     }

@@ -39,14 +39,16 @@ take_part(void *arg, const char *node, const char *value)
     r->has_more = r->has_more || strstr(value, MORE) != NULL;
 }
 
-void
-shared_connections_read(const char *resource, struct deadline d, struct shared_connections *ret)
+int
+shared_connections_read(const char *resource, struct deadline d, struct shared_connections *ret,
+                        struct err *e)
 {
     *ret = (struct shared_connections){.resource = resource};
     for (struct reading r = {.shared = ret, .has_more = true}; r.has_more; r.number++) {
         r.has_more = false;
-        node_attribute_each(NAME(ret, r.number), d, take_part, &r);
+        TRY(node_attribute_each(NAME(ret, r.number), d, take_part, &r, e));
     }
+    return 0;
 }
 
 void

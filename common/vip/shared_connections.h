@@ -27,9 +27,9 @@ struct shared_connections {
     size_t n_parts;
 };
 
-/*! \brief Read the attributes of all nodes. There are none if Pacemaker does not answer. */
-void shared_connections_read(const char *resource, struct deadline d,
-                             struct shared_connections *ret);
+/*! \brief Read the attributes of all nodes. Release \p ret also after an error. */
+int shared_connections_read(const char *resource, struct deadline d, struct shared_connections *ret,
+                            struct err *e) OCF_MUST_CHECK;
 
 /*! \brief Merge the connections that were read into \p set. */
 void shared_connections_get(const struct shared_connections *shared, struct connections *set);

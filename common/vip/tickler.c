@@ -170,8 +170,10 @@ static int
 run_rounds(struct tickler *t, struct err *e)
 {
     bool is_pending = false;
+    struct deadline round;
 
     do {
+        round = deadline_cap(t->ctx.deadline, ROUND_MS);
         is_pending = false;
         for (struct source *s = t->sources; s < t->sources + t->of.local.n; s++) {
             if (has_work(s)) {
@@ -179,32 +181,31 @@ run_rounds(struct tickler *t, struct err *e)
             }
             is_pending = is_pending || has_work(s);
         }
-    } while (is_pending && pause_for(t, ROUND_MS));
+    } while (is_pending && pause_for(t, deadline_left_ms(round) + PAUSE_MS));
     return 0;
 }
 
-static void
-end_connections(struct tickler *t)
+static int
+end_connections(struct tickler *t, struct err *e)
 {
     OCF_SHARED_CONNECTIONS struct shared_connections shared = {0};
     OCF_CONNECTIONS struct connections all = {0};
-    struct err e = {0};
+    int rc = 0;
 
-    shared_connections_read(t->ctx.instance, t->ctx.deadline, &shared);
+    TRY(shared_connections_read(t->ctx.instance, t->ctx.deadline, &shared, e));
     shared_connections_get(&shared, &all);
     if (all.n == 0) {
-        return;
+        return 0;
     }
     ocf_entry_put(&t->ctx, CONNECTIONS_SHARED_KEY, &BUF_INIT(0));
     for (size_t i = 0; i < t->of.local.n; i++) {
         source_init(&t->sources[i], &t->of.local.items[i], t->of.is_translated, &all);
     }
-    if (run_rounds(t, &e) < 0) {
-        log_warning("clients may keep waiting on their old connections: %s", e.text);
-    }
+    rc = run_rounds(t, e);
     for (size_t i = 0; i < t->of.local.n; i++) {
         source_done(&t->sources[i]);
     }
+    return rc;
 }
 
 static int
@@ -215,6 +216,7 @@ tickler_main(const struct ocf_agent *agent, int argc, char **argv)
                                 .deadline = deadline_in(&clock_system, NULL, LIFE_MS, -1)},
                         .started = argv[ARG_STARTED],
                         .of.is_translated = strcmp(argv[ARG_KIND], TRANSLATED) == 0};
+    struct err e = {0};
     char entity[256];
 
     for (int i = ARG_ADDRESSES; i < argc && t.of.local.n < PARAM_LIST_MAX; i++) {
@@ -229,7 +231,9 @@ tickler_main(const struct ocf_agent *agent, int argc, char **argv)
     (void)snprintf(entity, sizeof(entity), "%s(%s)", agent->metadata.name, t.ctx.instance);
     log_open(entity);
     cache_open(&t.ctx.cache, getenv("HA_RSCTMP"));
-    end_connections(&t);
+    if (end_connections(&t, &e) < 0) {
+        log_warning("clients may keep waiting on their old connections: %s", e.text);
+    }
     if (is_wanted(&t)) {
         tickler_stop(&t.ctx);
     }
