@@ -47,7 +47,9 @@ spare() {
         "ocf-aws setup; if nobody needs it, run: systemctl stop $1"
 }
 
+# cannot_look UNIT: end the script, because the data of a unit that it would stop cannot be listed.
 cannot_look() {
+    ! is_active_here || return 0
     fail "cannot tell which data the unit $1 serves, so it keeps running. If nobody needs it, run: systemctl stop $1"
 }
 
