@@ -185,7 +185,7 @@ def _kill_standby(s: Scene) -> None:
 
 
 def _cut(s: Scene) -> None:
-    """DRBD's handler takes the processor of the active machine, which then needs a longer lead."""
+    """The active machine is so busy that it needs a longer lead to fence first."""
     set_delay = "crm_attribute --name priority-fencing-delay --update"
     run(s.lab, f"{set_delay} 90s", s.standby)
     with s.until_it_boots(s.standby):

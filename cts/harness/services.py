@@ -39,6 +39,7 @@ http {{
         listen {port};
         listen [::]:{port};
         location / {{ return 200 $hostname; }}
+        # This keeps lab.held_client waiting.
         location /wait {{ auth_delay 1h; auth_basic held; auth_basic_user_file /dev/null; }}
         location /nginx_status {{ stub_status; }}
     }}
