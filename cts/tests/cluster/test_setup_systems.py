@@ -5,7 +5,7 @@ import json
 import shlex
 
 import pytest
-from harness import pcsd, services, setup, setup_job_server, status, vpn
+from harness import owners, pcsd, services, setup, setup_job_server, status, vpn
 from harness.clusters import logged_lab
 from harness.lab_names import lab_name
 from harness.manual import commands, instance, run
@@ -101,6 +101,8 @@ def test_database_behind_a_load_balancer_without_any_api(form, agents, tmp_path)
         assert succeeds(lab, setup.write(insert))
         lab.kill(active)
         until(lambda: succeeds(lab, setup.write(insert)), 240, "a commit on another node", 1)
+        # Until a target is healthy, the balancer also tries the standby and the dead node.
+        until(lambda: owners.of_target_group(lab, "db") - {active}, 240, "a healthy target", 1)
         assert setup.lost_writes(lab, "client", read) == set()
 
 
