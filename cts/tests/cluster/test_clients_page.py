@@ -10,6 +10,7 @@ from harness.clusters import logged_lab, started_on
 from harness.held_connections import SENDS, WAIT_S, holding, in_background, wait_shared
 from harness.lab_names import lab_name
 from harness.manual import commands, run
+from lab import client
 from lab.handle import SERVICE_PORT
 from lab.state import until
 from lab.topology import VIP
@@ -54,7 +55,7 @@ def mariadb(host):
     return f"mariadb -h {host} -e 'SELECT SLEEP(9999)'"
 
 
-def test_clients_learn_of_a_lost_node(agents):
+def test_clients_learn_of_a_lost_node(agents, tmp_path):
     """The address of the node itself stands for a DNS name. Only client-c has the kernel's settings."""
     for_libpq, for_jdbc, for_kernel = map(
         str.strip, commands("docs/clients.md", "Settings of clients")
@@ -86,6 +87,8 @@ def test_clients_learn_of_a_lost_node(agents):
             "psql that sends": sending,
         }
         stack.enter_context(lab.serving(active))
+        stack.enter_context(lab.serving(standby))
+        stack.enter_context(lab.asking(f"http://{VIP}:{SERVICE_PORT}/", tmp_path / "answers"))
         plain = stack.enter_context(holding(lab, "client-c", own, SERVICE_PORT, SENDS))
 
         def are_asleep():
@@ -108,9 +111,15 @@ def test_clients_learn_of_a_lost_node(agents):
         def have_ended():
             for name in [name for name, file in outputs.items() if "FAILED" in file.read_text()]:
                 assert "FAILED WITH 0" not in outputs.pop(name).read_text()
-                print(f"{name}: {time.monotonic() - killed:.0f} s")
+                print(f"{name}: {time.monotonic() - killed:.1f} s")
             return not outputs
 
-        until(have_ended, WAIT_S, "all clients to give up", 0.5)
+        until(have_ended, WAIT_S, "all clients to give up", 0.1)
+        served = until(
+            lambda: [one for one in client.read(tmp_path / "answers") if one.who == standby],
+            WAIT_S,
+            "an answer of the standby",
+        )
+        print(f"new connections: {min(one.t + one.ms / 1000 for one in served) - killed:.1f} s")
         print(f"a program that sends: {plain.wait_ended() - killed:.0f} s")
         assert "FAILED" not in without_settings.read_text()
