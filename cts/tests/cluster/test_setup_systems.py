@@ -75,6 +75,11 @@ def test_own_service_by_name_for_clients_behind_peering(form, agents, tmp_path):
         operator.accept(tmp_path, "client-c")
 
 
+def wait_healthy_target(lab, other_than=None):
+    """Until then the balancer also sends clients to standbys and dead nodes."""
+    until(lambda: owners.of_target_group(lab, "db") - {other_than}, 240, "a healthy target", 1)
+
+
 @FORMS
 def test_database_behind_a_load_balancer_without_any_api(form, agents, tmp_path):
     """System 5."""
@@ -93,6 +98,7 @@ def test_database_behind_a_load_balancer_without_any_api(form, agents, tmp_path)
         choices = "--service postgresql --fencing watchdog --probe-port 3999 --target-group"
         operator.protect(drawn.name, form, *choices.split(), group)
         balancer = lab.topology.balancers["nlb"].addresses[0]
+        wait_healthy_target(lab)
         insert, read = create_table(operator, f"{drawn.name}-probe", balancer)
         # The acceptance test needs EC2 to take a node's power away, so the lab does that afterwards.
         client = [f"--connect={balancer}:5432", setup.writer(insert)]
@@ -101,8 +107,7 @@ def test_database_behind_a_load_balancer_without_any_api(form, agents, tmp_path)
         assert succeeds(lab, setup.write(insert))
         lab.kill(active)
         until(lambda: succeeds(lab, setup.write(insert)), 240, "a commit on another node", 1)
-        # Until a target is healthy, the balancer also tries the standby and the dead node.
-        until(lambda: owners.of_target_group(lab, "db") - {active}, 240, "a healthy target", 1)
+        wait_healthy_target(lab, other_than=active)
         assert setup.lost_writes(lab, "client", read) == set()
 
 
