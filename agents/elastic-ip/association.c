@@ -200,8 +200,7 @@ read_association(struct ocf_ctx *ctx, struct err *e)
 
 /*
  * Set up the call that associates or disassociates the Elastic IP. Each association gets a new id,
- * so a late DisassociateAddress cannot remove the association that the next node has made. A dry
- * run of DisassociateAddress accepts an association id that does not exist.
+ * so a late DisassociateAddress cannot remove the association that the next node has made.
  *
  * Source: EC2 API Reference, AssociateAddress, DisassociateAddress.
  */
@@ -211,6 +210,7 @@ call(struct ocf_ctx *ctx, const struct link *l, enum link_change change, bool dr
 {
     const struct elastic_ip *p = ctx->params;
 
+    (void)l;
     if (change == LINK_TAKE) {
         aws_call_init(ret, &ec2_service, "AssociateAddress");
         aws_call_param(ret, p->now.allocation_id, "AllocationId");
@@ -221,9 +221,7 @@ call(struct ocf_ctx *ctx, const struct link *l, enum link_change change, bool dr
         aws_call_param(ret, "true", "AllowReassociation");
     } else {
         aws_call_init(ret, &ec2_service, "DisassociateAddress");
-        aws_call_param(
-            ret, l->fit == LINK_MISSING ? "eipassoc-00000000000000000" : p->now.association_id,
-            "AssociationId");
+        aws_call_param(ret, p->now.association_id, "AssociationId");
     }
     ec2_ask_dry_run(ret, dry_run);
 }

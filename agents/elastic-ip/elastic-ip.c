@@ -137,7 +137,12 @@ preflight(struct ocf_ctx *ctx)
     sources = sources_of(p);
     replies_preflight(ctx, &sources, &p->nic);
     link_try(ctx, LINK_TAKE);
-    link_try(ctx, LINK_RELEASE);
+    if (p->now.association_id[0] == '\0') {
+        /* A policy that names the address would deny the dry run for a made-up association. */
+        ocf_passed(ctx, "ec2:DisassociateAddress: not tried until the address is associated");
+    } else {
+        link_try(ctx, LINK_RELEASE);
+    }
 }
 
 int

@@ -249,11 +249,7 @@ calls_take_the_address_from_anybody_and_release_only_their_own(void **state)
          true,
          ASSOCIATE "&PrivateIpAddress=10.0.1.11&AllowReassociation=true&DryRun=true"},
         {{.fit = LINK_RIGHT}, NULL, LINK_RELEASE, false, DISASSOCIATE ASSOC},
-        {{.fit = LINK_MISSING},
-         NULL,
-         LINK_RELEASE,
-         true,
-         DISASSOCIATE "eipassoc-00000000000000000&DryRun=true"},
+        {{.fit = LINK_ELSEWHERE}, NULL, LINK_RELEASE, true, DISASSOCIATE ASSOC "&DryRun=true"},
     };
 
     (void)state;

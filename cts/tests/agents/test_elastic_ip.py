@@ -663,9 +663,13 @@ def test_address_of_another_account(eip: Runner, named: dict[str, str]) -> None:
 ACTIONS = actions_of(POLICY)
 
 
+@pytest.mark.parametrize("addresses", ["all", "one"])
 @pytest.mark.parametrize("active", [None, "n1", "n2"])
-def test_policy_is_sufficient(eip: Runner, cloud: Ec2, active: str | None) -> None:
-    cloud.lab.control.set_policy(ROLE, [POLICY])
+def test_policy_is_sufficient(eip: Runner, cloud: Ec2, active: str | None, addresses: str) -> None:
+    """The policy of `ocf-aws setup` names one address."""
+    allowed = "*" if addresses == "all" else cloud.elastic_ip(WEB)["AllocationId"]
+    policy = json.dumps(POLICY).replace("elastic-ip/*", f"elastic-ip/{allowed}")
+    cloud.lab.control.set_policy(ROLE, [json.loads(policy)])
     if active:
         assert eip.start(active).code == OK
     before = cloud.elastic_ip_target(WEB)
