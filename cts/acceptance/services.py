@@ -201,10 +201,16 @@ def find(cluster: Cluster, asker: Machine | None, hints: Hints) -> list[Service]
     for one in cluster.configuration.resources:
         if one.agent == "booth-site" and one.parents:
             groups.pop(one.parents[0], None)
+
+    def is_with_group(address: Resource) -> bool:
+        companions = cluster.configuration.companions(address)
+        return any(hints.resource in one.parents for one in companions)
+
     services = [
         Service(name, resources)
         for name, resources in groups.items()
         if hints.resource in (None, name, *(one.id for one in resources))
+        or (hints.resource not in groups and is_with_group(resources[0]))
     ]
     if hints.resource and not services:
         raise UnknownService(

@@ -43,6 +43,8 @@
   <add name="followers" value="{ways}"/>
   <!-- An address starts before the service, which may listen on it. -->
   <set name="address_rank" value="30"/>
+  <set name="address_group" value="{group}"/>
+  <set name="one_address" each="a in addresses" value="{a}"/>
   <set name="interval" value="10"/>
   <set name="ipv6" value="::/0"/>
   <set name="has_routes" value="{routed}{transit_gateway_ip}"/>

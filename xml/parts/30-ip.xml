@@ -13,10 +13,11 @@
     ja="ノード {n} は別の VPC にあり、VPC ピアリングは --ip のアドレスを転送しません。--dns-name または --transit-gateway-ip を指定してください。"/>
   <set name="vip" value="{prefix}vip"/>
   <add name="ways" value="{vip}"/>
+  <add name="assigners" value="{vip}"/>
   <add name="ahead" value="{vip}" if="address_rank=30"/>
   <add name="addresses" value="{ip}"/>
   <add name="routed" value="{ip}"/>
-  <resource id="{vip}" agent="ocf:aws:route-table-vip" like="aws" group="{group}" rank="{address_rank}"
+  <resource id="{vip}" agent="ocf:aws:route-table-vip" like="aws" group="{address_group}" rank="{address_rank}"
     en="The virtual IP address. The agent leads the routes of the VPC to the node that has it."
     ja="仮想 IP アドレス。VPC のルートを、このリソースのあるノードに向ける。">
     <param name="ip" value="{ip}" own="yes"

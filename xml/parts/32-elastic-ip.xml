@@ -5,7 +5,7 @@
   <set name="clients" value=""/>
   <set name="calls_aws" value="yes"/>
   <add name="ways" value="{prefix}eip"/>
-  <resource id="{prefix}eip" agent="ocf:aws:elastic-ip" like="aws" group="{group}" rank="75"
+  <resource id="{prefix}eip" agent="ocf:aws:elastic-ip" like="aws" group="{address_group}" rank="75"
     en="The public address comes after the service. A node without it needs its own way to the API of EC2."
     ja="パブリックアドレスは、サービスの起動後に移動する。このアドレスのないノードにも、EC2 API への経路が必要である。">
     <param name="public_ip" value="{elastic_ip}" own="yes" en="The Elastic IP." ja="Elastic IP のアドレス。"/>

@@ -7,9 +7,10 @@
   <refuse if="regions" en="A secondary address cannot leave its subnet; take --dns-name." ja="セカンダリアドレスはサブネットをまたいで移動できません。--dns-name を指定してください。"/>
   <set name="calls_aws" value="yes"/>
   <add name="ways" value="{prefix}sip"/>
+  <add name="assigners" value="{prefix}sip"/>
   <add name="ahead" value="{prefix}sip" if="address_rank=30"/>
   <add name="addresses" value="{secondary_ip}"/>
-  <resource id="{prefix}sip" agent="ocf:aws:secondary-ip" like="aws" group="{group}" rank="{address_rank}"
+  <resource id="{prefix}sip" agent="ocf:aws:secondary-ip" like="aws" group="{address_group}" rank="{address_rank}"
     en="The agent assigns the address to the interface of the active node." ja="稼働系ノードのインターフェイスにアドレスを割り当てる。">
     <param name="ip" value="{secondary_ip}" own="yes" en="An address of the nodes' subnet." ja="ノードのサブネットのアドレス。"/>
     <op name="monitor" interval="10s" timeout="30s"/>

@@ -11,9 +11,10 @@
   <set name="global_vip" value="{prefix}vip"/>
   <set name="global_vip" value="{prefix}global-vip" if="ip"/>
   <add name="ways" value="{global_vip}"/>
+  <add name="assigners" value="{global_vip}"/>
   <add name="ahead" value="{global_vip}" if="address_rank=30"/>
   <add name="addresses" value="{transit_gateway_ip}"/>
-  <resource id="{global_vip}" agent="ocf:aws:transit-gateway-vip" like="aws" group="{group}" rank="{address_rank}"
+  <resource id="{global_vip}" agent="ocf:aws:transit-gateway-vip" like="aws" group="{address_group}" rank="{address_rank}"
     en="The virtual IP address. The agent leads the routes of all regions to the active node."
     ja="仮想 IP アドレス。全リージョンのルートを稼働系ノードに向ける。">
     <param name="ip" value="{transit_gateway_ip}" own="yes"

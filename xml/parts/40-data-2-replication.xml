@@ -20,7 +20,11 @@
   <set name="agent" value="pgsqlms" if="node_count=3"/>
   <!-- The address through which the standbys of three nodes replicate. Without one they try each node. -->
   <set name="active" each="a in ip" value="{a}" if="a={ip} !region_ips"/>
+  <set name="assigns_late" value="yes" if="addresses addresses={one_address} !region_ips"/>
+  <add name="followers" value="{prefix}address" if="assigns_late"/>
+  <set name="early" value="{assigners}" if="assigns_late"/>
   <set name="replicates_by" value="{vip}" if="active node_count=3"/>
+  <set name="replicates_by" value="{prefix}address" if="active node_count=3 assigns_late"/>
   <password name="password"/>
 
   <resource id="{prefix}volume" agent="ocf:heartbeat:Filesystem" like="volume-check" clone="yes" rank="20"
@@ -127,7 +131,10 @@
   <colocation each="w in followers" id="{w}-with-active" resource="{w}" with="db-clone" with-role="Promoted" score="INFINITY"
     en="The address is on the node of the active database."
     ja="アドレスを、稼働系のデータベースと同じノードに置く。"/>
-  <order each="w in followers" id="promote-then-{w}" first="db-clone" first-action="promote" then="{w}" then-action="start"
+  <order id="{early}-then-address" first="{early}" first-action="start" then="{prefix}address" then-action="start" if="early"
+    en="AWS leads the packets to the node while the database is promoted. Without the address no client reaches a standby, which may show old data."
+    ja="AWS 側の切り替えは、データベースの昇格と並行して進める。アドレスが付くまでは、古いデータを返すおそれのある待機系にクライアントが接続することはない。"/>
+  <order each="w in followers" if="!early.{w}" id="promote-then-{w}" first="db-clone" first-action="promote" then="{w}" then-action="start"
     en="The address comes after the promotion and leaves before the demotion."
     ja="アドレスは昇格の後に付け、降格の前に外す。"/>
   <order id="promote-then-{replicates_by}" symmetrical="false" if="replicates_by"

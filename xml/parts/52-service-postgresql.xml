@@ -9,6 +9,7 @@
   <set name="data" value="replication" if="node_count=3 !disk"/>
   <set name="port" value="5432"/>
   <set name="address_rank" value="70"/>
+  <set name="moves_beside" value="yes" if="data=disk"/>
   <set name="used_ports" cib="resources//primitive[@type='pgsql' or @type='pgsqlms'][@id!='{prefix}postgres'][not(*/nvpair[@name='pgport'])]"/>
   <refuse if="data=disk used_ports port=5432" en="The database {used_ports} has port 5432 already; give another --port."
     ja="ポート 5432 は、データベース {used_ports} が使用しています。--port で別のポートを指定してください。"/>

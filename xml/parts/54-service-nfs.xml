@@ -3,7 +3,7 @@
   <set name="needs_data" value="yes"/>
   <set name="data" value="disk"/>
   <set name="port" value="2049"/>
-  <set name="one_address" each="a in addresses" value="{a}"/>
+  <set name="assigns_late" value="yes"/>
   <set name="one_network" each="c in clients" value="{c}"/>
   <set name="other_server" cib="resources//primitive[@type='nfsserver'][@id!='{prefix}server']"/>
   <refuse if="!addresses"
@@ -19,11 +19,6 @@
   <group id="{group}"
     en="The routes move first, because EC2 may take longer than the server's grace period, in which clients must claim their locks. The address comes last and leaves first: a client that reaches a server without the export gets an error (`ESTALE`) instead of waiting."
     ja="ルートは最初に切り替える。クライアントがロックを取り戻せる猶予期間より、EC2 の応答が遅れることがあるためである。アドレスは最後に付け、最初に外す。エクスポートのないサーバーに接続したクライアントは、待機せずにエラー (`ESTALE`) になる。"/>
-  <resource each="w in ahead" id="{w}">
-    <param name="assign_address" value="false" if="!w={prefix}name"
-      en="The resource `address` adds the address when the server is ready. On `lo` it needs no name of an interface, and no network manager removes it."
-      ja="アドレスは、サーバーの準備ができてからリソース `address` が付与する。`lo` に付与すればインターフェイス名が不要で、ネットワーク管理サービスに削除されることもない。"/>
-  </resource>
   <resource id="{prefix}server" agent="ocf:heartbeat:nfsserver" group="{group}"
     en="The cluster starts the NFS server instead of systemd."
     ja="NFS サーバーは、systemd ではなくクラスターが起動する。">
@@ -57,21 +52,6 @@
     <op name="start" timeout="40s"/>
     <op name="stop" timeout="120s"/>
     <op name="monitor" interval="{interval}s" timeout="20s"/>
-  </resource>
-  <resource id="{prefix}address" agent="ocf:heartbeat:IPaddr2" group="{group}" rank="70"
-    en="The resource `address` adds the address when the server is ready. On `lo` it needs no name of an interface, and no network manager removes it."
-    ja="アドレスは、サーバーの準備ができてからリソース `address` が付与する。`lo` に付与すればインターフェイス名が不要で、ネットワーク管理サービスに削除されることもない。">
-    <param name="ip" value="{one_address}" own="yes"
-      en="The address of `vip`."
-      ja="`vip` と同じアドレス。"/>
-    <param name="cidr_netmask" value="32"
-      en="The resource `address` adds the address when the server is ready. On `lo` it needs no name of an interface, and no network manager removes it."
-      ja="アドレスは、サーバーの準備ができてからリソース `address` が付与する。`lo` に付与すればインターフェイス名が不要で、ネットワーク管理サービスに削除されることもない。"/>
-    <param name="cidr_netmask" value="128" if="one_address@ipv6"/>
-    <param name="nic" value="lo"/>
-    <op name="start" timeout="20s"/>
-    <op name="stop" timeout="20s"/>
-    <op name="monitor" interval="10s" timeout="20s"/>
   </resource>
   <step of="node" rank="5"><![CDATA[
 need exportfs 'the NFS server'

@@ -63,7 +63,7 @@ def postgresql(name, agents):
     with replicated_postgresql.three_zones(name, agents=agents) as lab:
         replicated_postgresql.prepare(lab)
         replicated_postgresql.load(lab)
-        yield Prepared(lab, 10)
+        yield Prepared(lab, 9)
 
 
 @contextlib.contextmanager
@@ -71,7 +71,7 @@ def postgresql_two_nodes(name, agents):
     with replicated_postgresql.three_zones(name, nodes=2, agents=agents) as lab:
         replicated_postgresql.prepare(lab)
         replicated_postgresql.load(lab)
-        yield Prepared(lab, 10, options=(f"--rejoin={replicated_postgresql.SCRIPT} rejoin",))
+        yield Prepared(lab, 9, options=(f"--rejoin={replicated_postgresql.SCRIPT} rejoin",))
 
 
 @contextlib.contextmanager

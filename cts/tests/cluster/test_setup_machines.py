@@ -229,7 +229,13 @@ def test_replaced_node_can_take_over():
         assert lab.exec(active, *psql, "SELECT pg_postmaster_start_time()").stdout == started
 
         lab.kill(active)
-        until(lambda: has_started(lab, new, vip), machines.SETTLE_S, "the takeover", 5)
+        until(
+            lambda: has_started(lab, new, f"{drawn.name}-postgres"),
+            machines.SETTLE_S,
+            "the takeover",
+            5,
+        )
+        run(lab, "crm_resource --wait", new)
         assert lab.exec(new, *psql, "TABLE t").stdout == "42\n"
 
 

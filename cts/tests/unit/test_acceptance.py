@@ -209,7 +209,7 @@ def test_resource_from_a_template():
 @pytest.mark.parametrize(
     ("name", "address", "companions"),
     [
-        ("postgresql", "vip", {"vip", "db"}),
+        ("postgresql", "vip", {"vip", "address", "db"}),
         ("drbd-postgresql", "vip", {"vip", "postgres", "filesystem", "drbd"}),
         ("sap-ascs-ers", "ers-vip", {"ers-vip", "ers-sapstartsrv", "ers-instance"}),
     ],

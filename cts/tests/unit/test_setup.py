@@ -176,6 +176,13 @@ def test_sheets_have_each_setting_with_a_reason(written):
 
 # --- the ready configurations --------------------------------------------------------------------
 
+# test_address_order.py has what these do.
+LATE_ADDRESS = [
+    ".//nvpair[@name='assign_address']",
+    ".//primitive[@id='address']",
+    ".//rsc_colocation[@rsc='address']",
+    ".//rsc_order",
+]
 # What has changed on purpose since 0.2.0: the elements to take out of both versions.
 CHANGED = {
     "": [
@@ -184,14 +191,15 @@ CHANGED = {
         ".//rsc_location/rule[@score='5000']/..",
         ".//meta_attributes/nvpair[@value='5min']/..",
     ],
+    "drbd-postgresql": [".//primitive[@id='vip']", ".//rsc_colocation[@rsc='vip']"],
     "nfs": [
         ".//primitive[@id='vip']",
         ".//primitive[@id='address']",
         ".//nvpair[@name='rmtab_backup']",
     ],
     "postgresql": [f".//primitive[@id='db']/{part}" for part in ("*/op[@role]", "meta_attributes")]
-    + [".//nvpair[@name='bindir']"],
-    "postgresql-two-nodes": [".//alert", ".//nvpair[@name='psql']"],
+    + [".//nvpair[@name='bindir']", *LATE_ADDRESS],
+    "postgresql-two-nodes": [".//alert", ".//nvpair[@name='psql']", *LATE_ADDRESS],
 }
 
 

@@ -50,9 +50,13 @@ def _group(make: Callable[[Lab], services.Service], name: str, record: Path) -> 
             f"ip={VIP}",
             "disable_source_dest_check=true",
         ]
-        members = [address, [service.name, *service.pcs, "op", "monitor", "interval=10s"]]
-        for member in members if is_web else reversed(members):
-            lab.exec("n1", "pcs", "resource", "create", *member, "--group", "group")
+        create, grouped = ["pcs", "resource", "create"], ["--group", "group"]
+        lab.exec("n1", *create, *address, *(grouped if is_web else []))
+        lab.exec(
+            "n1", *create, service.name, *service.pcs, "op", "monitor", "interval=10s", *grouped
+        )
+        if not is_web:
+            lab.exec("n1", "pcs", "constraint", "colocation", "add", ADDRESS, "with", "group")
         run(lab, "n1", ADD_HEALTH + _AS_BY_SETUP.format(**RECOMMENDED))
         with lab.asking(f"{service.scheme}://{VIP}:{service.port}/", record, interval_s=INTERVAL_S):
             yield System(
