@@ -63,6 +63,7 @@ def _up(arguments: argparse.Namespace) -> None:
         machines=arguments.machines,
         machine_clients=arguments.machine_clients,
         package=arguments.package,
+        round_trip_ms=arguments.round_trip,
         progress=lambda text: print(f"  {text}", flush=True),
     )
     print(_summary(lab.files, lab.topology))
@@ -184,6 +185,10 @@ def _region_cut(arguments: argparse.Namespace) -> None:
     power.cut_region(
         *_running(arguments), arguments.region, arguments.api or both, arguments.network or both
     )
+
+
+def _region_cut_vpn(arguments: argparse.Namespace) -> None:
+    power.cut_vpn(*_running(arguments), arguments.region)
 
 
 def _region_heal(arguments: argparse.Namespace) -> None:
@@ -418,6 +423,7 @@ def _parser() -> argparse.ArgumentParser:
     up.add_argument("--quorum-device", metavar="CLIENT", help="run corosync-qnetd on this client")
     up.add_argument("--clocks", action="store_true", help="allow the command `clock`")
     up.add_argument("--copies", action="store_true", help="allow the command `copy`")
+    up.add_argument("--round-trip", type=int, metavar="MS", help="a delay between the regions")
     up.add_argument("--syslog", action="store_true", help="nodes write /var/log/messages")
     up.add_argument(
         "--cross-zone", action="store_true", help="load balancers use their targets in all zones"
@@ -492,9 +498,10 @@ def _parser() -> argparse.ArgumentParser:
     cut.set_defaults(run=_region_cut)
     cut.add_argument("region", metavar="REGION")
     cut.add_argument("--api", action="store_true", help="the region's endpoints drop all packets")
-    cut.add_argument(
-        "--network", action="store_true", help="the region's transit gateways drop all packets"
-    )
+    cut.add_argument("--network", action="store_true", help="the region's links drop all packets")
+    cut = region.add_parser("cut-vpn", help="cut its VPN to the premises")
+    cut.set_defaults(run=_region_cut_vpn)
+    cut.add_argument("region", metavar="REGION")
     heal = region.add_parser("heal", help="undo that")
     heal.set_defaults(run=_region_heal)
     heal.add_argument("region", metavar="REGION")

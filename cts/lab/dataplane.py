@@ -65,12 +65,10 @@ class DataPlane:
         gateways = transit_routes.ways(vpc, self._topology.transit_gateways, region)
         inside = _local_routes(vpc, region)
         wanted: Routes = {}
-        for peering, ends in self._topology.vpc_peerings.items():
-            if vpc in ends:
-                (peer,) = (end for end in ends if end is not vpc)
-                gateways[peering] = transit_routes.way_to(peer)
-                # A peering leads to the VPC's own addresses only; no route table applies.
-                wanted |= {(PEERING_TABLE, address): way for address, way in inside.items()}
+        for target, neighbour in self._topology.neighbours_of(vpc).items():
+            gateways[target] = transit_routes.way_to(neighbour)
+            # Its packets reach the VPC's own addresses only; no route table applies.
+            wanted |= {(PEERING_TABLE, address): way for address, way in inside.items()}
         if vpc.gateway:
             wanted |= {
                 (INTERNET_TABLE, address): route

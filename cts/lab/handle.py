@@ -31,7 +31,7 @@ from lab import (
 from lab.aws.client import Control
 from lab.aws.settings import PROFILES, Settings
 from lab.machines import guest, set_up
-from lab.state import CLEAN_ENV, LabError, State, until
+from lab.state import CLEAN_ENV, LabError, State, until, write_atomically
 from lab.topology import (
     REGION,
     Topology,
@@ -48,7 +48,14 @@ COLLECTED = (".log", ".json", ".jsonl")
 SERVICE = Path(__file__).with_name("service.py")
 SERVICE_PORT = 8080
 ANSWER_S = 1
+ROUND_TRIP_MAX_MS = 1000
 SYSTEMCTL = Path(__file__).with_name("systemctl")
+
+
+def _round_trip(milliseconds: int) -> int:
+    if not 0 <= milliseconds <= ROUND_TRIP_MAX_MS:
+        raise LabError(f"--round-trip {milliseconds}: allowed are 0 to {ROUND_TRIP_MAX_MS} ms")
+    return milliseconds
 
 
 class Lab:
@@ -82,6 +89,7 @@ class Lab:
         machines: bool = False,
         machine_clients: Collection[str] = (),
         package: Path | None = None,
+        round_trip_ms: int | None = None,
     ) -> "Lab":
         """Start a lab, as `aws-lab up` does. Without `agents` the nodes have no ocf:aws agents.
 
@@ -96,7 +104,7 @@ class Lab:
         `node_hosts` the last numbers of the nodes' addresses. There are two nodes by default, or one
         for each name or number. `with_copies` prepares for start_copy(). With `machines` the nodes and
         `machine_clients` are those of lab.machines, and the nodes install `package`.
-        $AWS_LAB_PROFILE names one of PROFILES.
+        `round_trip_ms` delays the packets between regions. $AWS_LAB_PROFILE names one of PROFILES.
         """
         profile = os.environ.get("AWS_LAB_PROFILE")
         if profile and profile not in PROFILES:
@@ -117,6 +125,7 @@ class Lab:
         document["cluster"] = with_cluster
         document["quorum_device"] = quorum_device
         document["clocks"] = clocks
+        document["round_trip_ms"] = round_trip_ms and _round_trip(round_trip_ms)
         # sbd logs only to syslog. A node with a syslog also has a /dev of its own.
         document["syslog"] = syslog or watchdog
         document["watchdog"] = watchdog
@@ -425,6 +434,15 @@ class Lab:
 
     def heal_region(self, region: str) -> None:
         power.heal_region(self.files, self.topology, region)
+
+    def cut_vpn(self, region: str) -> None:
+        power.cut_vpn(self.files, self.topology, region)
+
+    def set_round_trip(self, milliseconds: int) -> None:
+        """Change the delay between the regions."""
+        if not self.files.round_trip.exists():
+            raise LabError("the lab has no delay between its regions; start it with --round-trip")
+        write_atomically(self.files.round_trip, str(_round_trip(milliseconds)))
 
     def cut_internet(self) -> None:
         """Drop all packets in the internet; heal() undoes it."""

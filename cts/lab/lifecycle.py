@@ -14,7 +14,7 @@ from lab.aws.client import Control
 from lab.machines import set_up
 from lab.process import in_namespace
 from lab.state import CLEAN_ENV, LabError, State, until, write_atomically
-from lab.topology import Topology, namespace_parts
+from lab.topology import Network, Topology, namespace_parts
 
 DAEMON_START_TIMEOUT_S = 60
 END_TIMEOUT_S = 5
@@ -80,6 +80,8 @@ def _build(state: State, document: dict[str, Any], progress: Callable[[str], Non
     _start_daemon(state)
     topology = Topology.load(state)
     progress(f"network: {len(topology.vpcs)} VPC, {len(topology.members)} machines")
+    if document["round_trip_ms"] is not None:
+        write_atomically(state.round_trip, str(document["round_trip_ms"]))
     netns.create(topology)
     state.network_built.touch()
     control = Control(state.dir)
@@ -98,7 +100,10 @@ def _build(state: State, document: dict[str, Any], progress: Callable[[str], Non
         set_up.prepare(state, topology, document, progress)
     for network in topology.networks:
         namespace = str(netns.path(state.netns(network.namespace_part)))
-        control.open_dns(network.id, namespace, network.resolvers)
+        if network is topology.premises:
+            _start_forwarder(state, topology, network)
+        else:
+            control.open_dns(network.id, namespace, network.resolvers)
     for name, member in topology.members.items():
         if has_stack or member.in_cluster or member.copy_of:
             control.open_imds(name, str(netns.path(state.netns(name))))
@@ -125,6 +130,15 @@ def _build(state: State, document: dict[str, Any], progress: Callable[[str], Non
         for name in topology.nodes:
             watchdog_fencing.delay_next_starts(state, name)
     return topology
+
+
+def _start_forwarder(state: State, topology: Topology, premises: Network) -> None:
+    """Start the DNS server of the premises. It caches, and asks all inbound endpoints at once."""
+    dnsmasq = ["dnsmasq", "--conf-file=/dev/null", "--no-resolv", "--no-hosts", "--pid-file"]
+    dnsmasq += [f"--listen-address={premises.resolvers[0]}", "--bind-interfaces", "--all-servers"]
+    dnsmasq += ["--user=root", f"--log-facility={state.dir / 'premises-dns.log'}"]
+    dnsmasq += [f"--server={vpc.inbound_endpoint}" for vpc in topology.vpcs if vpc.inbound_endpoint]
+    netns.run(netns.inside(state.netns(premises.namespace_part), dnsmasq))
 
 
 def _start_daemon(state: State) -> None:

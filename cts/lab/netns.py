@@ -14,10 +14,11 @@ import hashlib
 import ipaddress
 import json
 import subprocess
+import sys
 from collections.abc import Iterable
 from pathlib import Path
 
-from lab.state import CLEAN_ENV, LabError
+from lab.state import CLEAN_ENV, LabError, State
 from lab.topology import (
     INTERNET_TABLE,
     PEERING_TABLE,
@@ -113,6 +114,13 @@ table inet closed {
     }
 }
 """
+# A router with this table drops all packets of some links.
+_CLOSED_LINKS = """
+table inet closed {
+    chain arriving { type filter hook prerouting priority 0; iifname { %s } drop; }
+    chain leaving { type filter hook postrouting priority 0; oifname { %s } drop; }
+}
+"""
 # The copies of nodes have the addresses of their originals, and reach AWS from others.
 _COPY_TRANSLATION = """
 table ip copies {
@@ -190,11 +198,13 @@ def create(topology: Topology) -> None:
     for vpc in topology.vpcs:
         _connect_aws(topology, vpc, routers[vpc])
         if vpc.gateway and topology.internet is not None:
-            _connect_internet(vpc, routers[vpc], routers[topology.internet])
+            _connect_internet(topology, vpc, routers[vpc], routers[topology.internet])
+        if vpc.vpn_gateway and topology.premises is not None:
+            _connect_premises(name, vpc, topology.premises)
     for gateway in topology.transit_gateways:
         _connect_transit(topology, gateway)
     for one, other in topology.vpc_peerings.values():
-        _link(one, routers[one], other, routers[other])
+        _link(name, one, other, is_long=one.region != other.region)
         for here, there in ((one, other), (other, one)):
             sources = [cidr for subnet in there.subnets.values() for cidr in subnet.cidrs]
             _route_arriving(routers[here], there.port, PEERING_TABLE, sources)
@@ -344,8 +354,13 @@ def close_router(namespace: str, only_ping: bool = False) -> None:
     run(inside(namespace, ["nft", "-f", "-"]), _NO_PING if only_ping else _CLOSED)
 
 
+def close_links(namespace: str, links: list[str]) -> None:
+    """Drop all packets on some links of a router."""
+    run(inside(namespace, ["nft", "-f", "-"]), _CLOSED_LINKS % ((", ".join(links),) * 2))
+
+
 def open_router(namespace: str) -> None:
-    """Undo close_router(); does nothing if the router is open."""
+    """Undo close_router() and close_links(); does nothing if the router is open."""
     run(inside(namespace, ["nft", _OPEN]))
 
 
@@ -409,10 +424,11 @@ def _connect_aws(topology: Topology, vpc: Vpc, namespace: str) -> None:
     )
 
 
-def _connect_internet(vpc: Vpc, namespace: str, internet: str) -> None:
+def _connect_internet(topology: Topology, vpc: Vpc, namespace: str, internet: str) -> None:
     """Create the VPC's internet gateway, a link. lab.mapping decides which addresses pass it."""
     peer = vpc.port
-    ip_batch(None, [f"link add igw netns {namespace} type veth peer name {peer} netns {internet}"])
+    is_long = vpc.region != topology.regions[0]
+    _wire(topology.name, (namespace, "igw"), (internet, peer), is_long)
     ip_batch(
         namespace,
         [
@@ -431,19 +447,44 @@ def _connect_transit(topology: Topology, gateway: TransitGateway) -> None:
         _route_arriving(namespace, neighbour.port, table)
     for vpc, subnet in gateway.vpcs.items():
         router = f"{topology.name}-{vpc.namespace_part}"
-        _link(gateway, namespace, vpc, router)
+        _link(topology.name, gateway, vpc)
         _route_arriving(router, gateway.port, subnet.table)
     for peer in gateway.peers:
         if peer.index > gateway.index:
-            _link(gateway, namespace, peer, f"{topology.name}-{peer.namespace_part}")
+            _link(topology.name, gateway, peer, is_long=peer.region != gateway.region)
+
+
+def _connect_premises(name: str, vpc: Vpc, premises: Network) -> None:
+    """Create a VPN to a virtual private gateway, which announces only the network of its VPC."""
+    router = f"{name}-{vpc.namespace_part}"
+    _link(name, vpc, premises)
+    _route_arriving(router, premises.port, PEERING_TABLE)
+    route = f"route add {vpc.cidr} via inet6 {vpc.link_address} dev {vpc.port}"
+    ip_batch(f"{name}-{premises.namespace_part}", [route])
+    # The answers of an inbound endpoint follow the route table of its subnet.
+    for subnet in vpc.subnets.values():
+        endpoint = vpc.inbound_endpoint
+        if endpoint and ipaddress.ip_address(endpoint) in ipaddress.ip_network(subnet.cidr):
+            ip_batch(router, [f"rule add pref 90 from {endpoint} lookup {subnet.table}"])
+
+
+def _wire(name: str, one: tuple[str, str], other: tuple[str, str], is_long: bool) -> None:
+    """Create a link between two ends, each a namespace and a device."""
+    setting = State(name).round_trip
+    if is_long and setting.exists():
+        line = [sys.executable, "-m", "lab.delay_line", str(setting), *one, *other]
+        run(inside(f"{name}-aws", line))
+    else:
+        ends = f"{one[1]} netns {one[0]} type veth peer name {other[1]} netns {other[0]}"
+        ip_batch(None, [f"link add {ends}"])
 
 
 def _link(
-    one: Vpc | TransitGateway, one_router: str, other: Vpc | TransitGateway, router: str
+    name: str, one: Network | TransitGateway, other: Network | TransitGateway, is_long: bool = False
 ) -> None:
     """Connect two routers; each end of the link is named after the other router."""
-    ends = f"{other.port} netns {one_router} type veth peer name {one.port} netns {router}"
-    ip_batch(None, [f"link add {ends}"])
+    one_router, router = (f"{name}-{each.namespace_part}" for each in (one, other))
+    _wire(name, (one_router, other.port), (router, one.port), is_long)
     for here, there, namespace in ((one, other, one_router), (other, one, router)):
         address = f"addr add {here.link_address}/64 dev {there.port} nodad"
         ip_batch(namespace, [address, f"link set {there.port} up"])

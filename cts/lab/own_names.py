@@ -15,7 +15,7 @@ MAX_NAME = 200
 _LABEL = r"[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?"
 _HOST_NAME = re.compile(rf"{_LABEL}(\.{_LABEL})*")
 # Targets of routes in lab.json, and names in the machines' /etc/hosts.
-_RESERVED = ("igw", "tgw", "pcx", "local", "localhost", TEST_SUITE)
+_RESERVED = ("igw", "tgw", "pcx", "vgw", "local", "localhost", TEST_SUITE)
 # AWS reserves the first four addresses of a subnet, and the last.
 _FIRST_HOST = 4
 

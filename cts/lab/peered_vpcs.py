@@ -6,6 +6,12 @@ from typing import Any
 PEER = "peer"
 
 
+def place(region: str, reference: str) -> tuple[str, str]:
+    """Return region and name of the VPC that a region calls NAME, or REGION/NAME."""
+    other, _, name = reference.rpartition("/")
+    return other or region, name
+
+
 def spread(lab: dict[str, Any]) -> dict[str, Any]:
     """Add the VPC 10.2.0.0/16 to the textbook scenario, with a subnet like private-c and all
     machines of that subnet. The private route tables lead to the other VPC over a peering.

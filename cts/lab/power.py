@@ -209,24 +209,39 @@ def _internet(state: State, topology: Topology) -> str:
 def cut_region(
     state: State, topology: Topology, region: str, api: bool = True, network: bool = True
 ) -> None:
-    """Simulate the loss of a region: its endpoints (api) or its transit gateways (network) drop all
-    packets.
+    """Simulate the loss of a region: its endpoints (api) or its links to other regions and to
+    the premises (network) drop all packets.
 
     This affects all machines, those of the region included. Machines of one VPC still reach each
     other. Global services such as IAM and Route 53 belong to no region.
     """
     topology.require_region(region)
-    gateways = topology.gateways_of(region)
-    if network and not gateways:
-        raise LabError(
-            f"region {region} has no transit gateway to cut; use --api to cut only its API"
-        )
+    gateways, vpcs = topology.gateways_of(region), topology.vpcs_of(region)
+    links = {
+        vpc: [one.port for one in topology.neighbours_of(vpc).values() if one not in vpcs]
+        + ["igw"] * (vpc.gateway and not gateways)
+        for vpc in vpcs
+    }
+    if network and not gateways and not any(links.values()):
+        raise LabError(f"region {region} has no link to cut; use --api to cut only its API")
     if api:
         netns.swallow(state.name, topology.endpoint_addresses[region])
     if network:
         for gateway in gateways:
             netns.close_router(state.netns(gateway.namespace_part))
+        for vpc in filter(links.get, vpcs):
+            netns.close_links(state.netns(vpc.namespace_part), links[vpc])
     state.event("cut-region", region=region, api=api, network=network)
+
+
+def cut_vpn(state: State, topology: Topology, region: str) -> None:
+    """Drop all packets between the premises and a region; heal_region() undoes it."""
+    topology.require_region(region)
+    if topology.premises is None:
+        raise LabError("the lab has no premises; use another scenario, such as peered-regions")
+    for vpc in topology.vpcs_of(region):
+        netns.close_links(state.netns(vpc.namespace_part), [topology.premises.port])
+    state.event("cut-vpn", region=region)
 
 
 def heal_region(state: State, topology: Topology, region: str) -> None:
@@ -240,6 +255,8 @@ def _reopen_region(state: State, topology: Topology, region: str) -> None:
     netns.answer(state.name, topology.endpoint_addresses[region])
     for gateway in topology.gateways_of(region):
         netns.open_router(state.netns(gateway.namespace_part))
+    for vpc in topology.vpcs_of(region):
+        netns.open_router(state.netns(vpc.namespace_part))
 
 
 def _require_running(state: State, topology: Topology, name: str) -> Process:

@@ -129,6 +129,11 @@ class State:
         return self.dir / "events.jsonl"
 
     @property
+    def round_trip(self) -> Path:
+        """This file has the delay between the regions in milliseconds, if the lab has one."""
+        return self.dir / "round-trip"
+
+    @property
     def network_built(self) -> Path:
         """This file exists as soon as the namespaces can take routes."""
         return self.dir / "network-built"

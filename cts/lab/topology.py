@@ -25,6 +25,7 @@ SECONDARY = "10.0.2.50"
 VIP6 = "2001:db8:200::10"
 MAX_NODES = 8
 INTERNET_CIDR = "198.51.100.0/24"
+PREMISES_CIDR = "172.16.0.0/24"
 ZONE = "corp.example."
 RECORD_TTL_S = 10
 # Addresses that move between nodes of one region only.
@@ -37,7 +38,7 @@ CITIES = {REGION: "tokyo", OSAKA: "osaka"}
 HUB = "hub"
 # The number of a router's routing table for packets from the internet.
 INTERNET_TABLE = 99
-# The same for packets from a peered VPC.
+# The same for packets from a peered VPC, and from a virtual private gateway.
 PEERING_TABLE = 98
 # The subnets, and the third number of their addresses.
 SUBNETS = {"public-a": 1, "private-a": 2, "public-c": 3, "private-c": 4}
@@ -494,6 +495,29 @@ def _vpn(nodes: int) -> dict[str, Any]:
     return lab
 
 
+def _peered_regions(nodes: int) -> dict[str, Any]:
+    """Tokyo and Osaka with a VPC peering, an empty private zone for both, and a client on premises.
+
+    The premises have a VPN to each region, and a DNS server that forwards to an inbound endpoint of
+    Route 53 Resolver in each.
+    """
+    tokyo, osaka = (_Place(region, number, six=False) for region, number in VPN_SITES.items())
+    lab: dict[str, Any] = {"regions": {}, "nodes": {}, "clients": {}}
+    for here, there in ((tokyo, osaka), (osaka, tokyo)):
+        routes = {there.cidrs[0]: f"pcx:{there.region}/main", PREMISES_CIDR: "vgw"}
+        vpc = here.vpc(_subnets(here), {"private": {"subnets": list(PRIVATE), "routes": routes}})
+        vpc["inbound_endpoint"] = here.member("private-a", 253)["ip"]
+        lab["regions"][here.region] = {"vpcs": {"main": vpc}}
+        lab["clients"][CITIES[here.region]] = here.member("private-a", 100)
+    lab["regions"][REGION]["vpc_peerings"] = [{"vpcs": ["main", f"{OSAKA}/main"]}]
+    for index in range(nodes):
+        node = (tokyo, osaka)[index % 2].node(list(PRIVATE)[index // 2 % 2], 10 + index // 4)
+        lab["nodes"][f"n{index + 1}"] = node | {"instance": _instance_id(index)}
+    lab["clients"]["office"] = {"premises": True, "ip": "172.16.0.100"}
+    lab["zones"] = [_zone_of_all(lab, "") | {"records": []}]
+    return lab
+
+
 def _subnets(place: _Place) -> dict[str, Any]:
     """A public and a private subnet in two zones."""
     return {name: place.subnet(number, name[-1]) for name, number in SUBNETS.items()}
@@ -575,6 +599,7 @@ SCENARIOS: dict[str, Callable[[int], dict[str, Any]]] = {
     "regions-chain": _chain,
     "regions-two-clusters": _two_clusters,
     "regions-dns": _regions_dns,
+    "peered-regions": _peered_regions,
     "everything": _everything,
     "vpn": _vpn,
     "cloudformation": _cloudformation,
@@ -645,7 +670,9 @@ class Subnet:
 
 @dataclass(frozen=True, eq=False)
 class Network:
-    """A namespace that routes between its subnets and to other networks: a VPC, or the internet."""
+    """A namespace that routes between its subnets and to other networks: a VPC, the internet, or the
+    premises.
+    """
 
     name: str
     id: str | None
@@ -662,6 +689,16 @@ class Network:
         """The address of the resolver: the network address plus two."""
         return [str(ipaddress.ip_network(self.cidr).network_address + 2)]
 
+    @property
+    def port(self) -> str:
+        """The name of the other end of a link from this network's router."""
+        return self.name
+
+    @property
+    def link_address(self) -> str:
+        """The address of its router on the links to other routers."""
+        return "fe80::3:0"
+
 
 @dataclass(frozen=True, eq=False)
 class Vpc(Network):
@@ -671,6 +708,8 @@ class Vpc(Network):
     region: str
     index: int
     gateway: bool
+    vpn_gateway: str | None  # the id of its virtual private gateway, which leads to the premises
+    inbound_endpoint: str | None  # the address of its resolver for other networks
 
     @property
     def namespace_part(self) -> str:
@@ -678,8 +717,8 @@ class Vpc(Network):
 
     @property
     def resolvers(self) -> list[str]:
-        """The address of the resolver in this VPC, and the one that is the same in every VPC."""
-        return [*super().resolvers, "169.254.169.253"]
+        """Its own address, the one that is the same in every VPC, and the inbound endpoint."""
+        return [*super().resolvers, "169.254.169.253", *filter(None, [self.inbound_endpoint])]
 
     @property
     def tables(self) -> list[int]:
@@ -688,12 +727,10 @@ class Vpc(Network):
 
     @property
     def port(self) -> str:
-        """The name of the other end of a link from this VPC's router."""
         return f"vpc{self.index}"
 
     @property
     def link_address(self) -> str:
-        """The address of its router on the links to transit gateways and to peered VPCs."""
         return f"fe80::1:{self.index:x}"
 
     @property
@@ -832,6 +869,7 @@ class Topology:
     transit_gateways: list[TransitGateway]
     vpc_peerings: dict[str, list[Vpc]]  # the two VPCs, by the id of their peering
     internet: Network | None
+    premises: Network | None
     elastic_ips: dict[str, ElasticIp]
     members: dict[str, Member]
     balancers: dict[str, Balancer]
@@ -859,6 +897,8 @@ class Topology:
                 index=index,
                 cidr=vpc["cidr"],
                 gateway=bool(vpc.get("internet_gateway")),
+                vpn_gateway=vpc.get("vgw"),
+                inbound_endpoint=vpc.get("inbound_endpoint"),
                 subnets={
                     subnet_name: Subnet(
                         subnet_name, subnet["id"], number, subnet["cidr"], subnet["cidr6"]
@@ -899,10 +939,10 @@ class Topology:
             return Balancer(name, entry["arn"], entry["dns_name"], vpc, enis)
 
         members = {n: member(n, e, True) for n, e in document["nodes"].items()}
-        internet = _internet(document)
+        internet, premises = _internet(document), _premises(document)
         for number, (name, entry) in enumerate(document["clients"].items()):
-            if internet is not None and entry.get("internet"):
-                members[name] = _outsider(name, number, internet, entry["ip"])
+            if outside := [one for one in (internet, premises) if one and entry.get(one.name)]:
+                members[name] = _outsider(name, number, outside[0], entry["ip"])
             else:
                 members[name] = member(name, entry, False)
         elastic_ips = {
@@ -925,11 +965,12 @@ class Topology:
             vpcs=vpcs,
             transit_gateways=_transit_gateways(document, by_name),
             vpc_peerings={
-                peering["id"]: [by_name[region, name] for name in peering["vpcs"]]
+                peering["id"]: [by_name[peered_vpcs.place(region, one)] for one in peering["vpcs"]]
                 for region, content in document["regions"].items()
                 for peering in content.get("vpc_peerings", [])
             },
             internet=internet,
+            premises=premises,
             elastic_ips=elastic_ips,
             members=members,
             balancers=balancers,
@@ -943,8 +984,8 @@ class Topology:
 
     @property
     def networks(self) -> list[Network]:
-        """The VPCs, and the internet if there is one."""
-        return [*self.vpcs, *([self.internet] if self.internet else [])]
+        """The VPCs, and the internet and the premises if the lab has them."""
+        return [*self.vpcs, *filter(None, [self.internet, self.premises])]
 
     @property
     def regions(self) -> list[str]:
@@ -960,6 +1001,21 @@ class Topology:
     def gateways_of(self, region: str) -> list[TransitGateway]:
         """The transit gateways of a region."""
         return [gateway for gateway in self.transit_gateways if gateway.region == region]
+
+    def vpcs_of(self, region: str) -> list[Vpc]:
+        return [vpc for vpc in self.vpcs if vpc.region == region]
+
+    def neighbours_of(self, vpc: Vpc) -> dict[str, Network]:
+        """The peered VPCs and the premises, by the id that a route of a VPC has as its target."""
+        found: dict[str, Network] = {
+            peering: end
+            for peering, ends in self.vpc_peerings.items()
+            for end in ends
+            if vpc in ends and end is not vpc
+        }
+        if vpc.vpn_gateway and self.premises:
+            found[vpc.vpn_gateway] = self.premises
+        return found
 
     @cached_property
     def nodes(self) -> dict[str, Member]:
@@ -1017,9 +1073,9 @@ def namespace_parts(document: dict[str, Any]) -> list[str]:
         for name in content.get("transit_gateways", {})
     ]
     balancers = [f"nlb-{name}" for name in document.get("load_balancers", {})]
-    internet = [network.namespace_part for network in (_internet(document),) if network]
+    outside = [one.namespace_part for one in (_internet(document), _premises(document)) if one]
     machines = [*balancers, *document["nodes"], *document["clients"]]
-    return ["aws", *vpcs, *gateways, *internet, *machines]
+    return ["aws", *vpcs, *gateways, *outside, *machines]
 
 
 def _transit_gateways(
@@ -1056,14 +1112,22 @@ def _internet(document: dict[str, Any]) -> Network | None:
     outsiders = any(client.get("internet") for client in document["clients"].values())
     if not outsiders and not any(vpc.get("internet_gateway") for vpc in vpcs):
         return None
-    name = "internet"
-    return Network(name, None, INTERNET_CIDR, {name: Subnet(name, "", 0, INTERNET_CIDR, None)})
+    return _outside("internet", INTERNET_CIDR)
 
 
-def _outsider(name: str, number: int, internet: Network, ip: str) -> Member:
-    (subnet,) = internet.subnets.values()
+def _premises(document: dict[str, Any]) -> Network | None:
+    has_clients = any(client.get("premises") for client in document["clients"].values())
+    return _outside("premises", PREMISES_CIDR) if has_clients else None
+
+
+def _outside(name: str, cidr: str) -> Network:
+    return Network(name, None, cidr, {name: Subnet(name, "", 0, cidr, None)})
+
+
+def _outsider(name: str, number: int, network: Network, ip: str) -> Member:
+    (subnet,) = network.subnets.values()
     eni = Eni("", f"02:00:00:00:00:{number:02x}", 0, subnet, ip, None)
-    return Member(name, None, "", internet, [eni], False)
+    return Member(name, None, "", network, [eni], False)
 
 
 def _first_host(cidr: str) -> str:

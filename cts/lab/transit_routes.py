@@ -8,7 +8,7 @@ transit gateway route table that the neighbour's attachment is associated with.
 from typing import Any
 
 from lab.routes import BLACKHOLE, Routes
-from lab.topology import TransitGateway, Vpc
+from lab.topology import Network, TransitGateway, Vpc
 
 # (id of the transit gateway, id of the VPC or of the peer) -> attachment
 Attachments = dict[tuple[str, str], dict[str, Any]]
@@ -58,6 +58,6 @@ def ways(vpc: Vpc, gateways: list[TransitGateway], region: dict[str, Any]) -> di
     }
 
 
-def way_to(neighbour: Vpc | TransitGateway) -> str:
+def way_to(neighbour: Network | TransitGateway) -> str:
     """Return the route to the router at the other end of a link."""
     return f"via inet6 {neighbour.link_address} dev {neighbour.port}"

@@ -62,6 +62,10 @@ def _not_of_stack(entries: dict[str, Any]) -> list[tuple[str, Any]]:
     return [(name, entry) for name, entry in entries.items() if "resource" not in entry]
 
 
+def _is_outside(machine: dict[str, Any]) -> bool:
+    return bool(machine.get("internet") or machine.get("premises"))
+
+
 class Seeder:
     """Creates the resources of one lab."""
 
@@ -81,7 +85,7 @@ class Seeder:
                 for subnet, found in vpc["subnets"].items():
                     need(found, f"subnet {subnet!r}", "cidr", "az")
         for name, machine in _not_of_stack(self._lab["nodes"] | self._lab.get("clients", {})):
-            if machine.get("internet"):
+            if _is_outside(machine):
                 need(machine, f"machine {name!r}", "ip")
                 continue
             need(machine, f"machine {name!r}", "region", "vpc", "subnet", "ip")
@@ -119,7 +123,7 @@ class Seeder:
         vpc_peerings.build(self._cloud, topology)
         for group in ("nodes", "clients"):
             for name, machine in _not_of_stack(topology.get(group, {})):
-                if not machine.get("internet"):
+                if not _is_outside(machine):
                     self._machine(name, machine)
         for region in topology["regions"]:
             for name, vpc in _not_of_stack(topology["regions"][region]["vpcs"]):
@@ -222,8 +226,10 @@ class Seeder:
                 )
                 chosen = {"TransitGatewayId": hub["id"]}
             elif target.startswith("pcx:"):
-                content, peer = self._topology["regions"][region], target.removeprefix("pcx:")
-                chosen = {"VpcPeeringConnectionId": vpc_peerings.between(content, name, peer)}
+                peering = vpc_peerings.between(self._topology, region, name, target[len("pcx:") :])
+                chosen = {"VpcPeeringConnectionId": peering}
+            elif target == "vgw":
+                chosen = {"GatewayId": self._vpn_gateway(region, vpc)}
             else:
                 eni = lookup(self._enis, target, f"route {destination}: target")
                 chosen = {"NetworkInterfaceId": eni}
@@ -248,6 +254,13 @@ class Seeder:
             )["InternetGateway"]["InternetGatewayId"]
             ec2.attach_internet_gateway(InternetGatewayId=vpc["igw"], VpcId=vpc["id"])
         return vpc["igw"]
+
+    def _vpn_gateway(self, region: str, vpc: dict[str, Any]) -> str:
+        if "vgw" not in vpc:
+            ec2 = self._ec2(region)
+            vpc["vgw"] = ec2.create_vpn_gateway(Type="ipsec.1")["VpnGateway"]["VpnGatewayId"]
+            ec2.attach_vpn_gateway(VpnGatewayId=vpc["vgw"], VpcId=vpc["id"])
+        return vpc["vgw"]
 
 
 def set_policies(cloud: Cloud, region: str, role: str, documents: dict[str, Any]) -> None:
