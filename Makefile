@@ -230,10 +230,10 @@ tests $(READERS:%=check-%): $(B)/scenarios.made
 
 # They run in /usr/libexec/ocf-aws, the path by which configurations name them.
 SHELL_DIR := agents/programs
-LIBEXEC   := $(addprefix $(B)/libexec/,postgresql postgresql-psql postgresql-alert watchdog \
+LIBEXEC   := $(addprefix $(B)/libexec/,postgresql postgresql-psql postgresql-alert watchdog mirror \
              postgresql-rejoin.conf ocf-shellfuncs)
-# The agents of the provider ocf-aws, which wrap those of other packages.
-WRAPPERS  := $(B)/provider/pgsql
+# The agents of the provider ocf-aws, which wrap other agents and programs.
+WRAPPERS  := $(B)/provider/pgsql $(B)/provider/remote-copy
 # The same programs for operators who copy them to /srv and edit them.
 COPIES    := $(addprefix $(B)/scenarios/,postgresql-node.sh postgresql-two-nodes-psql.sh \
              postgresql-two-nodes-alert.sh postgresql-rejoin.conf watchdog-node.sh)
@@ -245,7 +245,7 @@ postgresql_parts  = $(patsubst %,$(SHELL_DIR)/postgresql/%.sh,$1)
 POSTGRESQL_SHARED := common set-up positions rejoin cluster guard resume commands
 
 $(B)/libexec/postgresql: $(call postgresql_parts,head $(POSTGRESQL_SHARED) \
-                         import prepare switchover migrate main)
+                         import prepare switchover migrate regions watch take-over main)
 $(B)/scenarios/postgresql-node.sh: $(call postgresql_parts,copy-head $(POSTGRESQL_SHARED) copy-main)
 $(filter-out %/postgresql,$(LIBEXEC)): $(B)/libexec/%: $(SHELL_DIR)/%
 $(WRAPPERS): $(B)/provider/%: $(SHELL_DIR)/%

@@ -157,6 +157,9 @@ preflight(struct ocf_ctx *ctx)
     if (rc == 0) {
         route_tables_preflight(ctx);
         route_tables_check_attachments(ctx);
+        for (size_t i = 0; i < p->vip.addresses.n; i++) {
+            route_preflight_edges(ctx, &p->tables, &p->vip.addresses.items[i]);
+        }
         link_try(ctx, LINK_TAKE);
         route_preflight_eni(ctx, &p->routes, p->nic.eni_id, vip_preflight_is_here(ctx, &p->vip));
     }

@@ -170,6 +170,9 @@ check_attachments(const struct ocf_ctx *ctx, const struct takeover *t)
     if (r->tgw_tables.n > 0) {
         attachment_subnets_preflight(ctx, &input);
     }
+    for (size_t i = 0; i < t->vip.addresses.n; i++) {
+        route_preflight_edges(ctx, &r->vpc_tables, &t->vip.addresses.items[i]);
+    }
 }
 
 static void

@@ -196,6 +196,10 @@ read_routes(const struct xml_node *item, const struct ec2_table_query *q, struct
 
         t->has_prefix_lists |= q->every_route && xml_text(n, "destinationPrefixListId") != NULL;
         t->uses_tgw |= xml_text(n, "transitGatewayId") != NULL;
+        if (t->edge_id[0] == '\0' && !ec2_copy_id(n, "vpcPeeringConnectionId", "pcx", t->edge_id) &&
+            !ec2_copy_id(n, "gatewayId", "vgw", t->edge_id)) {
+            t->edge_id[0] = '\0';
+        }
         if (take_route(n, q, &r)) {
             /* The target is written to state files, which require it to be a single word. */
             TRY(text_is_word(r.target) ? add_route(t, &r) : -ERR_MALFORMED);

@@ -58,6 +58,8 @@ struct ec2_route_table {
      */
     bool has_prefix_lists;
     bool uses_tgw; /* at least one route, selected or not, leads to a transit gateway */
+    /* The target of any one route to a VPC peering or a virtual private gateway, or "". */
+    char edge_id[AWS_ID_MAX];
 };
 
 struct ec2_route_tables {

@@ -105,6 +105,7 @@ overview_make(const struct snapshot *s, struct deadline d, struct overview *ret)
         placement_check(ret, &ret->services.items[i]);
     }
     reported_take(ret);
+    remote_copy_check(ret);
     check_settings(ret);
     takeover_check(ret);
     differences_check(ret);

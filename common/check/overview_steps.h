@@ -21,6 +21,9 @@ void placement_check(struct overview *o, struct service *s);
 /*! \brief Add the findings of the nodes' reports that still apply. */
 void reported_take(struct overview *o);
 
+/*! \brief Report how complete the copies of data between regions are. */
+void remote_copy_check(struct overview *o);
+
 /*! \brief Find out which nodes could take over each service. */
 void takeover_check(struct overview *o);
 

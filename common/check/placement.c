@@ -68,7 +68,12 @@ explain_stop(struct overview *o, const struct service *s, const struct xml_node 
             return SERVICE_DISABLED;
         }
         if (awaits_ticket(o, s->members[i], &ticket)) {
-            FINDING(&o->findings, "service-awaits-ticket", "resource", s->name, "ticket", ticket);
+            /* A copy of a database knows more about the other site. */
+            if (!resource_is_promotable(s->members[i]) ||
+                xml_select(o->cib->resources, REMOTE_COPIES) == NULL) {
+                FINDING(&o->findings, "service-awaits-ticket", "resource", s->name, "ticket",
+                        ticket);
+            }
             return SERVICE_ELSEWHERE;
         }
     }

@@ -6,6 +6,8 @@
 #include "base/text.h"
 #include "cluster/node_attribute.h"
 
+#include <stdio.h>
+
 #define BEGIN "<snapshot "
 #define END   "</snapshot>"
 
@@ -47,6 +49,46 @@ take_report(void *arg, const char *node, const char *value)
     }
 }
 
+struct private_attribute {
+    const struct cib *cib;
+    char name[NODE_ATTRIBUTE_MAX];
+};
+
+static void
+add_to_cib(void *arg, const char *node, const char *value)
+{
+    const struct private_attribute *a = arg;
+    const struct xml_node *state = xml_select(a->cib->status, "node_state[@uname='%s']", node);
+    const struct xml_node *set = xml_select(state, "transient_attributes/instance_attributes");
+    const struct xml_node *pair = NULL;
+
+    if (state == NULL) {
+        return;
+    }
+    if (set == NULL) {
+        set =
+            xml_add_element(xml_add_element(state, "transient_attributes"), "instance_attributes");
+    }
+    pair = xml_add_element(set, "nvpair");
+    xml_set_attribute(pair, "id", a->name);
+    xml_set_attribute(pair, "name", a->name);
+    xml_set_attribute(pair, "value", value);
+}
+
+/* A missing state is a finding of its own. */
+static void
+take_remote_copies(const struct cib *c, struct deadline d)
+{
+    OCF_FREE const struct xml_node **all = xml_select_all(c->resources, REMOTE_COPIES);
+    struct private_attribute a = {.cib = c};
+
+    for (size_t i = 0; all[i] != NULL; i++) {
+        (void)snprintf(a.name, sizeof(a.name), REMOTE_COPY_PREFIX "%s",
+                       cib_attribute(all[i], "id"));
+        (void)!node_attribute_each(a.name, d, add_to_cib, &a, NULL);
+    }
+}
+
 int
 snapshot_take(struct deadline d, struct snapshot *ret, struct err *e)
 {
@@ -55,6 +97,7 @@ snapshot_take(struct deadline d, struct snapshot *ret, struct err *e)
     ret->quorum = quorum_read(d);
     /* A missing report is a finding of its own, and the CIB still tells the rest. */
     (void)!node_attribute_each(REPORT_ATTRIBUTE, d, take_report, ret, NULL);
+    take_remote_copies(&ret->cib, d);
     ret->at_s = (uint64_t)deadline_wall_s(d);
     return 0;
 }

@@ -5,6 +5,13 @@
 #include "check/report.h"
 #include "cluster/quorum.h"
 
+/*
+ * Each of these resources has a private attribute, whose name is the prefix and its id. The CIB of
+ * a snapshot has it among the transient attributes.
+ */
+#define REMOTE_COPIES      ".//primitive[@provider='ocf-aws'][@type='remote-copy']"
+#define REMOTE_COPY_PREFIX "aws-copy-"
+
 /* All that the cluster knows about itself at one moment. Taking it calls no AWS service. */
 struct snapshot {
     uint64_t at_s;

@@ -60,7 +60,8 @@ may_explain(const struct finding *f)
 {
     return finding_is(f, "action-failed") || finding_is(f, "not-installed") ||
            finding_is(f, "node-unhealthy") || finding_is(f, "ban-left") ||
-           finding_is(f, "database-waits");
+           finding_is(f, "database-waits") ||
+           (finding_get(f, "watcher")[0] != '\0' && f->kind->severity > SEVERITY_NOTE);
 }
 
 static bool
@@ -73,6 +74,19 @@ raises_doubt(const struct finding *f)
 
 /* --- the scheduler --- */
 
+/* A node takes over an asynchronous mirror when the operator lifts this rule for it. */
+static void
+assume_confirmation(const struct cib *copy)
+{
+    OCF_FREE const struct xml_node **rules = xml_select_all(
+        copy->root, "constraints/*[substring-before(@id, '-only-confirmed') = "
+                    "//primitive[@type='remote-copy']//*[@name='mirror']/@value]/rule");
+
+    for (size_t i = 0; rules[i] != NULL; i++) {
+        xml_set_attribute(rules[i], "score", "0");
+    }
+}
+
 /* Simulate that all services of an active node must go to one standby. */
 static int
 simulate(const struct overview *o, const char *active, const char *standby, struct simulation *ret,
@@ -83,6 +97,7 @@ simulate(const struct overview *o, const char *active, const char *standby, stru
     OCF_CIB struct cib copy = {0};
 
     cib_copy(o->cib, &copy);
+    assume_confirmation(&copy);
     for (const struct service *s = o->services.items; s < o->services.items + o->services.n; s++) {
         for (size_t i = 0; strcmp(s->active, active) == 0 && i < s->n_members; i++) {
             for (size_t k = 0; others[k] != NULL; k++) {

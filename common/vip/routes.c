@@ -279,3 +279,19 @@ route_preflight_eni(struct ocf_ctx *ctx, const struct route_params *params, cons
         ocf_finding_of(ctx, "ec2:ModifyNetworkInterfaceAttribute", &e);
     }
 }
+
+void
+route_preflight_edges(const struct ocf_ctx *ctx, const struct ec2_route_tables *all,
+                      const struct addr *a)
+{
+    for (const struct ec2_route_table *t = all->tables; t < all->tables + all->n; t++) {
+        const struct ec2_route_table *first = all->tables;
+
+        while (strcmp(first->edge_id, t->edge_id) != 0) {
+            first++;
+        }
+        if (first == t && t->edge_id[0] != '\0') {
+            OCF_FINDING(ctx, "address-not-carried", "gateway", t->edge_id, "address", ADDR_TEXT(a));
+        }
+    }
+}

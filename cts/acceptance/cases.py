@@ -6,14 +6,14 @@ from __future__ import annotations
 import contextlib
 import time
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any
 
-from acceptance import checks, experiments, measurements, open_connections
+from acceptance import checks, drill, experiments, measurements, open_connections
 from acceptance.cluster import Cluster
 from acceptance.configuration import Resource, is_true
-from acceptance.connection import Unreachable
+from acceptance.connection import Machine, Unreachable
 from acceptance.language import tr
 from acceptance.remote import aws, commands, faults
 from acceptance.services import ADDRESS_AGENTS, REDIRECTING_AGENTS, Service, present_addresses
@@ -21,8 +21,9 @@ from acceptance.trial import Broken, Trial, monitor_time_s
 
 NAMES = (
     *("move", "move-back", "kill", "address", "redirect", "power-off", "isolate", "split"),
-    *("api", "metadata", "volume", "stop-times"),
+    *("api", "metadata", "volume", "stop-times", "drill"),
 )
+_FAILOVERS = ("move", "move-back", "power-off", "isolate", "split", "volume")
 # EC2 may refuse the start of a Spot Instance for a while.
 _RESTART_S = 300
 
@@ -194,8 +195,27 @@ def _of_resources(service: Service) -> Iterator[Case]:
             yield Case("redirect", title, repaired, partial(_redirect, one))
 
 
-def plan(cluster: Cluster, service: Service, fis_role: str | None) -> Iterator[Case]:
-    """Yield the cases for a service, the least harmful first."""
+def plan(
+    cluster: Cluster, service: Service, fis_role: str | None, remote: Machine | None = None
+) -> Iterator[Case]:
+    """Yield the cases for a service, the least harmful first. `remote` is in another cluster."""
+    program = drill.program_of(cluster, service)
+    is_database = program == drill.DATABASE
+    # These cases would leave the service waiting for an operator.
+    manual = _FAILOVERS if program and not is_database else ()
+    yields = is_database and any(one.on_fail == "stop" for one in service.resources)
+    for case in _in_one_cluster(cluster, service, fis_role):
+        is_manual = case.name in manual or (yields and case.name == "redirect")
+        yield replace(case, obstacle=tr("only an operator fails over")) if is_manual else case
+    if program:
+        title = tr("Planned move to the other region and back")
+        promise = tr("Each region takes over with all data, and serves the clients.")
+        lacking = tr("name a node there with --other-region") if is_database and not remote else ""
+        play = partial(drill.play, program, remote if is_database else None)
+        yield Case("drill", title, promise, play, lacking)
+
+
+def _in_one_cluster(cluster: Cluster, service: Service, fis_role: str | None) -> Iterator[Case]:
     yield planned_move("move", tr("Planned move"))
     yield planned_move("move-back", tr("Planned move back"))
     yield from _of_resources(service)

@@ -91,6 +91,9 @@ def _parser() -> argparse.ArgumentParser:
         help="between two requests, for a service that cannot take several a second",
     )
     add("--rejoin", metavar="COMMAND", help="repairs a node on which a start has failed")
+    add(
+        "--other-region", metavar="NODE", help="a node of the other region's cluster, for the drill"
+    )
     add("--fis-role", type=_role, metavar="ARN", help="let AWS FIS make faults with this role")
     add(
         "--timeout",
@@ -109,9 +112,11 @@ def _options(arguments: list[str]) -> argparse.Namespace:
     options = parser.parse_args(arguments)
     if options.disrupt and not options.client:
         parser.error("--disrupt needs --client HOST, a machine from which the service is asked")
-    for name in ("yes", "case", "interval", "rejoin", "fis_role"):
+    for name in ("yes", "case", "interval", "rejoin", "fis_role", "other_region"):
         if getattr(options, name) and not options.disrupt:
             parser.error(f"--{name.replace('_', '-')} needs --disrupt")
+    if options.other_region in options.hosts:
+        parser.error(f"--other-region {options.other_region} is a node of this cluster")
     if options.client in options.hosts:
         parser.error(f"--client {options.client} is a node; name a machine outside the cluster")
     if not (options.output.is_dir() and os.access(options.output, os.W_OK)):
@@ -131,14 +136,18 @@ def _describe(one: Node) -> dict[str, str]:
 
 
 def _plan(
-    cluster: Cluster, found: list[Service], options: argparse.Namespace, run: Run
+    cluster: Cluster,
+    found: list[Service],
+    options: argparse.Namespace,
+    run: Run,
+    remote: Machine | None = None,
 ) -> list[tuple[Service, Case]]:
     if len(cluster.nodes) < 2:
         raise Failed(tr("a failover needs two nodes"))
     plan = [
         (service, case)
         for service in found
-        for case in cases.plan(cluster, service, options.fis_role)
+        for case in cases.plan(cluster, service, options.fis_role, remote)
     ]
     if options.case:
         names = dict.fromkeys(case.name for _service, case in plan)
@@ -151,6 +160,10 @@ def _plan(
     plan = [
         (service, case) for service, case in plan if case.name != "stop-times" or service is first
     ]
+    # All addresses of a database move together.
+    drills = [case for service, case in plan if case.name == "drill" and service.target]
+    repeated = drills[1:] if remote else []
+    plan = [(service, case) for service, case in plan if case not in repeated]
     # Without a client's answers, no case can be judged.
     plan = [
         (service, case if service.target else replace(case, obstacle=service.silence))
@@ -199,9 +212,14 @@ def _test(
         return
     if run.verdict == Verdict.FAILED:
         raise Failed(tr("a check has failed; correct that before the cluster is disrupted"))
-    plan = _plan(cluster, found, options, run)
-    _confirm(plan, run, screen, ask=not options.yes)
-    Player(cluster, asker, run, screen, options.interval).play_all(plan)
+    remote = options.other_region and Machine(options.other_region, options.ssh, as_root=True)
+    try:
+        plan = _plan(cluster, found, options, run, remote)
+        _confirm(plan, run, screen, ask=not options.yes)
+        Player(cluster, asker, run, screen, options.interval).play_all(plan)
+    finally:
+        if remote:
+            remote.close()
 
 
 def _write(run: Run, directory: Path) -> None:

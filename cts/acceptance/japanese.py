@@ -227,4 +227,11 @@ JAPANESE = {
     "{device} takes {found} for {node}, whose instance is {instance}; correct its pcmk_host_map": (
         "{device} は {node} を {found} とみなしていますが、実際は {instance} です。pcmk_host_map を修正してください"
     ),
+    "only an operator fails over": "フェイルオーバーは手動でのみ行います",
+    "Planned move to the other region and back": "別リージョンへの計画切り替えと切り戻し",
+    "Each region takes over with all data, and serves the clients.": (
+        "各リージョンがすべてのデータを引き継ぎ、クライアントにサービスを提供する。"
+    ),
+    "name a node there with --other-region": "相手のリージョンのノードを --other-region で指定してください",
+    "ocf-aws status on {host} to show no problem": "{host} の ocf-aws status の正常化",
 }

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """A client that writes numbered rows until it is killed.
 
-    python -m harness.database_writer CONNINFO SECONDS_BETWEEN_ROWS PATIENCE_IN_SECONDS
+    python -m harness.database_writer CONNINFO SECONDS_BETWEEN_ROWS PATIENCE_IN_SECONDS NUMBER_BEFORE_FIRST
 
 It prints a line of JSON for each row: "t" is the monotonic time of the answer, "number" the row's
 number, "node" the node that has acknowledged its commit, or "error" the reason why none has. A row
@@ -52,7 +52,7 @@ def main() -> None:
     conninfo, pause_s, patience_s = sys.argv[1], float(sys.argv[2]), float(sys.argv[3])
     signal.signal(signal.SIGALRM, _expire)
     connection: psycopg.Connection | None = None
-    number, node = 0, ""
+    number, node = int(sys.argv[4]), ""
     while True:
         number += 1
         result: dict[str, Any] = {"number": number}

@@ -447,17 +447,20 @@ def writing(
     progress: Callable[[str], None] = lambda _text: None,
     pause_s: float = 0.05,
     patience_s: float = 3.0,
+    client: str = "client",
+    host: str = VIP,
+    first: int = 0,
 ) -> Iterator[Writer]:
     """Run a client that writes for the duration of a with statement, with a pause between rows."""
     argv = ["env", f"PYTHONPATH={CLEAN_ENV['PYTHONPATH']}", sys.executable]
-    argv += ["-m", "harness.database_writer", _CLIENT.format(VIP)]
+    argv += ["-m", "harness.database_writer", _CLIENT.format(host)]
     argv += _ON_MACHINES if lab.topology.has_machines else [str(pause_s), str(patience_s)]
     with open(record, "wb") as output, open(record) as answers:
-        client = subprocess.Popen(
-            lab.command("client", *argv), stdin=subprocess.DEVNULL, stdout=output
+        process = subprocess.Popen(
+            lab.command(client, *argv, str(first)), stdin=subprocess.DEVNULL, stdout=output
         )
         try:
             yield Writer(lab, answers, progress)
         finally:
-            client.kill()
-            client.wait()
+            process.kill()
+            process.wait()

@@ -6,8 +6,6 @@ import subprocess
 import xml.etree.ElementTree as ET
 from pathlib import Path
 
-from acceptance.configuration import seconds
-
 DRBD_UP_TO_DATE = "10000"
 SYNCHRONOUS_STANDBY = "100"
 
@@ -57,6 +55,6 @@ class Simulation:
     def fail(self, times: int) -> list[str | None]:
         """Let the monitor fail on the first node. Returns the service's node after each failure."""
         (monitor,) = self.cib.iterfind(f".//primitive[@id='{self.service}']//op[@name='monitor']")
-        interval_ms = int(1000 * seconds(monitor.attrib["interval"]))
+        interval_ms = 1000 * int(monitor.attrib["interval"].removesuffix("s"))
         failure = f"--op-inject={self.service}_monitor_{interval_ms}@{self.first}=7"
         return [self.run(failure) for _ in range(times)]

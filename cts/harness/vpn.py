@@ -6,6 +6,8 @@ import ipaddress
 from lab.handle import SYSTEMCTL, Lab
 from lab.topology import CITIES, OWN_NETWORKS, VPN_SITES, Member
 
+from harness.setup import Operator
+
 SECRET = "of-the-lab-only"
 CONNECTION = """
 connections {{
@@ -76,12 +78,35 @@ def configure(lab: Lab) -> None:
                 secret=SECRET,
             )
             (lab.files.node(gateway.name) / "etc-swanctl" / "swanctl.conf").write_text(text)
-            # strongSwan needs an address in each network that it tunnels, if it encrypts in user
-            # space.
-            inside = str(ipaddress.ip_network(OWN_NETWORKS[region])[250])
-            lab.exec(gateway.name, "ip", "addr", "add", f"{inside}/32", "dev", "lo")
-            lab.exec(gateway.name, "sysctl", "-qw", "net.ipv4.ip_forward=1")
+            prepare_kernel(lab, gateway)
             lab.exec(gateway.name, str(SYSTEMCTL), "start", "strongswan")
+
+
+def inner_address(region: str) -> str:
+    return str(ipaddress.ip_network(OWN_NETWORKS[region])[250])
+
+
+def prepare_kernel(lab: Lab, gateway: Member) -> None:
+    """strongSwan needs an address in each network that it tunnels, if it encrypts in user space."""
+    address = f"{inner_address(gateway.region)}/32"
+    lab.exec(gateway.name, "ip", "addr", "replace", address, "dev", "lo")
+    lab.exec(gateway.name, "sysctl", "-qw", "net.ipv4.ip_forward=1")
+
+
+def protect(operator: Operator) -> None:
+    """Set up the cluster of each region's gateways with `ocf-aws setup`, Tokyo's last."""
+    lab = operator.lab
+    configure(lab)
+    for region in reversed(VPN_SITES):
+        far, operator.cluster = other(region), CITIES[region]
+        for node in operator.nodes:  # The nodes share this directory with the host.
+            lab.exec(node, "mount", "-t", "tmpfs", "tmpfs", "/etc/sysctl.d")
+        choices = f"""--service vpn --vpn-connection {CITIES[far]}
+            --vpn-networks {",".join(networks(far))}
+            --ping-source {inner_address(region)} --ping-target {inner_address(far)}"""
+        operator.write_files("gateway", *choices.split())
+        operator.run_aws("gateway")
+        operator.run_on_nodes("gateway", "xml")
 
 
 def public_ip(lab: Lab, gateway: Member) -> str:

@@ -192,10 +192,15 @@ def _serve(lab: Lab, name: str, arguments: list[str], log: Path, stop: threading
 
 @contextlib.contextmanager
 def connected(
-    lab: Lab, directory: Path, client: str = "client", cluster: str | None = None, at_boot: str = ""
+    lab: Lab,
+    directory: Path,
+    client: str = "client",
+    cluster: str | None = None,
+    at_boot: str = "",
+    more: Iterable[str] = (),
 ) -> Iterator[Workstation]:
-    """Run ssh servers on the nodes and on a client, for the duration of a with statement. Each
-    machine first runs the commands `at_boot`.
+    """Run ssh servers on the nodes, a client and `more` machines, for the duration of a with
+    statement. Each machine first runs the commands `at_boot`.
     """
     if not shutil.which("dropbear"):
         raise LabError("dropbear is not installed; run 'make deps'")
@@ -204,7 +209,7 @@ def connected(
     workstation = Workstation(lab, client, list(lab.topology.cluster(cluster)), directory)
     key = directory / "key"
     subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", key], check=True)
-    names = [*workstation.nodes, client]
+    names = [*workstation.nodes, client, *more]
     hosts = {name: lab.topology.member(name).enis[0].ip for name in names}
     listed = "".join(f"Host {name}\n    HostName {address}\n" for name, address in hosts.items())
     workstation.settings.write_text(listed + _SETTINGS.format(key=key))

@@ -143,6 +143,8 @@ def _covered(path: Path) -> bool:
 def _make_dev(watchdog_pipe: Path) -> None:
     """Mount a /dev for the node, so that it has its own /dev/log and never the host's watchdog."""
     devices = {name: _Source(Path("/dev") / name) for name in DEVICES}
+    if (tun := Path("/dev/net/tun")).exists():  # for strongSwan
+        devices["net/tun"] = _Source(tun)
     if watchdog_pipe.exists():
         devices["watchdog"] = _Source(watchdog_pipe)
     _mount("tmpfs", "/dev", "tmpfs", MS_NOSUID, "mode=755")
@@ -151,6 +153,7 @@ def _make_dev(watchdog_pipe: Path) -> None:
         if name in ("pts", "shm"):
             target.mkdir()
         else:
+            target.parent.mkdir(exist_ok=True)
             target.touch()
         source.bind_to(target)
     for name, number in {"fd": "", "stdin": "/0", "stdout": "/1", "stderr": "/2"}.items():

@@ -83,6 +83,13 @@
       en="Level 20 writes a file. Even a busy volume must answer within the timeout. The node is fenced at once, because a stop of the service would hang."
       ja="レベル 20 の監視はファイルを書き込む。タイムアウトは、高負荷のボリュームでも応答できる長さにする。サービスの停止処理は終わらないため、失敗したら直ちにフェンシングする。"/>
   </template>
+  <template name="remote-copy">
+    <op name="start" timeout="60s"/>
+    <op name="stop" timeout="120s"/>
+    <op name="monitor" interval="5s" timeout="60s"
+      en="The active node writes its time into the data this often, and the copy reads it."
+      ja="稼働系ノードがこの間隔でデータに時刻を書き込み、複製先がそれを読み取る。"/>
+  </template>
   <template name="bind-mount">
     <param name="fstype" value="none"
       en="The check writes through a bind mount, so the cluster never unmounts the volume itself."

@@ -113,7 +113,7 @@ allow() {
    \"Resource\": [$(json_list "$2")]${3:+, \"Condition\": $3}}"
 }
 ]]></step>
-  <step of="aws" rank="80" uses="ports clients node_ports balancer_ports vpc_networks" en="a security group for the ports" ja="ポートを開放するセキュリティグループ"><![CDATA[
+  <step of="aws" rank="80" uses="ports clients node_ports remote_nodes balancer_ports vpc_networks" en="a security group for the ports" ja="ポートを開放するセキュリティグループ"><![CDATA[
 # open_port PROTOCOL/PORT NETWORK
 open_port() {
     case $2 in
@@ -137,7 +137,7 @@ prepare_group() {
         for source in ${vpc_networks:-$clients}; do open_port "tcp/$port" "$source"; done
     done
     for port in $node_ports; do
-        for entry in $nodes; do
+        for entry in $nodes $remote_nodes; do
             case $entry in *:*) open_port "$port" "${entry#*=}/128" ;; *) open_port "$port" "${entry#*=}/32" ;; esac
         done
     done

@@ -34,13 +34,15 @@ fi
 [ -z "$present" ] || fail "the cluster has$present, but not$missing. Nothing is replaced: run ocf-aws setup again" \
     "if another service has brought them, or else delete them or choose another --name"
 ]]></step>
-  <step of="cluster" rank="90" en="resources, fencing and settings of the cluster, by pcs, crmsh or XML" ja="リソース、フェンシング、クラスター設定の登録 (pcs、crmsh、XML のいずれか)"><![CDATA[
+  <step of="cluster" rank="88" en="resources, fencing and settings of the cluster, by pcs, crmsh or XML" ja="リソース、フェンシング、クラスター設定の登録 (pcs、crmsh、XML のいずれか)"><![CDATA[
 case $form in
 pcs) sh cluster.pcs ;;
 crm) crm configure load update cluster.crm ;;
 xml) cibadmin --modify --allow-create --scope configuration --xml-file cluster.xml ;;
 esac
 crm_resource --wait --timeout=15min || fail "the cluster has $name, but is still starting it; see: ocf-aws status"
+]]></step>
+  <step of="cluster" rank="90"><![CDATA[
 echo "the cluster has $name; now run: ocf-aws check"
 ]]></step>
 </part>

@@ -3,7 +3,7 @@
   <option name="route_tables" kind="route-table" argument="ID,..." en="The tables of the nodes' VPC that get routes. Default: all." ja="ルートを作成する、ノードの VPC のルートテーブル。既定値はすべて。"/>
   <set name="calls_aws" value="yes"/>
   <aws name="routes" value="{routed}" if="routed" en="The route tables lead these destinations to the active node." ja="ルートテーブルで稼働系ノードに向ける宛先。"/>
-  <step of="aws" rank="30" uses="routed route_tables region_ips transit_gateways transit_gateway" en="routes, and no source/destination check" ja="ルートの作成と、送信元/送信先チェックの無効化"><![CDATA[
+  <step of="aws" rank="30" uses="routed route_tables region_ips transit_gateways transit_gateway ticket" en="routes, and no source/destination check" ja="ルートの作成と、送信元/送信先チェックの無効化"><![CDATA[
 with_length() {
     case $1 in */*) echo "$1" ;; *:*) echo "$1/128" ;; *) echo "$1/32" ;; esac
 }
@@ -25,6 +25,8 @@ route_in_vpc() {
     fi
     for table in $found; do
         [ -n "${table#*=}" ] || fail "${table%=*} is no route table of $1; correct --route-tables"
+        # The cluster of another region may have the address already.
+        case $ticket:$3:${table#*=} in yes:--transit-gateway-id:eni-*) continue ;; esac
         echo "$interfaces none $transit_gateway $transit_gateways" | grep -qw -- "${table#*=}" ||
             fail "${table%=*} leads $cidr to ${table#*=}, which is no node; choose another address, or delete that route"
     done

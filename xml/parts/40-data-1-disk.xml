@@ -86,7 +86,7 @@
     <line text="    meta-disk internal;"/>
     <line text="    disk {" if="version=8"/>
     <line text="    net {" if="version=9"/>
-    <line text="        fencing resource-and-stonith;"
+    <line text="        fencing resource-and-stonith;" if="!asynchronous"
       en="When the replication ends, writes wait until a constraint keeps the other node from being promoted. If that node has left the cluster, they wait until it is fenced."
       ja="レプリケーションが途絶えると、相手ノードの昇格を禁止する制約ができるまで書き込みを止める。相手ノードがクラスターから離脱した場合は、フェンシングの完了まで止める。"/>
     <line text="        c-min-rate 20M;" if="version=8"
@@ -95,9 +95,13 @@
     <line text="        c-fill-target 1M;" if="version=8"/>
     <line text="    }" if="version=8"/>
     <line text="    net {" if="version=8"/>
-    <line text="        protocol C;"
+    <line text="        protocol C;" if="!asynchronous"
       en="A write is complete once it is on both volumes."
       ja="両方のボリュームに書き込んだ時点で、書き込みを完了する。"/>
+    <line text="        protocol A;" if="asynchronous"
+      en="A write is complete once it is on the local volume and in the send buffer. Writes go on without the other node."
+      ja="ローカルのボリュームと送信バッファーに書き込んだ時点で、書き込みを完了する。相手ノードが停止しても書き込みを続ける。"/>
+    <line text="        sndbuf-size 10M;" if="asynchronous"/>
     <line text="        ko-count 3;"
       en="DRBD gives up a standby that has not written a block after 3 x 6 s, instead of 42 s. Times are in tenths of a second."
       ja="待機系が 3 x 6 秒 (既定では 42 秒) 以内にブロックを書き込めなければ、待機系を切り離す。時間の単位は 0.1 秒。"/>
@@ -105,12 +109,12 @@
     <line text="        ping-timeout 20;"
       en="A node may pause for 2 s, instead of 0.5 s, before it loses the connection."
       ja="ノードが一時的に応答しなくても、2 秒 (既定では 0.5 秒) までは接続を維持する。"/>
-    <line text="    }"/>
-    <line text="    handlers {"/>
-    <line text='        fence-peer "/usr/lib/drbd/crm-fence-peer{handler.{version}}.sh --timeout=86400 --dc-timeout=86500";'
+    <line text="    }" if="!asynchronous"/>
+    <line text="    handlers {" if="!asynchronous"/>
+    <line text='        fence-peer "/usr/lib/drbd/crm-fence-peer{handler.{version}}.sh --timeout=86400 --dc-timeout=86500";' if="!asynchronous"
       en="After its timeouts, 90 s by default, the handler lets writes go on without fencing. If the other node then takes over, these writes are lost. A day is long enough for any fencing."
       ja="タイムアウト (既定では 90 秒) を過ぎると、ハンドラーはフェンシングを待たずに書き込みを再開させる。その後に相手ノードが引き継ぐと、再開後の書き込みが失われるため、十分に長い 1 日とする。"/>
-    <line text='        unfence-peer "/usr/lib/drbd/crm-unfence-peer{handler.{version}}.sh";'
+    <line text='        unfence-peer "/usr/lib/drbd/crm-unfence-peer{handler.{version}}.sh";' if="!asynchronous"
       en="Removes the constraint when both disks are up to date."
       ja="両方のディスクが最新になると、制約を削除する。"/>
     <line text="    }"/>

@@ -8,8 +8,8 @@
     en="PostgreSQL's replication on two nodes can lose commits with a third vote, because a node could then start alone with old data. Take --data disk, or three nodes."
     ja="2 ノードの PostgreSQL レプリケーションに 3 票目を加えると、古いデータのノードが単独で起動し、コミットを失うおそれがあります。--data disk か 3 ノード構成にしてください。"/>
   <refuse if="!port=5432" en="--data replication uses port 5432; leave out --port." ja="--data replication はポート 5432 を使用します。--port を外してください。"/>
-  <refuse if="ticket" en="The database is replicated inside one cluster, so the other region would lack the data; leave out --ticket."
-    ja="データベースは 1 つのクラスター内でだけ複製され、他のリージョンにはデータがありません。--ticket を外してください。"/>
+  <refuse if="ticket !remote_nodes" en="With --ticket alone the other region would lack the data; give --remote-nodes instead."
+    ja="--ticket だけでは、他のリージョンにデータが複製されません。代わりに --remote-nodes を指定してください。"/>
   <set name="volume" value="/srv"/>
   <set name="group" value=""/>
   <set name="promoted" value="db-clone"/>
@@ -25,7 +25,7 @@
   <set name="early" value="{assigners}" if="assigns_late"/>
   <set name="replicates_by" value="{vip}" if="active node_count=3"/>
   <set name="replicates_by" value="{prefix}address" if="active node_count=3 assigns_late"/>
-  <password name="password"/>
+  <password name="password" if="!replica"/>
 
   <resource id="{prefix}volume" agent="ocf:heartbeat:Filesystem" like="volume-check" clone="yes" rank="20"
     en="Fences a node whose volume hangs, which the monitor of the database notices late or never."

@@ -2,7 +2,7 @@
 <part if="ticket" en="A cluster in each region" ja="リージョンごとのクラスター">
   <option name="ticket" kind="flag" en="The service runs only where the operator grants the ticket NAME." ja="オペレーターがチケット NAME を付与したリージョンでだけサービスを動かす。"/>
   <option name="booth_ip" kind="address" argument="ADDRESS" en="The address of this region's booth site, if booth keeps the ticket." ja="booth でチケットを管理する場合の、このリージョンのサイトのアドレス。"/>
-  <notice en="The service starts when the ticket {name} is granted; see docs/regions.md." ja="サービスは、チケット {name} を付与すると起動します。docs/ja/regions.md を参照してください。"/>
+  <notice if="!remote_nodes" en="The service starts when the ticket {name} is granted; see docs/regions.md." ja="サービスは、チケット {name} を付与すると起動します。docs/ja/regions.md を参照してください。"/>
   <set name="has_sites" value="yes"/>
   <set name="interval" value="5"/>
   <add name="routed" value="{booth_ip}"/>
@@ -14,7 +14,7 @@
       en="The resource is tried again soon after an outage of the AWS API."
       ja="AWS の API の障害が終わると、間もなく自動で再試行する。"/>
   </resource>
-  <ticket id="{name}-needs-ticket" resource="{group}" ticket="{name}" loss-policy="stop"
+  <ticket id="{name}-needs-ticket" resource="{anchor}" ticket="{name}" loss-policy="stop"
     en="The service runs only in the region with the ticket. Only the operator revokes a ticket, so its loss stops the service in good order and fences nobody."
     ja="サービスは、チケットのあるリージョンだけで動かす。チケットを取り消すのはオペレーターだけなので、その際はフェンシングせず、正常に停止する。"/>
   <resource id="{global_vip}" if="transit_gateway_ip">
@@ -25,9 +25,10 @@
       en="If the routes lead elsewhere, the operator has granted the ticket to the other region while this one was away. A restart would take them back, so the resource stops, and its failure never expires. The monitor also writes the routes of a region that comes back."
       ja="ルートが別の場所を指すのは、このリージョンの孤立中に、オペレーターがもう一方にチケットを付与した場合である。再起動するとルートを奪い返すため、リソースを停止し、失敗も自動では消去しない。監視は、復旧したリージョンのルートも書き換える。"/>
   </resource>
-  <resource id="{prefix}name" rank="15"
+  <resource id="{prefix}name" rank="15" if="group"
     en="The record is the first of the group. When it leads to the other region, everything after it stops here."
-    ja="グループの先頭に置く。レコードがもう一方のリージョンを指すと、このリージョンでは後続のリソースがすべて停止する。">
+    ja="グループの先頭に置く。レコードがもう一方のリージョンを指すと、このリージョンでは後続のリソースがすべて停止する。"/>
+  <resource id="{prefix}name">
     <meta name="failure-timeout" value="0"
       en="If the record leads to the other region, the operator has moved the service while this region was away. A restart would take it back, so the resource stops, and its failure never expires. Route 53 limits the requests of the whole account, so the interval is long."
       ja="レコードがもう一方のリージョンを指すのは、このリージョンの孤立中に、オペレーターがサービスを移した場合である。再起動するとレコードを奪い返すため、リソースを停止し、失敗も自動では消去しない。Route 53 のリクエスト数の上限はアカウント全体で共有するため、監視間隔を長くする。"/>

@@ -12,4 +12,5 @@ password_file=/etc/ocf-aws/postgresql.password
 
 # The settings, with their defaults.
 agent='' nodes='' network='' active='' programs='' import=''
+remote='' replica='' ticket=db
 data=/srv/postgresql

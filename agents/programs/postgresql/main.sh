@@ -19,6 +19,12 @@ usage: $0 COMMAND
   migrate                  on each node: replace the scripts in /srv by the installed programs
   copy-data SOURCE TARGET  copy a stopped database with its configuration; needs no settings
 
+With a cluster in each of two regions:
+
+  release [--force]        stop the database here, for the other region to take over
+  take-over [--force]      make this region the active one; --force gives up commits that it lacks
+  discard                  give up the data of this node, and copy the active database
+
 The settings are in $settings.
 E
 }
@@ -46,6 +52,8 @@ read_settings() {
         esac
     done
     data=${data%/}
+    case $remote in *[!0-9A-Fa-f.:\ ]*) fail "remote= in $settings is \"$remote\"; allowed are addresses" ;; esac
+    case $ticket in '' | *[!A-Za-z0-9_-]*) fail "ticket= in $settings is \"$ticket\"; allowed are letters, digits, - and _" ;; esac
 }
 
 read_password() {
@@ -62,17 +70,34 @@ case $#:${1-} in
     exit 0
     ;;
 1:prepare | 1:hand-over | [12]:switchover | 1:rejoin | 2:standby | [12]:resume | 1:migrate | 3:copy-data) ;;
-1:first | 1:stop | 1:guard) ;;
+1:release | 1:take-over | 1:discard) ;;
+2:release | 2:take-over) [ "$2" = --force ] || usage ;;
+1:first | 1:stop | 1:guard | 1:begin | 1:watch | 1:unwatch) ;;
 *) usage ;;
 esac
 [ "$(id -u)" = 0 ] || fail "Run $0 as root."
 case $1 in copy-data | migrate) ;; *) read_settings ;; esac
-case $1 in prepare | hand-over | first | standby) read_password ;; esac
+case $1 in prepare | hand-over | first | standby | discard) read_password ;; esac
+case $1 in
+release | take-over | discard | begin | watch | unwatch)
+    [ -n "$remote" ] || fail "$1 is for two regions, but $settings has no remote=."
+    ;;
+resume | standby)
+    [ ! -e "$passive" ] || fail "Nothing was changed. This node is passive: use take-over or discard. See: ocf-aws status"
+    ;;
+esac
 case $1 in
 prepare) prepare ;;
 hand-over) hand_over ;;
 switchover) switchover "${2-}" ;;
 migrate) migrate ;;
 copy-data) copy_data "$2" "$3" ;;
+release) release "${2-}" ;;
+take-over) take_over "${2-}" ;;
+discard) discard ;;
+begin) begin ;;
+watch) watch ;;
+unwatch) unwatch ;;
+rejoin) if [ -n "$remote" ]; then rejoin_region 2>&1; else run_command rejoin; fi ;;
 *) run_command "$@" ;;
 esac

@@ -118,6 +118,7 @@ build_first() {
     start_database '-c listen_addresses= -c archive_mode=off' 8>&-
     [ -z "$import" ] || describe_import
     create_replicator
+    [ -z "$remote" ] || found_lineage
     stop_database
     rm -f "$lock" "$rewinding" "$confirmed" "$replicated" "$state/alone" "$state/end"
     create_durably "$before_hand_over"
@@ -145,7 +146,7 @@ await_primary() {
         esac
         [ $(($(date +%s) - began)) -le "$first_node_s" ] ||
             fail "No other node has an active database. Run prepare on the first node, and allow TCP 5432: $address"
-        [ -n "$told" ] || echo "waiting for the active database on $(other_addresses), TCP 5432"
+        [ -n "$told" ] || echo "waiting for the active database on $(other_addresses)${remote:+ $remote}, TCP 5432"
         told=yes
         sleep 1
     done
@@ -184,7 +185,7 @@ has_quorum() {
 # Returns whether this node must create the database. Only a cluster with quorum can tell a new first node
 # from one that has replaced a lost one.
 is_founder() {
-    if ! is_first || is_managed || has_primary; then return 1; fi
+    if ! is_first || [ -n "$replica" ] || is_managed || has_primary; then return 1; fi
     cluster_runs || fail "The cluster does not run on this node, so no new database is created. Start it."
     await "No new database is created, because the cluster has no quorum" has_quorum
     ! is_managed
@@ -192,6 +193,7 @@ is_founder() {
 
 fill_empty_node() {
     write_own_settings
+    [ -z "$remote" ] || mark_copied
     if is_founder; then
         [ -z "$import" ] || check_import
         build_data build_first
@@ -206,6 +208,7 @@ prepare() {
     run_alone
     check_settings
     name=$(own_name)
+    [ -z "$remote" ] || primary_options="host=$(echo "$(other_addresses) $remote" | tr ' ' ,) $patience"
     [ -x "$programs/pg_ctl" ] || fail "There is no $programs/pg_ctl. Install PostgreSQL, or correct programs= in $settings."
     [ "$("$programs/pg_ctl" --version | sed 's/^[^0-9]*\([0-9]*\).*/\1/')" -ge 15 ] ||
         fail "$programs has a PostgreSQL older than 15. Install a newer one."
@@ -221,7 +224,7 @@ prepare() {
     elif [ -e "$before_hand_over" ]; then
         start_first
         echo "the database runs on $name; prepare the other nodes, and then run here: $0 hand-over"
-    elif is_first; then
+    elif is_first || [ -n "$replica" ]; then
         echo "the database on $name is ready for the cluster"
     else
         report_copy

@@ -30,8 +30,10 @@ others() {
 }
 
 # Prints the connection string of the active database. The virtual IP address may not have reached it yet.
+# The options take precedence.
+primary_options=''
 primary() {
-    echo "host=$(other_addresses) user=replicator dbname=postgres connect_timeout=2 target_session_attrs=read-write"
+    echo "host=$(other_addresses) user=replicator dbname=postgres connect_timeout=2 target_session_attrs=read-write $primary_options"
 }
 
 ask_primary() {
@@ -113,6 +115,10 @@ rewind() {
     # A failure of the trial leaves the data usable.
     output=$(as_postgres "$programs/pg_rewind" -D "$data" --source-server="$(primary)" --dry-run 2>&1) ||
         fail "$output" "If this persists, save $data, empty it, and run: $0 standby ADDRESS-OF-THE-ACTIVE-NODE"
+    run_pg_rewind
+}
+
+run_pg_rewind() {
     create_durably "$rewinding"
     as_postgres "$programs/pg_rewind" -D "$data" --source-server="$(primary)"
     remove_durably "$rewinding"
@@ -194,6 +200,13 @@ rejoin_pgsql() {
     remove_durably "$lock"
 }
 
+# PostgreSQL would not start if any process of its user had the id in one of these files.
+remove_stale_locks() {
+    for file in "$data/postmaster.pid" /tmp/.s.PGSQL.5432.lock; do
+        is_held "$file" || rm -f "$file"
+    done
+}
+
 rejoin() {
     [ -e "$data/PG_VERSION" ] || return 0
     [ "$agent" != pgsqlms ] || install_guard
@@ -201,10 +214,7 @@ rejoin() {
         echo "the database is running: it stays as it is"
         return 0
     fi
-    # PostgreSQL would not start if any process of its user had the id in one of these files.
-    for file in "$data/postmaster.pid" /tmp/.s.PGSQL.5432.lock; do
-        is_held "$file" || rm -f "$file"
-    done
+    remove_stale_locks
     if [ "$agent" = pgsqlms ]; then
         rejoin_pgsqlms
         return 0

@@ -201,8 +201,10 @@ grant pg_checkpoint to replicator;
 E
 }
 
+# Links between regions are slow, and each byte is paid for.
 copy_database() {
-    as_postgres "$programs/pg_basebackup" -h "$1" -U replicator -D "$data" -c fast
+    case " ${remote-} " in *" $1 "*) compression=server-gzip:1 ;; *) compression=none ;; esac
+    as_postgres "$programs/pg_basebackup" -h "$1" -U replicator -D "$data" -c fast --compress="$compression"
     if [ "$agent" = pgsql ]; then
         record_end
         create_durably "$replicated"

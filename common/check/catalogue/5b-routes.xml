@@ -40,6 +40,15 @@
     <details-ja>この経路を使うクライアントがあるかどうかは、エージェントにはわかりません。Transit Gateway にもこのアドレスへのルートがなければ、クライアントは到達できません。</details-ja>
     <page>agents/route-table-vip.md#clients-behind-a-transit-gateway</page>
   </finding>
+  <finding id="address-not-carried" scope="resource" severity="note">
+    <cause>clients behind {gateway} cannot reach {address}: it carries only the addresses of the VPC</cause>
+    <cause-ja>{gateway} は VPC 内のアドレスだけを転送するため、その先のクライアントは {address} に到達できません</cause-ja>
+    <remedy>nothing if no client comes this way; otherwise give these clients a name by route53-record, a Network Load Balancer, or a Transit Gateway</remedy>
+    <remedy-ja>この経路を使うクライアントがなければ不要。あれば、route53-record による名前、Network Load Balancer、Transit Gateway のいずれかを使う</remedy-ja>
+    <details>A route table of the resource leads to a VPC peering or a virtual private gateway. AWS does not say whether there are clients behind it.</details>
+    <details-ja>リソースのルートテーブルに、VPC ピアリングまたは仮想プライベートゲートウェイへのルートがあります。その先にクライアントがあるかどうかは、AWS からはわかりません。</details-ja>
+    <page>choosing.md</page>
+  </finding>
   <finding id="route-table-denied" scope="resource" severity="warning">
     <cause>this node may not change {table}</cause>
     <cause-ja>このノードには {table} を変更する権限がありません</cause-ja>

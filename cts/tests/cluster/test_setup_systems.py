@@ -283,17 +283,11 @@ def test_vpn_gateways(agents):
     with logged_lab(lab_name("setupvpn"), **options) as lab:
         setup.form_all(lab)
         setup.wait_formed(lab)
-        vpn.configure(lab)
-        for node in lab.topology.nodes:  # The nodes share this directory with the host.
-            lab.exec(node, "mount", "-t", "tmpfs", "tmpfs", "/etc/sysctl.d")
-        operator = Operator(lab)
-        for region, ends in ((OSAKA, (2, 1)), (REGION, (1, 2))):
-            city, far = CITIES[region], vpn.other(region)
-            choices = f"""--service vpn --vpn-connection {CITIES[far]}
-                --vpn-networks {",".join(vpn.networks(far))}
-                --ping-source 10.1.{ends[0]}.250 --ping-target 10.1.{ends[1]}.250"""
-            operator.desk, operator.cluster = f"{city}-client", city
-            operator.protect("gateway", "xml", *choices.split())
+        operator = Operator(lab, desk="tokyo-client")
+        vpn.protect(operator)
+        for region in (OSAKA, REGION):
+            operator.cluster = CITIES[region]
+            operator.wait_well()
         ping = ["ping", "-c1", "-w3", lab.topology.member("osaka-client").enis[0].ip]
         lab.exec("tokyo-client", *ping)
         active = operator.active("gateway-routes")

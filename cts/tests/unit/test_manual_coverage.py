@@ -31,6 +31,7 @@ NOT_READ = {
 }
 # These pages have tests of their own, which run other files or whole pages.
 OTHER_PAGES = {
+    "docs/disaster-recovery.md",
     "docs/drbd.md",
     "docs/migration.md",
     "docs/nfs.md",

@@ -19,6 +19,16 @@ TWO = "--nodes a=10.0.2.10,b=10.0.4.10"
 THREE = f"{TWO},c=10.0.6.10"
 NGINX = "--name web --service nginx --clients 10.0.0.0/16 --ip 10.1.0.10"
 POSTGRESQL = "--name db --service postgresql --programs /usr/bin --clients 10.0.0.0/16"
+REMOTE = f"{POSTGRESQL} --dns-name db.corp.example --remote-nodes"
+MIRROR = f"""{POSTGRESQL} --dns-name db.corp.example --disk a=vol-1,b=vol-2
+    --regions a=eu-west-1,b=eu-west-2 --instances a=i-1,b=i-2"""
+FAR = "10.2.2.10,10.2.4.10"
+IN_TWO_REGIONS = [
+    MIRROR,
+    f"{MIRROR} --asynchronous",
+    f"{REMOTE} {FAR}",
+    f"{REMOTE} {FAR} --replica",
+]
 REFUSED = 3
 
 
@@ -112,9 +122,11 @@ def combinations():
 def written(tmp_path_factory):
     """The directory with the files of all combinations."""
     top = tmp_path_factory.mktemp("pairs")
-    for number, combination in enumerate(combinations()):
-        done = setup(top / str(number), options_of(*combination))
-        assert (done.returncode, done.stderr) == (0, ""), combination
+    for number, options in enumerate(
+        [*itertools.starmap(options_of, combinations()), *IN_TWO_REGIONS]
+    ):
+        done = setup(top / str(number), options)
+        assert (done.returncode, done.stderr) == (0, ""), options
         (top / f"{number}.xml").write_text((top / str(number) / "cluster.xml").read_text())
     return top
 
@@ -235,6 +247,14 @@ def test_ready_configurations_mean_what_they_meant():
         (f"{POSTGRESQL} --ip 10.1.0.1 --disk a=vol-1,x=vol-2", "x is no node"),
         (f"{POSTGRESQL} --ip 10.1.0.1 --disk a=sdf,b=sdf", '--disk "a=sdf" is not valid; allowed'),
         (f"{POSTGRESQL} --ip 10.1.0.1 {THREE} --data disk", "is for two nodes, but there are 3"),
+        (f"{REMOTE} 10.2.2.10", "give both nodes"),
+        (f"{REMOTE} 10.2.2.10,10.0.4.10", "10.0.4.10 is a node of this cluster"),
+        (f"{REMOTE} {FAR} {THREE}", "needs two nodes in each region"),
+        (f"{REMOTE} {FAR} --replica --import /srv/old", "leave out --import"),
+        (f"{REMOTE} {FAR} --booth-ip 10.1.1.1", "leave out --booth-ip"),
+        (f"{POSTGRESQL} --ip 10.1.0.1 --remote-nodes {FAR}", "a way to the active region"),
+        (f"{NGINX} --remote-nodes {FAR}", "only for --service postgresql"),
+        (f"{NGINX} --asynchronous", "--asynchronous has no effect here"),
         (f"{NGINX} --fencing watchdog", "needs a third vote"),
         (f"{NGINX} --fencing watchdog --quorum-device --token 5", "from 2000 to 60000"),
         (f"{NGINX} --fencing sbd", "allowed is one of ec2+watchdog, ec2, watchdog, fence_aws"),

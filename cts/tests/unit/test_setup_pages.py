@@ -22,6 +22,8 @@ LINES = [(page.name, line) for page in english_pages() for line in LINE.findall(
 def setup(page: str, line: str, directory: Path) -> str:
     """Run a command line with the facts that a node of the page's cluster would know."""
     nodes = "n1=10.0.2.10,n2=10.0.4.10" + (",n3=10.0.6.10" if page == "postgresql.md" else "")
+    if "--replica" in line.split():
+        nodes = nodes.replace("10.0.", "10.2.")
     words = [*shlex.split(line), "--nodes", nodes, "--region", "ap-northeast-1"]
     if "--clients" not in words:
         words += ["--clients", "10.0.0.0/16"]

@@ -39,6 +39,8 @@ ANSWERS = {
     "standby-not-replicating": (WARNING, "served", "yes", "standby-not-replicating"),
     "commits-wait-2": (CRITICAL, "lost", "no", "commits-wait"),
     "address-apart": (CRITICAL, "lost", "no", "address-apart"),
+    "region-silent": (CRITICAL, "lost", None, "region-silent"),
+    "region-returned": (WARNING, "lost", None, "unreplicated-data-kept"),
 }
 
 
@@ -152,6 +154,7 @@ N2_IS_OFF = [
     put(".//node_state[@uname='n2']", **OFFLINE),
 ]
 CHANGES = {
+    "the states of copies expire": ("region-silent", [later(200)], {"copy-unknown"}),
     "results expire": ("healthy", [later(800)], {"report-old"}),
     "a constraint excludes the standby": (
         "healthy",

@@ -1,0 +1,208 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""PostgreSQL with two nodes in each of two regions, built only by what `ocf-aws setup` writes."""
+
+import contextlib
+import re
+import time
+from collections.abc import Iterator
+from dataclasses import dataclass
+from datetime import datetime
+from pathlib import Path
+from typing import Any
+
+from lab import history, power
+from lab.handle import Lab
+from lab.state import until
+from lab.topology import CITIES, OSAKA, OWN_ADDRESSES, REGION, SCENARIOS, ZONE
+
+from harness import audit, replicated_postgresql, setup, status, vpn
+from harness.clusters import logged_lab
+from harness.replicated_postgresql import SCRIPT, Writer
+from harness.setup import Operator
+
+HOST = f"db.{ZONE}".rstrip(".")
+WAIT_S = 300
+ROUND_TRIP_MS = 10
+# The lab's IPsec carries only about 1 MB/s, and copies fetch whole segments of WAL.
+_EXISTING = """
+install -d -o postgres -g postgres -m 700 /srv/old
+runuser -u postgres -- /usr/lib/postgresql/15/bin/initdb -D /srv/old --wal-segsize=1
+"""
+
+
+@dataclass(frozen=True)
+class Site:
+    """The database's cluster in one region."""
+
+    lab: Lab
+    region: str
+
+    @property
+    def cluster(self) -> str:
+        return f"{CITIES[self.region]}-db"
+
+    @property
+    def nodes(self) -> list[str]:
+        return list(self.lab.topology.cluster(self.cluster))
+
+    @property
+    def machines(self) -> list[str]:
+        """The nodes, with the VPN gateways."""
+        return [name for name, one in self.lab.topology.nodes.items() if one.region == self.region]
+
+    def active(self) -> str | None:
+        return replicated_postgresql.promoted(self.lab.cluster(self.cluster))
+
+    def wait_well(self) -> None:
+        until(lambda: self._has_joined(), WAIT_S, f"{self.cluster} to form", 2)
+        status.wait_for(self.lab, self.nodes[0], None)
+
+    def _has_joined(self) -> bool:
+        if not all(map(self.lab.is_running, self.nodes)):
+            return False
+        members = self.lab.exec(self.nodes[0], "crm_node", "--partition", check=False).stdout
+        return set(members.split()) == set(self.nodes)
+
+    def findings(self, wanted: str) -> dict[str, dict[str, Any]]:
+        """Wait until `ocf-aws status` has a finding for both nodes, and return them by node."""
+
+        def of_both() -> dict[str, dict[str, Any]] | None:
+            shown = status.wait_for(self.lab, self.nodes[0], wanted).findings
+            found = {each["node"]: each for each in shown if each["id"] == wanted}
+            return found if len(found) == len(self.nodes) else None
+
+        until(self._has_joined, WAIT_S, f"{self.cluster} to form", 2)
+        return until(of_both, WAIT_S, f"{wanted} on both nodes", 2)
+
+    def run(self, *arguments: str) -> None:
+        self.lab.exec(self.nodes[0], SCRIPT, *arguments, timeout_s=WAIT_S)
+
+    def refusal(self, *arguments: str) -> str:
+        done = self.lab.exec(self.nodes[0], SCRIPT, *arguments, check=False)
+        assert done.returncode == 1, done.stdout
+        return done.stderr
+
+    def take_over(self, wanted: str) -> float:
+        """Paste the command of a finding, on the other node if it says so. Returns the monotonic
+        time up to which the finding has promised all data.
+        """
+        for node, finding in self.findings(wanted).items():
+            done = self.lab.exec(
+                node, "sh", "-c", finding["command"], check=False, timeout_s=WAIT_S
+            )
+            if done.returncode == 0:
+                return complete_until(finding) - time.time() + time.monotonic()
+            assert "take-over there" in done.stderr, done.stderr
+        raise AssertionError(f"each node of {self.cluster} refers to the other one")
+
+    def discard(self) -> None:
+        for node, finding in self.findings("unreplicated-data-kept").items():
+            self.lab.exec(node, "sh", "-c", finding["command"], timeout_s=WAIT_S)
+
+    def switch(self, how: str, machines: list[str]) -> None:
+        for name in machines:
+            power.switch(self.lab.files, self.lab.topology, name, how)
+        if how == "on":
+            for name in set(machines) - set(self.nodes):
+                vpn.prepare_kernel(self.lab, self.lab.topology.member(name))
+
+
+def complete_until(finding: dict[str, Any]) -> float:
+    """Return the time in the text that the operator reads, in seconds since 1970."""
+    (text,) = re.findall(r"\d+-\d+-\d+ [\d:]+ [+-]\d+", finding["cause"])
+    return datetime.strptime(text, "%Y-%m-%d %H:%M:%S %z").timestamp()
+
+
+def promoted_twice(lab: Lab, since: float) -> list[str]:
+    """The audit looks at each cluster alone. This is its rule for all four databases."""
+    periods = history.all_active_periods(lab, "promote")[replicated_postgresql.RESOURCE]
+    return [text for _t, text in audit.two_owners("db was promoted", periods, since)]
+
+
+def _scenario(over_vpn: bool) -> dict[str, Any]:
+    """Gateways have clusters of their own. AWS has no record, and no route to any node."""
+    scenario = setup.new_account(SCENARIOS["vpn" if over_vpn else "regions"](4))
+    scenario["clusters"] = {}
+    for name, node in scenario["nodes"].items():
+        cluster = CITIES[node["region"]] + ("" if "-gw" in name else "-db")
+        scenario["clusters"].setdefault(cluster, []).append(name)
+    if over_vpn:
+        scenario["zones"][0]["records"] = []
+        for region in scenario["regions"].values():
+            for table in region["vpcs"]["main"]["route_tables"].values():
+                table["routes"] = {to: via for to, via in table["routes"].items() if via == "igw"}
+    return scenario
+
+
+def _protect(operator: Operator, name: str, ways: dict[str, str], forms: list[str]) -> None:
+    lab, sites = operator.lab, [Site(operator.lab, region) for region in ways]
+    password = f"{setup.HOME}/{name}/password"
+    for site, other, form in zip(sites, reversed(sites), forms, strict=True):
+        remote = ",".join(lab.topology.member(node).enis[0].ip for node in other.nodes)
+        options = f"--service postgresql --clients 10.0.0.0/8 --remote-nodes {remote}".split()
+        options += ways[site.region].split() + ["--replica"] * (site is sites[1])
+        operator.cluster = site.cluster
+        operator.write_files(name, *options)
+        for node in site.nodes if site is sites[1] else []:
+            text = lab.exec(other.nodes[0], "cat", password).stdout
+            lab.exec(node, "sh", "-c", f'printf %s "$0" >{password}', text)
+        operator.run_aws(name)
+        operator.run_on_nodes(name, form)
+
+
+@dataclass(frozen=True)
+class System:
+    lab: Lab
+    tokyo: Site
+    osaka: Site
+    name: str
+    host: str  # by which clients connect
+    clients: dict[str, str]  # by region
+    writers: dict[str, Writer]
+
+
+@contextlib.contextmanager
+def running(
+    name: str, over_vpn: bool, forms: list[str], agents: Path, directory: Path
+) -> Iterator[System]:
+    """Run the system with Tokyo active, and a client in each region that writes."""
+    drawn = setup.draw(4)
+    drawn.node_hosts[:] = [host + 100 for host in drawn.node_hosts]
+    options: dict[str, Any] = {"node_names": drawn.node_names, "node_hosts": drawn.node_hosts}
+    options |= {"agents": agents, "syslog": True, "round_trip_ms": ROUND_TRIP_MS}
+    with (
+        logged_lab(name, scenario=_scenario(over_vpn), with_cluster=False, **options) as lab,
+        contextlib.ExitStack() as stack,
+    ):
+        setup.form_all(lab)
+        setup.wait_formed(lab)
+        clients = {region: city + "-client" * over_vpn for region, city in CITIES.items()}
+        operator = Operator(lab, desk=clients[REGION])
+        if over_vpn:
+            vpn.protect(operator)
+            ways = {region: f"--dns-name {HOST} --ip {ip}" for region, ip in OWN_ADDRESSES.items()}
+            lab.exec(drawn.node_names[0], "sh", "-ec", _EXISTING)
+            ways[REGION] += " --import /srv/old"
+        else:
+            hubs = ",".join(f"{one.region}={one.id}" for one in lab.topology.transit_gateways)
+            ways = dict.fromkeys(
+                CITIES, f"--transit-gateway-ip {drawn.ip} --transit-gateways {hubs}"
+            )
+        _protect(operator, drawn.name, ways, forms)
+        tokyo, osaka = Site(lab, REGION), Site(lab, OSAKA)
+        replicated_postgresql.create_table(lab, until(tokyo.active, WAIT_S, "a promotion"))
+        host = HOST if over_vpn else drawn.ip
+        writers = {
+            region: stack.enter_context(
+                replicated_postgresql.writing(
+                    lab,
+                    directory / client,
+                    pause_s=0.3,
+                    client=client,
+                    host=host,
+                    first=number * 10**9,
+                )
+            )
+            for number, (region, client) in enumerate(clients.items())
+        }
+        yield System(lab, tokyo, osaka, drawn.name, host, clients, writers)

@@ -1,0 +1,206 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""System 8: two nodes of PostgreSQL in each of two regions. Each test leaves all four replicating."""
+
+import random
+import time
+from concurrent.futures import ThreadPoolExecutor
+
+import pytest
+from harness import remote_database, status
+from harness.lab_names import lab_name
+from harness.remote_database import WAIT_S
+from harness.replicated_postgresql import SCRIPT, sql, stalled, until_it_boots
+from harness.setup import HOME
+from harness.workstation import connected
+from lab.state import until
+
+pytestmark = pytest.mark.long
+
+
+@pytest.fixture(scope="module", params=["vpn", "tgw"])
+def system(request, agents, tmp_path_factory):
+    name, forms = lab_name(f"dr{request.param}"), random.sample(["pcs", "crm", "xml"], 2)
+    over_vpn, directory = request.param == "vpn", tmp_path_factory.mktemp("written")
+    print(forms)
+    with remote_database.running(name, over_vpn, forms, agents, directory) as running:
+        yield running
+
+
+class Scene:
+    """The regions by their roles at the beginning of a test."""
+
+    def __init__(self, system):
+        self.lab, self.writers = system.lab, system.writers
+        self.home, self.far = sorted((system.tokyo, system.osaka), key=lambda one: not one.active())
+        self.wait_well()
+        self.began = time.monotonic()
+        self.given_up = self.missing(self.home.active())
+
+    def wait_well(self):
+        for site in (self.home, self.far):
+            site.wait_well()
+        for writer in self.writers.values():
+            writer.wait_served_by(self.home.active() or self.far.active())
+
+    def missing(self, node):
+        """Return the acknowledged commits that a node lacks."""
+        commits = [one for writer in self.writers.values() for one in writer.commits(0)]
+        stored = set(map(int, sql(self.lab, node, "TABLE written").split()))
+        return {one for one in commits if one.number not in stored}
+
+    def accept_loss(self, promised):
+        """Only what the old region has acknowledged after the promised time may be missing."""
+        lost = self.missing(self.far.active()) - self.given_up
+        assert lost
+        assert all(one.t > promised and one.node in self.home.nodes for one in lost)
+        print(
+            f"{len(lost)} rows given up, from {min(c.t for c in lost) - promised:.1f} s after the time"
+        )
+        self.given_up |= lost
+        return lost
+
+
+@pytest.fixture
+def scene(system, request):
+    scene = Scene(system)
+    yield scene
+    scene.wait_well()
+    assert scene.missing(scene.home.active() or scene.far.active()) == scene.given_up
+    print(f"{sum(len(one.commits(scene.began)) for one in scene.writers.values())} acknowledged")
+    if "forced_against" not in request.node.name:
+        assert remote_database.promoted_twice(scene.lab, scene.began) == []
+
+
+def test_commands_in_the_wrong_place_change_nothing(scene):
+    assert "is active already" in scene.home.refusal("take-over", "--force")
+    assert "The cluster runs the database" in scene.home.refusal("discard")
+    assert "The other region is active" in scene.far.refusal("take-over")
+    assert "This node is passive" in scene.far.refusal("resume", "--force")
+    node = scene.far.nodes[0]
+    ticket = scene.lab.exec(node, "sed", "-n", "s/^ticket=//p", "/etc/ocf-aws/postgresql.conf")
+    for change in ("--grant", "--revoke"):
+        scene.lab.exec(node, "crm_ticket", "--ticket", ticket.stdout.strip(), change, "--force")
+        scene.lab.exec(node, "crm_resource", "--wait")
+        assert scene.far.active() is None
+    for site in (scene.home, scene.far):
+        until(
+            lambda s=site: status.ask(scene.lab, s.nodes[0], "check").code == 0, WAIT_S, "a check"
+        )
+
+
+def test_active_node_is_lost_while_the_other_region_is_ahead_of_its_standby(scene):
+    lab, active = scene.lab, scene.home.active()
+    (standby,) = set(scene.home.nodes) - {active}
+    has_table = "SELECT to_regclass('ahead') IS NOT NULL"
+    with until_it_boots(lab, active), stalled(lab, standby):
+        sql(lab, active, "SET synchronous_commit = local; CREATE TABLE ahead ()")
+        for node in scene.far.nodes:
+            until(lambda n=node: sql(lab, n, has_table) == "t\n", WAIT_S, "the table")
+        lab.kill(active)
+    scene.wait_well()
+    assert scene.home.active() == standby
+    assert [sql(lab, node, has_table) for node in scene.far.nodes] == ["f\n"] * 2
+
+
+def test_nodes_with_empty_volumes_join_and_one_becomes_active(scene, system):
+    lab, active = scene.lab, scene.home.active()
+    (standby,) = set(scene.home.nodes) - {active}
+    for node, site in ((standby, scene.home), (scene.far.nodes[0], scene.far)):
+        lab.stop_cluster(node)
+        lab.exec(node, "sh", "-c", "rm -r /srv/postgresql* /etc/ocf-aws/*")
+        lab.start_cluster(node)
+        until(lambda n=node, s=site: n in lab.online(s.cluster), WAIT_S, f"{node} to join", 2)
+        lab.exec(node, "sh", f"{HOME}/{system.name}/node.sh")
+    scene.wait_well()
+    lab.exec(active, SCRIPT, "switchover", standby, timeout_s=WAIT_S)
+
+
+def test_regions_that_lose_each_other_do_not_both_accept_writes(scene):
+    lab, home, far = scene.lab, scene.home, scene.far
+    lab.cut_region(home.region, api=False)
+    for finding in far.findings("region-silent").values():
+        assert "only cut off goes on writing" in finding["remedy"]
+    status.record(lab, far.nodes[0], "region-silent")
+    assert "does not answer" in far.refusal("take-over")
+    assert "may be the only data" in far.refusal("discard")
+    status.wait_for(lab, home.nodes[0], "region-not-replicating")
+    assert "does not replicate" in home.refusal("release")
+    scene.writers[home.region].wait_write()
+    assert far.active() is None
+    lab.heal()
+
+
+def test_region_is_lost_with_its_api_and_the_way_back(scene):
+    lab, home, far = scene.lab, scene.home, scene.far
+    active = home.active()
+    lab.cut_region(home.region)
+    scene.writers[home.region].wait_write()
+    home.switch("off", home.machines)
+    promised = far.take_over("region-silent")
+    scene.writers[far.region].wait_served_by(far.active())
+    lost = scene.accept_loss(promised)
+
+    lab.heal()
+    home.switch("on", home.machines)
+    home.findings("unreplicated-data-kept")
+    status.record(lab, active, "region-returned")
+    assert not lost & scene.missing(active)
+    as_client = (
+        f"host={lab.topology.member(active).enis[0].ip} user=app password=app dbname=postgres"
+    )
+    assert (
+        "no pg_hba.conf entry" in lab.exec(active, "psql", as_client, "-c", "", check=False).stderr
+    )
+    assert "The other region is active" in home.refusal("take-over")
+    home.discard()
+    scene.wait_well()
+    far.run("release")
+    home.take_over("no-region-active")
+
+
+def test_drill_of_the_acceptance_test(scene, system, tmp_path):
+    home, there = scene.home, scene.far.nodes[1]
+    client = system.clients[home.region]
+    with connected(scene.lab, tmp_path, client, home.cluster, more=[there]) as workstation:
+        played = workstation.play(["drill"], f"--other-region={there}")
+    assert len(played) == 1
+    for writer in scene.writers.values():
+        assert there in {one.node for one in writer.commits(scene.began)}
+    assert home.active()
+
+
+def test_active_region_was_off_and_both_regions_try_to_take_over(scene):
+    lab, home, far = scene.lab, scene.home, scene.far
+    with stalled(lab, far.nodes[0]), stalled(lab, far.nodes[1]):
+        scene.writers[home.region].wait_write()
+        home.switch("off", home.nodes)
+    home.switch("on", home.nodes)
+    far.findings("no-region-active")
+    assert "has commits that this node lacks" in far.refusal("take-over")
+    home.take_over("no-region-active")
+    scene.wait_well()
+
+    home.run("release")
+    far.findings("no-region-active")
+
+    def succeeds(site):
+        done = lab.exec(site.nodes[0], SCRIPT, "take-over", check=False, timeout_s=WAIT_S)
+        return done.returncode == 0
+
+    with ThreadPoolExecutor() as pool:
+        winners = sum(pool.map(succeeds, (home, far)))
+    assert winners < 2
+    if not winners:
+        home.take_over("no-region-active")
+
+
+def test_takeover_forced_against_the_warning_stops_the_old_region(scene):
+    lab, home, far = scene.lab, scene.home, scene.far
+    active = home.active()
+    lab.cut_region(home.region)
+    promised = far.take_over("region-silent")
+    lab.heal()
+    home.findings("unreplicated-data-kept")
+    assert home.active() is None
+    assert not scene.accept_loss(promised) & scene.missing(active)
+    home.discard()
