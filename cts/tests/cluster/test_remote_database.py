@@ -108,6 +108,7 @@ def test_nodes_with_empty_volumes_join_and_one_becomes_active(scene, system):
     for node, site in ((standby, scene.home), (scene.far.nodes[0], scene.far)):
         lab.stop_cluster(node)
         lab.exec(node, "sh", "-c", "rm -r /srv/postgresql* /etc/ocf-aws/*")
+        lab.exec(node, "rm", "/etc/systemd/system/corosync.service.d/postgresql.conf")
         lab.start_cluster(node)
         until(lambda n=node, s=site: n in lab.online(s.cluster), WAIT_S, f"{node} to join", 2)
         lab.exec(node, "sh", f"{HOME}/{system.name}/node.sh")
