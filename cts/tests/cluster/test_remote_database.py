@@ -112,6 +112,7 @@ def test_nodes_with_empty_volumes_join_and_one_becomes_active(scene, system):
         lab.start_cluster(node)
         until(lambda n=node, s=site: n in lab.online(s.cluster), WAIT_S, f"{node} to join", 2)
         lab.exec(node, "sh", f"{HOME}/{system.name}/node.sh")
+        status.ask(lab, node, "check")
     scene.wait_well()
     lab.exec(active, SCRIPT, "switchover", standby, timeout_s=WAIT_S)
 
