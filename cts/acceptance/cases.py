@@ -207,7 +207,7 @@ def plan(
     for case in _in_one_cluster(cluster, service, fis_role):
         is_manual = case.name in manual or (yields and case.name == "redirect")
         yield replace(case, obstacle=tr("only an operator fails over")) if is_manual else case
-    if program:
+    if program and drill.crosses_regions(service):
         title = tr("Planned move to the other region and back")
         promise = tr("Each region takes over with all data, and serves the clients.")
         lacking = tr("name a node there with --other-region") if is_database and not remote else ""

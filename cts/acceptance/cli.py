@@ -160,10 +160,6 @@ def _plan(
     plan = [
         (service, case) for service, case in plan if case.name != "stop-times" or service is first
     ]
-    # All addresses of a database move together.
-    drills = [case for service, case in plan if case.name == "drill" and service.target]
-    repeated = drills[1:] if remote else []
-    plan = [(service, case) for service, case in plan if case not in repeated]
     # Without a client's answers, no case can be judged.
     plan = [
         (service, case if service.target else replace(case, obstacle=service.silence))

@@ -27,6 +27,11 @@ def program_of(cluster: Cluster, service: Service) -> list[str] | None:
     return DATABASE if is_remote and any(one.id == "db" for one in companions) else None
 
 
+def crosses_regions(service: Service) -> bool:
+    """Each region has its own address of route-table-vip, at which a client would ask in vain."""
+    return any(one.agent in ("route53-record", "transit-gateway-vip") for one in service.resources)
+
+
 def _wait_well(trial: Trial, machine: Machine) -> None:
     def is_well() -> bool:
         time.sleep(STEADY_S)
