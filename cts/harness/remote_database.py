@@ -54,7 +54,7 @@ class Site:
         return replicated_postgresql.promoted(self.lab.cluster(self.cluster))
 
     def wait_well(self) -> None:
-        until(lambda: self._has_joined(), WAIT_S, f"{self.cluster} to form", 2)
+        until(self._has_joined, WAIT_S, f"{self.cluster} to form", 2)
         status.wait_for(self.lab, self.nodes[0], None)
 
     def _has_joined(self) -> bool:
@@ -67,7 +67,7 @@ class Site:
         """Wait until `ocf-aws status` has a finding for both nodes, and return them by node."""
 
         def of_both() -> dict[str, dict[str, Any]] | None:
-            shown = status.wait_for(self.lab, self.nodes[0], wanted).findings
+            shown = status.ask(self.lab, self.nodes[0]).findings
             found = {each["node"]: each for each in shown if each["id"] == wanted}
             return found if len(found) == len(self.nodes) else None
 
@@ -102,9 +102,6 @@ class Site:
     def switch(self, how: str, machines: list[str]) -> None:
         for name in machines:
             power.switch(self.lab.files, self.lab.topology, name, how)
-        if how == "on":
-            for name in set(machines) - set(self.nodes):
-                vpn.prepare_kernel(self.lab, self.lab.topology.member(name))
 
 
 def complete_until(finding: dict[str, Any]) -> float:

@@ -78,19 +78,16 @@ def configure(lab: Lab) -> None:
                 secret=SECRET,
             )
             (lab.files.node(gateway.name) / "etc-swanctl" / "swanctl.conf").write_text(text)
-            prepare_kernel(lab, gateway)
+            # strongSwan needs an address in each network that it tunnels, if it encrypts in user
+            # space.
+            inside = f"{inner_address(region)}/32"
+            lab.exec(gateway.name, "ip", "addr", "add", inside, "dev", "lo", "label", "lo:vpn")
+            lab.exec(gateway.name, "sysctl", "-qw", "net.ipv4.ip_forward=1")
             lab.exec(gateway.name, str(SYSTEMCTL), "start", "strongswan")
 
 
 def inner_address(region: str) -> str:
     return str(ipaddress.ip_network(OWN_NETWORKS[region])[250])
-
-
-def prepare_kernel(lab: Lab, gateway: Member) -> None:
-    """strongSwan needs an address in each network that it tunnels, if it encrypts in user space."""
-    address = f"{inner_address(gateway.region)}/32"
-    lab.exec(gateway.name, "ip", "addr", "replace", address, "dev", "lo")
-    lab.exec(gateway.name, "sysctl", "-qw", "net.ipv4.ip_forward=1")
 
 
 def protect(operator: Operator) -> None:

@@ -250,10 +250,11 @@ def create(topology: Topology) -> None:
 def configure_member(name: str, member: Member | Balancer) -> None:
     """Set the network of a node, client or balancer to that of a machine that has just booted.
 
-    Addresses, routes and tables of nftables that software has added since are removed.
+    Addresses, routes and tables of nftables that software has added since are removed. An address
+    of lo with a label, such as lo:vpn, stays: it stands for one in the network configuration.
     """
     namespace = f"{name}-{member.name}"
-    commands = ["link set lo up"]
+    commands = ["link set lo up", "addr flush dev lo scope global label lo"]
     commands += [
         f"addr replace {address} dev lo"
         for address in METADATA_ADDRESSES

@@ -8,7 +8,7 @@ import pytest
 from harness.agent_runner import AGENTS
 from harness.lab_cli import aws_lab
 from harness.lab_names import lab_name
-from lab import netns
+from lab import netns, power
 from lab.handle import Lab
 from lab.state import LabError
 from lab.topology import OSAKA, PREMISES_CIDR, REGION, SCENARIOS, VIP, ZONE
@@ -72,6 +72,16 @@ def test_packets_between_the_regions_are_delayed(lab: Lab) -> None:
     assert min(map(float, times)) >= 70
     with pytest.raises(LabError, match="allowed are 0 to 1000 ms"):
         lab.set_round_trip(-1)
+
+
+def test_address_on_lo_is_gone_after_a_power_loss_unless_it_has_a_label(lab: Lab) -> None:
+    show = ["ip", "-o", "address", "show", "dev", "lo"]
+    lab.exec("n2", "ip", "address", "add", "10.1.2.250/32", "dev", "lo", "label", "lo:vpn")
+    before = set(lab.exec("n2", *show).stdout.splitlines())
+    for address in (VIP, "2001:db8::10"):
+        lab.exec("n2", "ip", "address", "add", address, "dev", "lo")
+    power.switch(lab.files, lab.topology, "n2", "reset")
+    assert set(lab.exec("n2", *show).stdout.splitlines()) == before
 
 
 def test_validation_names_the_gateway_that_cannot_carry_an_address(lab: Lab) -> None:
