@@ -8,7 +8,7 @@
 #include <stdio.h>
 #include <time.h>
 
-/* A state is renewed by each monitor, unless its program hangs or fails. */
+/* A state is renewed twice a minute, unless its program hangs or fails. */
 #define STATE_VALID_S 120
 #define LAG_MAX_S     60
 

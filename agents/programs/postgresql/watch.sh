@@ -16,7 +16,7 @@ is_superseded() {
 
 watch_member() {
     if [ -e "$passive" ]; then
-        report behind
+        echo "behind $(heartbeat time)"
         stop_passive
         rejoin >&2 7>&-
         remove_durably "$passive"

@@ -176,6 +176,8 @@ def test_active_region_was_off_and_both_regions_try_to_take_over(scene):
     with stalled(lab, far.nodes[0]), stalled(lab, far.nodes[1]):
         scene.writers[home.region].wait_write()
         home.switch("off", home.nodes)
+        # The sockets of a namespace outlive its power, and would deliver the last records.
+        far.findings("region-silent")
     home.switch("on", home.nodes)
     far.findings("no-region-active")
     assert "has commits that this node lacks" in far.refusal("take-over")
