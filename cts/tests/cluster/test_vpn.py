@@ -259,7 +259,7 @@ def own_child(lab: Lab) -> Iterator[None]:
         file.write_text(
             before[file].replace("children {", OWN_CHILD.format(here=here, there=there))
         )
-        lab.exec(gateway, "ip", "address", "add", f"{here}/32", "dev", "lo")
+        lab.exec(gateway, "ip", "address", "add", f"{here}/32", "dev", "lo", "label", "lo:vpn")
         lab.exec(gateway, "swanctl", "--load-all")
     yield
     for file, text in before.items():
@@ -287,7 +287,7 @@ def test_repair_of_a_child_leaves_the_others_alone(lab: Lab, own_child: None) ->
 
     lab.exec(peer, "ip", "address", "del", f"{there}/32", "dev", "lo")
     assert runner.monitor(gateway).code == DEGRADED
-    lab.exec(peer, "ip", "address", "add", f"{there}/32", "dev", "lo")
+    lab.exec(peer, "ip", "address", "add", f"{there}/32", "dev", "lo", "label", "lo:vpn")
     assert runner.monitor(gateway).code == OK
     found = installed(lab, gateway)
     assert found["own"] != first, "the tunnel that did not carry the ping was initiated again"
