@@ -53,7 +53,7 @@ def resources(lab: Lab, since: float) -> set[Resource]:
     wall = since + time.time() - time.monotonic()
     found: set[Resource] = set()
     for name in lab.topology.nodes:
-        if guest.is_reachable(lab.files, name):
+        if lab.is_running(name) and guest.is_reachable(lab.files, name):
             live = lab.exec(name, "cibadmin", "--query", check=False)
             if live.returncode == 0:
                 found.update(_of_cib(ET.fromstring(live.stdout)))

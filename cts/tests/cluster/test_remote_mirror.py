@@ -120,6 +120,7 @@ def test_asynchronous_mirror_fails_over_only_by_command(tmp_path):
         setup.wait_formed(lab)
         kept = status.wait_for(lab, osaka, "unreplicated-data-kept")
         assert "no-standby" not in kept.problems  # whose remedy would remove the guard
+        assert "from before the takeover" in refusal(tokyo, "take-over", "--force")
         run(lab, f"mount -t ext4 -o ro /dev/disk/by-partlabel/{name}-drbd /mnt", tokyo)
         run(lab, "grep -rq only-in-tokyo /mnt/postgresql/pg_wal", tokyo)
         assert "Unmount" in refusal(tokyo, "discard")
@@ -129,7 +130,8 @@ def test_asynchronous_mirror_fails_over_only_by_command(tmp_path):
         until(lambda: "Inconsistent" in lab.exec(osaka, *resync).stdout, SETTLE_S, "the resync", 3)
         status.wait_for(lab, osaka, "copy-unusable")
         assert "is Inconsistent, and cannot be used" in refusal(tokyo, "take-over", "--force")
-        run(lab, f"drbdadm resume-sync {name}; crm_resource --cleanup", osaka)
+        run(lab, f"drbdadm resume-sync {name}", osaka)
+        run(lab, "crm_resource --cleanup; stonith_admin --cleanup --history '*'", osaka)
         operator.wait_well()
 
         insert = setup.writer(f"psql '{CLIENT}' -qc \"INSERT INTO t VALUES ($n)\"")
