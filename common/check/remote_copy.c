@@ -48,7 +48,7 @@ is(const struct copy *c, const char *state)
 static struct finding *
 add_finding(const struct copy *c, struct findings *list)
 {
-    if (is(c, "sending") || is(c, "member")) {
+    if (is(c, "sending")) {
         return FINDING(list, "passed", "what", "replication between the regions");
     }
     if (is(c, "unprotected")) {
@@ -81,11 +81,15 @@ check_node(struct overview *o, const struct xml_node *resource, const char *node
     const struct copy c = read_copy(o, resource_id(resource), node);
     const char *mirror = resource_parameter(o->cib, resource, "mirror", "");
     const time_t complete = (time_t)c.complete_s;
-    struct finding *f = add_finding(&c, &o->findings);
+    struct finding *f;
     OCF_BUF struct buf program = BUF_INIT(CIB_OUTPUT_MAX);
     struct tm local = {0};
     char until[64] = "?";
 
+    if (is(&c, "member")) {
+        return; /* the active node reports on the replication */
+    }
+    f = add_finding(&c, &o->findings);
     if (complete != 0 && localtime_r(&complete, &local) != NULL) {
         (void)strftime(until, sizeof(until), "%Y-%m-%d %H:%M:%S %z", &local);
     }

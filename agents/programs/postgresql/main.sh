@@ -72,14 +72,14 @@ case $#:${1-} in
 1:prepare | 1:hand-over | [12]:switchover | 1:rejoin | 2:standby | [12]:resume | 1:migrate | 3:copy-data) ;;
 1:release | 1:take-over | 1:discard) ;;
 2:release | 2:take-over) [ "$2" = --force ] || usage ;;
-1:first | 1:stop | 1:guard | 1:begin | 1:watch | 1:unwatch) ;;
+1:first | 1:stop | 1:guard | 1:begin | 1:probe | 1:watch | 1:unwatch) ;;
 *) usage ;;
 esac
 [ "$(id -u)" = 0 ] || fail "Run $0 as root."
 case $1 in copy-data | migrate) ;; *) read_settings ;; esac
 case $1 in prepare | hand-over | first | standby | discard) read_password ;; esac
 case $1 in
-release | take-over | discard | begin | watch | unwatch)
+release | take-over | discard | begin | probe | watch | unwatch)
     [ -n "$remote" ] || fail "$1 is for two regions, but $settings has no remote=."
     ;;
 resume | standby)
@@ -96,6 +96,7 @@ release) release "${2-}" ;;
 take-over) take_over "${2-}" ;;
 discard) discard ;;
 begin) begin ;;
+probe) probe ;;
 watch) watch ;;
 unwatch) unwatch ;;
 rejoin) if [ -n "$remote" ]; then rejoin_region 2>&1; else run_command rejoin; fi ;;

@@ -105,6 +105,9 @@ take_over() {
     [ -n "$1" ] || require_other_region_covered
     examine "$(other_addresses)"
     [ "$found" != newer ] || fail "Nothing was changed. The other node of this region has newer data. Run take-over there."
+    [ -n "$1" ] || [ "$found" = covered ] || [ ! -e "$copied" ] ||
+        fail "Nothing was changed. The other node of this region has no copy that answers, and may have been active" \
+            "since this one last saw it. Start it, or if it was not, run: $0 take-over --force"
     # A node that takes over does not answer. Of two that try at once, at least one therefore gives up.
     stop_passive
     if [ -z "$1" ] && ! (require_other_region_covered); then

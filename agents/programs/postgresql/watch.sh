@@ -2,7 +2,8 @@
 # --- each monitor of ocf:ocf-aws:remote-copy ------------------------------------------------------
 # Standard output is for the states of the node.
 
-# Returns whether the operator has made the other region the active one.
+# Returns whether the operator has made the other region the active one: AWS leads clients elsewhere, or
+# a database there says so. Ask this only while that region does not replicate.
 is_superseded() {
     ! cibadmin --query --xpath "//lrm_resource[@id=$redirected/@id]/*[@interval!=0][@op-status=0][@rc-code=7]" \
         >/dev/null 2>&1 || return 0
@@ -174,6 +175,12 @@ watch() {
     else
         echo member
     fi
+}
+
+# A restart of the cluster in maintenance mode erases the attribute, without which the database would stop.
+probe() {
+    read_ticket
+    if may_be_member && [ ! -e "$passive" ]; then attrd_updater --name db-member --update true; fi
 }
 
 unwatch() {

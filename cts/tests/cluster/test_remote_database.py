@@ -8,7 +8,8 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 from harness import remote_database, status
 from harness.lab_names import lab_name
-from harness.remote_database import WAIT_S
+from harness.manual import commands
+from harness.remote_database import HOST, WAIT_S
 from harness.replicated_postgresql import SCRIPT, sql, stalled, until_it_boots
 from harness.setup import HOME
 from harness.workstation import connected
@@ -122,6 +123,7 @@ def test_regions_that_lose_each_other_do_not_both_accept_writes(scene):
     lab.cut_region(home.region, api=False)
     for finding in far.findings("region-silent").values():
         assert "only cut off goes on writing" in finding["remedy"]
+        assert finding["command"] in commands("docs/disaster-recovery.md", "A region is lost")[0]
     status.record(lab, far.nodes[0], "region-silent")
     assert "does not answer" in far.refusal("take-over")
     assert "may be the only data" in far.refusal("discard")
@@ -144,7 +146,8 @@ def test_region_is_lost_with_its_api_and_the_way_back(scene):
 
     lab.heal()
     home.switch("on", home.machines)
-    home.findings("unreplicated-data-kept")
+    kept = home.findings("unreplicated-data-kept")[active]
+    assert kept["command"] in commands("docs/disaster-recovery.md", "The way back")[0]
     status.record(lab, active, "region-returned")
     assert not lost & scene.missing(active)
     as_client = (
@@ -156,8 +159,9 @@ def test_region_is_lost_with_its_api_and_the_way_back(scene):
     assert "The other region is active" in home.refusal("take-over")
     home.discard()
     scene.wait_well()
-    far.run("release")
-    home.take_over("no-region-active")
+    (move,) = commands("docs/disaster-recovery.md", "A planned move")
+    for site, line in zip((far, home), move.splitlines(), strict=True):
+        lab.exec(site.nodes[0], *line.split()[1:], timeout_s=WAIT_S)
 
 
 def test_drill_of_the_acceptance_test(scene, system, tmp_path):
@@ -186,6 +190,12 @@ def test_active_region_was_off_and_both_regions_try_to_take_over(scene):
 
     home.run("release")
     far.findings("no-region-active")
+    closed = (
+        "table ip closed { chain in { type filter hook input priority 0; tcp dport 5432 drop; }; }"
+    )
+    lab.exec(far.nodes[1], "nft", closed)
+    assert "has no copy that answers" in far.refusal("take-over")
+    lab.exec(far.nodes[1], "nft", "delete table ip closed")
 
     def succeeds(site):
         done = lab.exec(site.nodes[0], SCRIPT, "take-over", check=False, timeout_s=WAIT_S)
@@ -198,13 +208,36 @@ def test_active_region_was_off_and_both_regions_try_to_take_over(scene):
         home.take_over("no-region-active")
 
 
-def test_takeover_forced_against_the_warning_stops_the_old_region(scene):
+def test_takeover_forced_against_the_warning_stops_the_old_region(scene, system):
+    """With Transit Gateways the API stays, and the old region learns it from the routes alone."""
     lab, home, far = scene.lab, scene.home, scene.far
     active = home.active()
-    lab.cut_region(home.region)
+    over_vpn = system.host == HOST
+    lab.cut_region(home.region, api=over_vpn)
     promised = far.take_over("region-silent")
+    if not over_vpn:
+        home.findings("region-silent")
     lab.heal()
     home.findings("unreplicated-data-kept")
     assert home.active() is None
     assert not scene.accept_loss(promised) & scene.missing(active)
     home.discard()
+
+
+def test_probes_in_maintenance_mode_keep_a_member_and_start_no_copy(scene):
+    lab, copy = scene.lab, scene.far.nodes[0]
+    (standby,) = set(scene.home.nodes) - {scene.home.active()}
+    maintenance = "crm_attribute --name maintenance-mode --update $0; crm_resource --wait"
+    began = sql(lab, standby, "SELECT pg_postmaster_start_time()")
+    for node in (copy, standby):
+        lab.exec(node, "sh", "-ec", maintenance, "true")
+    lab.stop_cluster(standby)
+    lab.exec(copy, SCRIPT, "unwatch")
+    lab.exec(copy, "sh", "-ec", "crm_resource -r db-copy --refresh; crm_resource --wait")
+    lab.start_cluster(standby)
+    until(lambda: standby in lab.online(scene.home.cluster), WAIT_S, f"{standby} to join", 2)
+    lab.exec(standby, "crm_resource", "--wait")
+    assert lab.exec(copy, "pg_isready", "--host=/tmp", check=False).returncode == 2
+    for node in (copy, standby):
+        lab.exec(node, "sh", "-ec", maintenance, "false")
+    assert sql(lab, standby, "SELECT pg_postmaster_start_time()") == began

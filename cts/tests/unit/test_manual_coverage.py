@@ -19,6 +19,8 @@ NOT_READ = {
     ("docs/cloudformation.md", "Create the stack"): "needs AWS; test_cloudformation.py checks it",
     ("docs/cloudformation.md", "Delete the stack"): "needs AWS; test_stack.py deletes the lab's",
     ("docs/cloudformation.md", "Terraform and Ansible"): "needs AWS",
+    ("docs/disaster-recovery.md", "A mirrored disk over VPC peering"): "test_setup_pages.py has it",
+    ("docs/disaster-recovery.md", "PostgreSQL on four nodes"): "test_setup_pages.py has it",
     ("docs/monitoring.md", "The agent"): "needs the CloudWatch agent",
     ("docs/platforms.md", "RHEL 9 and 10"): "needs that system",
     ("docs/platforms.md", "SLES 15 SP6"): "needs that system",
@@ -31,7 +33,6 @@ NOT_READ = {
 }
 # These pages have tests of their own, which run other files or whole pages.
 OTHER_PAGES = {
-    "docs/disaster-recovery.md",
     "docs/drbd.md",
     "docs/migration.md",
     "docs/nfs.md",
