@@ -8,10 +8,10 @@
  * Finds out whether the virtual IP addresses of the cluster answer this node, as they should answer
  * a client. The node attribute reach-RESOURCE shows the result:
  *
- *   here ADDRESS...  this node runs the resource; the other nodes ping these addresses for
- * comparison 1                all addresses of the resource answer 0: REASON        an address has
- * stopped answering, although its node answers unknown: REASON  an address does not answer, but the
- * cause may be harmless
+ *   here ADDRESS...  this node runs the resource; the others ping these addresses to compare
+ *   1                all addresses of the resource answer
+ *   0: REASON        an address has stopped answering, although its node answers
+ *   unknown: REASON  an address does not answer, but the cause may be harmless
  *
  * A stopped resource has no attribute. The result never affects the exit code of an action.
  */

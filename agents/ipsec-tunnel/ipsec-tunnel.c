@@ -144,7 +144,7 @@ set_attribute(const struct ocf_ctx *ctx, const char *value)
     const struct params *p = ctx->params;
     char name[NODE_ATTRIBUTE_MAX];
 
-    (void)snprintf(name, sizeof(name), "vpn-%s", p->connection);
+    (void)snprintf(name, sizeof(name), TUNNEL_PREFIX "%s", p->connection);
     node_attribute_try(name, value, ctx->deadline);
 }
 

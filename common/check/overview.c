@@ -103,6 +103,7 @@ overview_make(const struct snapshot *s, struct deadline d, struct overview *ret)
     cluster_state_check(ret);
     for (size_t i = 0; i < ret->services.n; i++) {
         placement_check(ret, &ret->services.items[i]);
+        tunnels_check(ret, &ret->services.items[i]);
     }
     reported_take(ret);
     remote_copy_check(ret);

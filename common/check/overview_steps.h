@@ -18,6 +18,9 @@ void cluster_state_check(struct overview *o);
 /*! \brief Find out where a service runs, and report why if it does not. */
 void placement_check(struct overview *o, struct service *s);
 
+/*! \brief Report the nodes on which a VPN tunnel of a service is down. */
+void tunnels_check(struct overview *o, const struct service *s);
+
 /*! \brief Add the findings of the nodes' reports that still apply. */
 void reported_take(struct overview *o);
 

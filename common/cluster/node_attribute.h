@@ -13,6 +13,9 @@
 
 #define NODE_ATTRIBUTE_MAX 512 /* buffer size for a name or a value */
 
+/* The attribute of ipsec-tunnel has this name, followed by that of the connection. */
+#define TUNNEL_PREFIX "vpn-"
+
 /*! \brief Ask Pacemaker for the name of this node. */
 int node_own_name(struct deadline d, char ret[NODE_ATTRIBUTE_MAX], struct err *e) OCF_MUST_CHECK;
 

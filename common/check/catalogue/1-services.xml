@@ -66,6 +66,13 @@
     <command>{command}</command>
     <page>troubleshooting.md</page>
   </finding>
+  <finding id="tunnel-down" scope="resource" severity="error" clients="lost">
+    <cause>the tunnel {connection} is down on {node}, the active gateway</cause>
+    <cause-ja>稼働系のゲートウェイ {node} で、トンネル {connection} が切断されています</cause-ja>
+    <remedy>check the gateways at the other end, and that UDP 500 and 4500 pass; the log of the IPsec daemon on {node} has the cause</remedy>
+    <remedy-ja>対向のゲートウェイと、UDP 500 および 4500 の疎通を確認する。原因は {node} の IPsec デーモンのログにある</remedy-ja>
+    <page>agents/ipsec-tunnel.md</page>
+  </finding>
   <finding id="monitor-cannot-tell" scope="resource" severity="warning" clients="unknown">
     <cause>the monitor cannot tell whether clients are served: {error}</cause>
     <cause-ja>クライアントが利用できるかどうかを監視で確認できません: {error}</cause-ja>

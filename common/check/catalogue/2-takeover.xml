@@ -21,6 +21,13 @@
     <remedy-ja>ノード間で TCP {port} が通るかと、{node} の PostgreSQL のログを確認する。遅れすぎた待機系は再同期する</remedy-ja>
     <page>postgresql.md#a-fenced-node-comes-back</page>
   </finding>
+  <finding id="standby-tunnel-down" scope="resource" severity="warning" failover="impossible">
+    <cause>the tunnel {connection} is down on {node}, so it could not serve clients</cause>
+    <cause-ja>{node} はトンネル {connection} が切断されているため、引き継いでも通信できません</cause-ja>
+    <remedy>check the gateways at the other end, and that UDP 500 and 4500 pass; the log of the IPsec daemon on {node} has the cause</remedy>
+    <remedy-ja>対向のゲートウェイと、UDP 500 および 4500 の疎通を確認する。原因は {node} の IPsec デーモンのログにある</remedy-ja>
+    <page>agents/ipsec-tunnel.md</page>
+  </finding>
   <finding id="standby-not-promotable" scope="resource" severity="warning" failover="impossible">
     <cause>the data of {resource} on {node} is not in sync, so Pacemaker would not promote it (score {score})</cause>
     <cause-ja>{node} の {resource} はデータが同期していないため、昇格されません (スコア {score})</cause-ja>

@@ -115,6 +115,7 @@ def test_nodes_with_empty_volumes_join_and_one_becomes_active(scene, system):
         lab.exec(node, "sh", f"{HOME}/{system.name}/node.sh")
         status.ask(lab, node, "check")
     scene.wait_well()
+    assert f"{SCRIPT} switchover {standby}" in lab.exec(active, "ocf-aws", "status", "-v").stdout
     lab.exec(active, SCRIPT, "switchover", standby, timeout_s=WAIT_S)
 
 

@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from harness import multi_region, ocf_tester, owners, ready_configurations, vpn
+from harness import multi_region, ocf_tester, owners, ready_configurations, status, vpn
 from harness.agent_runner import Runner
 from harness.clusters import started_on
 from harness.lab_names import lab_name
@@ -376,8 +376,12 @@ def test_routes_stay_when_no_gateway_has_a_tunnel(watch: Watch) -> None:
             0.5,
         )
     assert {city: router(lab, city) for city in NODES} == first
+    shown = status.ask(lab, first["tokyo"])
+    down = {"tunnel-down", "standby-tunnel-down"}
+    assert (shown.code, shown.problems & down) == (status.CRITICAL, down)
     lab.heal()
     until(lambda: all_up(lab), MOVE_S, "all tunnels to come back", 0.5)
+    assert not status.ask(lab, first["tokyo"]).problems & down
     watch.wait_served_by(watch.active)
     watch.record_outage(AGENT, "internet between the regions lost")
     assert moves(watch) == before
