@@ -53,7 +53,7 @@ tunnels_check(struct overview *o, const struct service *s)
     for (size_t i = 0; all[i] != NULL; i++) {
         const char *connection = resource_parameter(o->cib, all[i], "connection", "");
 
-        /* The agent refuses a name with a quote, which would break the queries. */
+        /* A quote would break the queries. Such a tunnel has only its monitor's warning. */
         if (resource_has_type(o->cib, all[i], "ipsec-tunnel") && strchr(connection, '\'') == NULL) {
             check_tunnel(o, s, connection);
         }

@@ -7,6 +7,7 @@ The server is no resource, so a planned move leaves its connections open, as a p
 import contextlib
 import time
 import xml.etree.ElementTree as ET
+from itertools import pairwise
 
 import pytest
 from harness import status
@@ -192,7 +193,13 @@ def test_all_connections_end(cluster, nodes, tmp_path, event, profile, count):
 
 
 def first_answer(record):
-    return until(lambda: [one for one in client.read(record) if one.ok], WAIT_S, "an answer")[0].t
+    """A single request may get through while a change takes effect, so two in a row must."""
+
+    def served():
+        pairs = pairwise(sorted(client.read(record), key=lambda one: one.t))
+        return [one.t for one, following in pairs if one.ok and following.ok]
+
+    return until(served, WAIT_S, "an answer")[0]
 
 
 def test_restart_in_place_ends_no_connection(cluster, nodes):
