@@ -8,7 +8,7 @@
  * \brief Remove the degraded result of a monitor from Pacemaker's failed actions
  *
  * This is the only function that changes the status section of the CIB, which Pacemaker Explained
- * says not to do. docs/monitoring.md has the reason and the switch.
+ * says not to do. docs/operate/monitoring.md has the reason and the switch.
  *
  * \param[in] interval  of the monitor, in ms; NULL for any monitor
  *

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""A machine that has mounted the server of docs/nfs.md, holds a lock and writes."""
+"""A machine that has mounted the server of docs/set-up/nfs.md, holds a lock and writes."""
 
 import contextlib
 import subprocess

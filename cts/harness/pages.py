@@ -7,15 +7,19 @@ from pathlib import Path
 
 from lab.state import REPOSITORY
 
+FOLDERS = ("decide", "set-up", "operate", "reference")
 BLOCK = re.compile(r"^( *)```\n(.*?)^\1```$", flags=re.DOTALL | re.MULTILINE)
 HEADING = re.compile(r"^(#+) (.*)$")
 
 
+def user_pages(place: str = "docs") -> list[Path]:
+    """Return the pages for users in "docs" or "docs/ja"."""
+    return [page for one in FOLDERS for page in sorted((REPOSITORY / place / one).glob("*.md"))]
+
+
 def english_pages() -> list[Path]:
-    """Return the README and the English pages that are written by hand."""
-    docs = REPOSITORY / "docs"
-    pages = [REPOSITORY / "README.md", *docs.glob("*.md"), *docs.glob("agents/*.md")]
-    return [page for page in pages if page != docs / "findings.md"]
+    """Return the README and the English pages for users that are written by hand."""
+    return [REPOSITORY / "README.md", *(one for one in user_pages() if one.name != "findings.md")]
 
 
 def without_blocks(text: str) -> str:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Two machines with DRBD, set up by the commands of docs/drbd.md, and their faults."""
+"""Two machines with DRBD, set up by the commands of docs/set-up/drbd.md, and their faults."""
 
 import contextlib
 import re
@@ -18,8 +18,8 @@ from harness.pages import blocks, section
 from harness.recommended import RECOMMENDED
 from harness.replicated_postgresql import until_it_boots
 
-PAGE = REPOSITORY / "docs" / "drbd.md"
-NFS_PAGE = REPOSITORY / "docs" / "nfs.md"
+PAGE = REPOSITORY / "docs" / "set-up/drbd.md"
+NFS_PAGE = REPOSITORY / "docs" / "set-up/nfs.md"
 CLONE = "drbd-clone"
 # Of the commands that load a configuration, on both pages, this one takes the XML.
 AS_XML = 2

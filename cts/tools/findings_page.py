@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Writes docs/findings.md and its Japanese twin from the files in common/check/catalogue."""
+"""Writes docs/operate/findings.md and its Japanese twin from the files in common/check/catalogue."""
 
 import re
 import sys
@@ -23,7 +23,7 @@ _OPENING = {
     "en": """\
 # Findings
 
-[Contents](../README.md#documentation) | [日本語](ja/findings.md)
+[Contents](../../README.md#documentation) | [日本語](../ja/operate/findings.md)
 
 `ocf-aws status` and `ocf-aws check` show the id of each finding in brackets, and `ocf-aws explain ID` prints its entry. An id never
 changes, so [monitoring](monitoring.md#what-to-watch) can rely on it. Words such as NODE and RESOURCE stand for the values of your
@@ -31,7 +31,7 @@ cluster. ERROR, ADVICE and COMMAND stand for the parts of an agent's message, wh
     "ja": """\
 # 検出項目
 
-[目次](../../README.ja.md#ドキュメント) | [English](../findings.md)
+[目次](../../../README.ja.md#ドキュメント) | [English](../../operate/findings.md)
 
 `ocf-aws status` と `ocf-aws check` は、検出項目の ID を角かっこ内に表示します。
 同じ説明は `ocf-aws explain ID` でも表示できます。
@@ -84,12 +84,12 @@ def link(target: str, language: str) -> str:
     english, page = PLACES["en"] / name, PLACES[language] / name
     title = re.findall("^# (.*)", page.read_text(), re.MULTILINE)[0]
     if not anchor:
-        return f"[{title}]({name})"
+        return f"[{title}](../{name})"
     if anchor not in anchors(english):
         raise ValueError(f'docs/{name} has no heading for "#{anchor}"')
     if len(anchors(english)) != len(anchors(page)):
         raise ValueError(f"docs/{name} and its twin have different numbers of headings")
-    return f"[{title}]({name}#{anchors(page)[anchors(english).index(anchor)]})"
+    return f"[{title}](../{name}#{anchors(page)[anchors(english).index(anchor)]})"
 
 
 def _row(entry: ET.Element, language: str) -> str:
@@ -126,7 +126,7 @@ def page(language: str) -> str:
 
 def outputs() -> dict[Path, str]:
     """Return the contents of all files that this program writes."""
-    return {place / "findings.md": page(language) for language, place in PLACES.items()}
+    return {place / "operate/findings.md": page(language) for language, place in PLACES.items()}
 
 
 def main() -> int:

@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: GPL-2.0-or-later
 # Sets up a node of cluster.yaml, whose user data install the packages and then run this script on both
-# nodes. n1 creates the cluster as docs/cluster.md describes it, and destroys any other cluster on the nodes.
+# nodes. n1 creates the cluster as docs/set-up/cluster.md describes it, and destroys any other cluster on the nodes.
 # The script succeeds when the web server runs and this node is able to take it over.
 set -eu
 
@@ -44,7 +44,7 @@ set_names() {
     printf 'preserve_hostname: true\nmanage_etc_hosts: false\n' >/etc/cloud/cloud.cfg.d/99-cluster.cfg
 }
 
-# The reasons are in docs/operating-system.md.
+# The reasons are in docs/set-up/install.md.
 prepare_system() {
     for state in /run/systemd/netif/links/*; do
         [ -e "$state" ] || continue

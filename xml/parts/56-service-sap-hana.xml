@@ -7,7 +7,7 @@
   <require name="instance_number"/>
   <refuse if="!node_count=2" en="--service sap-hana is for two nodes, but there are {node_count}." ja="--service sap-hana は 2 ノード用ですが、ノードが {node_count} 台あります。"/>
   <refuse if="ticket" en="--service sap-hana is for one cluster; leave out --ticket." ja="--service sap-hana は単一クラスター用です。--ticket を外してください。"/>
-  <notice en="HANA stays in maintenance. docs/sap-hana.md has the hook and the last steps." ja="HANA はメンテナンス状態で登録されます。フックと残りの手順は docs/ja/sap-hana.md にあります。"/>
+  <notice en="HANA stays in maintenance. docs/set-up/sap-hana.md has the hook and the last steps." ja="HANA はメンテナンス状態で登録されます。フックと残りの手順は docs/ja/set-up/sap-hana.md にあります。"/>
   <set name="hana_agent" value="SAPHana"/>
   <set name="refuses_disk" value="yes"/>
   <set name="keeps_failures" value="yes"/>

@@ -55,6 +55,6 @@
   <location id="{prefix}routes-while-repairing" resource="{prefix}routes" score="700">
     <when attribute="vpn-{vpn_connection}" is="eq" value="repairing"/>
   </location>
-  <notice en="strongSwan must have the connection {vpn_connection} on each gateway; see docs/agents/ipsec-tunnel.md."
-    ja="各ゲートウェイの strongSwan に、接続 {vpn_connection} の設定が必要です。docs/ja/agents/ipsec-tunnel.md を参照してください。"/>
+  <notice en="strongSwan must have the connection {vpn_connection} on each gateway; see docs/reference/ipsec-tunnel.md."
+    ja="各ゲートウェイの strongSwan に、接続 {vpn_connection} の設定が必要です。docs/ja/reference/ipsec-tunnel.md を参照してください。"/>
 </part>

@@ -13,7 +13,7 @@
   <refuse if="region_ips !ip" en="--region-ips needs --ip for the first region." ja="--region-ips には、最初のリージョン用の --ip が必要です。"/>
   <refuse if="ticket" en="--regions is for one cluster, and --ticket for a cluster in each region; choose one." ja="--regions は 1 つのクラスター用、--ticket はリージョンごとのクラスター用です。どちらかを選んでください。"/>
   <refuse if="routes" en="A gateway serves one VPC; leave out --regions." ja="ゲートウェイは単一の VPC でのみ使えます。--regions を外してください。"/>
-  <notice if="region_ips" en="aws.sh creates no routes between regions; see docs/regions.md." ja="aws.sh はリージョン間のルートを作成しません。docs/ja/regions.md を参照してください。"/>
+  <notice if="region_ips" en="aws.sh creates no routes between regions; see docs/set-up/regions.md." ja="aws.sh はリージョン間のルートを作成しません。docs/ja/set-up/regions.md を参照してください。"/>
   <set name="has_sites" value="yes"/>
   <set name="interval" value="5"/>
   <set name="home" value="{regions.{first_node}}"/>

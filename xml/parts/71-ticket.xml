@@ -2,7 +2,7 @@
 <part if="ticket" en="A cluster in each region" ja="リージョンごとのクラスター">
   <option name="ticket" kind="flag" en="The service runs only where the operator grants the ticket NAME." ja="オペレーターがチケット NAME を付与したリージョンでだけサービスを動かす。"/>
   <option name="booth_ip" kind="address" argument="ADDRESS" en="The address of this region's booth site, if booth keeps the ticket." ja="booth でチケットを管理する場合の、このリージョンのサイトのアドレス。"/>
-  <notice if="!remote_nodes" en="The service starts when the ticket {name} is granted; see docs/regions.md." ja="サービスは、チケット {name} を付与すると起動します。docs/ja/regions.md を参照してください。"/>
+  <notice if="!remote_nodes" en="The service starts when the ticket {name} is granted; see docs/set-up/regions.md." ja="サービスは、チケット {name} を付与すると起動します。docs/ja/set-up/regions.md を参照してください。"/>
   <set name="has_sites" value="yes"/>
   <set name="interval" value="5"/>
   <add name="routed" value="{booth_ip}"/>

@@ -15,7 +15,7 @@
     <remedy>start the node that has the newest data; the attributes of the nodes say what the agent waits for</remedy>
     <remedy-ja>最新のデータを持つノードを起動する。エージェントが何を待っているかは、ノード属性で確認する</remedy-ja>
     <command>crm_mon -1A</command>
-    <page>replication.md</page>
+    <page>decide/replication.md</page>
   </finding>
   <finding id="service-recovering" scope="resource" severity="error" clients="lost">
     <cause>{resource} has failed or its node is lost; Pacemaker is about to recover it on {destination}</cause>
@@ -46,7 +46,7 @@
     <command>booth list</command>
     <details>This cluster cannot know whether the other site serves the clients. Run ocf-aws status there too.</details>
     <details-ja>もう一方のサイトがサービス中かどうかは、このクラスターからは分かりません。そちらでも ocf-aws status を実行してください。</details-ja>
-    <page>regions.md</page>
+    <page>set-up/regions.md</page>
   </finding>
   <finding id="clients-lost" scope="resource" severity="error" clients="lost">
     <cause>no client gets an answer: {error}</cause>
@@ -56,7 +56,7 @@
     <command>{command}</command>
     <details>The monitor has found this. Search the troubleshooting page for words of the message.</details>
     <details-ja>監視が検出した障害です。メッセージの語句でトラブルシューティングのページを検索してください。</details-ja>
-    <page>troubleshooting.md</page>
+    <page>operate/troubleshooting.md</page>
   </finding>
   <finding id="some-clients-lost" scope="resource" severity="error" clients="some-lost">
     <cause>some clients get no answer: {error}</cause>
@@ -64,7 +64,7 @@
     <remedy>{advice}</remedy>
     <remedy-ja>{advice}</remedy-ja>
     <command>{command}</command>
-    <page>troubleshooting.md</page>
+    <page>operate/troubleshooting.md</page>
   </finding>
   <finding id="tunnel-down" scope="resource" severity="error" clients="lost">
     <cause>the tunnel {connection} is down on {node}, the active gateway</cause>
@@ -81,7 +81,7 @@
     <command>{command}</command>
     <details>While AWS does not answer, the service runs on, and clients normally notice nothing. Do not move it: a start needs the same API.</details>
     <details-ja>AWS が応答しない間もサービスは稼働し続け、通常はクライアントに影響しません。起動には同じ API が必要なため、サービスを移動しないでください。</details-ja>
-    <page>outages.md</page>
+    <page>decide/outages.md</page>
   </finding>
   <finding id="degraded" scope="resource" severity="warning">
     <cause>the monitor reports a fault: {error}</cause>
@@ -89,7 +89,7 @@
     <remedy>{advice}</remedy>
     <remedy-ja>{advice}</remedy-ja>
     <command>{command}</command>
-    <page>troubleshooting.md</page>
+    <page>operate/troubleshooting.md</page>
   </finding>
   <finding id="repaired" scope="resource" severity="note">
     <cause>the monitor has repaired a fault at {at:time}: {error}</cause>
@@ -104,21 +104,21 @@
     <cause-ja>{from} のサブネットからのパケットが途中で失われるため、そこのクライアントは応答を得られません: {text}</cause-ja>
     <remedy>if no other finding names the cause, list the firewall rules of the active node (nft list ruleset); then look at the network ACLs</remedy>
     <remedy-ja>他の検出項目に原因がなければ、稼働系のファイアウォールのルールを確認する (nft list ruleset)。次にネットワーク ACL を確認する</remedy-ja>
-    <page>agents/instance-health.md#does-the-address-answer</page>
+    <page>reference/instance-health.md#does-the-address-answer</page>
   </finding>
   <finding id="address-untested" scope="resource" severity="note">
     <cause>a ping cannot show whether the address answers: {text}</cause>
     <cause-ja>アドレスが応答するかどうかを ping で確認できません: {text}</cause-ja>
     <remedy>test from a client</remedy>
     <remedy-ja>クライアントから確認する</remedy-ja>
-    <page>agents/instance-health.md#does-the-address-answer</page>
+    <page>reference/instance-health.md#does-the-address-answer</page>
   </finding>
   <finding id="address-apart" scope="resource" severity="error" clients="lost" failover="impossible">
     <cause>{resource} leads clients to {holder}, but {service} is active on {active}</cause>
     <cause-ja>{resource} はクライアントを {holder} に導いていますが、{service} の稼働系は {active} です</cause-ja>
     <remedy>tie the address to the service by a colocation with the score INFINITY; if it has one, remove what keeps the address from {active}</remedy>
     <remedy-ja>スコア INFINITY の同居制約でアドレスをサービスに結び付ける。既にある場合は、アドレスが {active} で起動できない原因を取り除く</remedy-ja>
-    <page>cluster.md#groups</page>
+    <page>set-up/cluster.md#groups</page>
   </finding>
   <finding id="address-not-with-promoted" scope="resource" severity="warning">
     <cause>{resource} does not follow the promoted instance of {clone}, so clients may be led to a standby</cause>
@@ -127,7 +127,7 @@
     <remedy-ja>同居制約を追加する</remedy-ja>
     <command>pcs constraint colocation add {resource} with Promoted {clone} INFINITY</command>
     <crmsh>crm configure colocation {resource}-with-promoted inf: {resource} {clone}:Promoted</crmsh>
-    <page>replication.md</page>
+    <page>decide/replication.md</page>
   </finding>
   <finding id="colocation-without-role" scope="resource" severity="warning">
     <cause>{constraint} lets {resource} run with any instance of {clone}, even with a standby</cause>
@@ -135,7 +135,7 @@
     <remedy>name the role in the constraint</remedy>
     <remedy-ja>制約にロールを指定する</remedy-ja>
     <command>cibadmin --modify --xml-text '&lt;rsc_colocation id="{constraint}" with-rsc-role="Promoted"/&gt;'</command>
-    <page>replication.md</page>
+    <page>decide/replication.md</page>
   </finding>
   <finding id="address-alone" scope="resource" severity="warning">
     <cause>{resource} is tied to no service, so it would not follow {other} to another node</cause>
@@ -144,7 +144,7 @@
     <remedy-ja>{other} のアドレスであれば、同居制約を追加する</remedy-ja>
     <command>pcs constraint colocation add {resource} with {other} INFINITY</command>
     <crmsh>crm configure colocation {resource}-with-{other} inf: {resource} {other}</crmsh>
-    <page>cluster.md#groups</page>
+    <page>set-up/cluster.md#groups</page>
   </finding>
   <finding id="commits-wait" scope="resource" severity="error" clients="lost">
     <cause>commits wait for a standby that does not confirm them</cause>
@@ -153,7 +153,7 @@
     <remedy-ja>待機系を復旧する。ノード間で TCP {port} が通るかと、待機系の PostgreSQL のログを確認する</remedy-ja>
     <details>Clients can still connect and read. Do not turn synchronous replication off by hand: a failover would then lose commits.</details>
     <details-ja>接続と参照は可能です。同期レプリケーションを手動で無効にしないでください。フェイルオーバーでコミットが失われます。</details-ja>
-    <page>replication.md</page>
+    <page>decide/replication.md</page>
   </finding>
   <finding id="database-not-asked" scope="resource" severity="unknown" clients="unknown">
     <cause>it is not known whether commits wait: {error}</cause>
@@ -166,6 +166,6 @@
     <cause-ja>{node} のデータベースは昇格または起動されません: {text}</cause-ja>
     <remedy>do what the text says; the manual explains each case</remedy>
     <remedy-ja>表示された内容に従う。各ケースの説明はマニュアルにある</remedy-ja>
-    <page>postgresql.md#no-database-is-promoted</page>
+    <page>set-up/postgresql.md#no-database-is-promoted</page>
   </finding>
 </findings>

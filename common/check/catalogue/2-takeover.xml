@@ -19,7 +19,7 @@
     <cause-ja>{node} のデータベースは稼働していますが、レプリケーションしていません</cause-ja>
     <remedy>check that TCP {port} is open between the nodes, and read the log of PostgreSQL on {node}; a standby that has missed too much needs a new copy</remedy>
     <remedy-ja>ノード間で TCP {port} が通るかと、{node} の PostgreSQL のログを確認する。遅れすぎた待機系は再同期する</remedy-ja>
-    <page>postgresql.md#a-fenced-node-comes-back</page>
+    <page>set-up/postgresql.md#a-fenced-node-comes-back</page>
   </finding>
   <finding id="standby-tunnel-down" scope="resource" severity="warning" failover="impossible">
     <cause>the tunnel {connection} is down on {node}, so it could not serve clients</cause>
@@ -33,7 +33,7 @@
     <cause-ja>{node} の {resource} はデータが同期していないため、昇格されません (スコア {score})</cause-ja>
     <remedy>wait if it is catching up; otherwise repair the replication to {node}</remedy>
     <remedy-ja>同期中であれば待つ。そうでなければ {node} へのレプリケーションを修復する</remedy-ja>
-    <page>replication.md</page>
+    <page>decide/replication.md</page>
   </finding>
   <finding id="action-failed" scope="resource" severity="warning">
     <cause>the {action} of {resource} has failed on {node} at {at:time}: {reason}</cause>
@@ -41,7 +41,7 @@
     <remedy>remove the cause; Pacemaker uses the node again after failure-timeout, or at once after this command</remedy>
     <remedy-ja>原因を取り除く。failure-timeout の経過後、または次のコマンドの実行後に、このノードが再び使われる</remedy-ja>
     <command>crm_resource --cleanup --resource {resource} --node {node}</command>
-    <page>troubleshooting.md</page>
+    <page>operate/troubleshooting.md</page>
   </finding>
   <finding id="not-installed" scope="resource" severity="warning">
     <cause>{node} lacks the agent or the software of {resource}: {reason}</cause>
@@ -96,7 +96,7 @@
     <cause-ja>ノード間で {name} のバージョンが異なります ({values})</cause-ja>
     <remedy>finish the upgrade on all nodes</remedy>
     <remedy-ja>すべてのノードでアップグレードを完了する</remedy-ja>
-    <page>operations.md#patching-and-upgrading-a-node</page>
+    <page>operate/operations.md#patching-and-upgrading-a-node</page>
   </finding>
   <finding id="file-missing" scope="resource" severity="warning">
     <cause>{name} is missing on {lacking}</cause>

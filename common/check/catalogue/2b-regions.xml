@@ -6,7 +6,7 @@
     <remedy>nothing; for a planned move, run "{command} release" in the active region, and then this on {node}</remedy>
     <remedy-ja>不要。計画切り替えでは、稼働中のリージョンで "{command} release" を実行してから、{node} で次のコマンドを実行する</remedy-ja>
     <command>{command} take-over</command>
-    <page>disaster-recovery.md#a-planned-move</page>
+    <page>operate/disaster-recovery.md#a-planned-move</page>
   </finding>
   <finding id="region-silent" scope="resource" severity="error">
     <cause>the other region does not answer; {node} has all data up to {until}, and a takeover loses what was written later</cause>
@@ -16,7 +16,7 @@
     <command>{command} take-over --force</command>
     <details>If the other region returns before you decide, nothing is lost.</details>
     <details-ja>判断する前に相手のリージョンが復旧すれば、データは失われません。</details-ja>
-    <page>disaster-recovery.md#a-region-is-lost</page>
+    <page>operate/disaster-recovery.md#a-region-is-lost</page>
   </finding>
   <finding id="no-region-active" scope="resource" severity="error">
     <cause>no region is active; {node} has all data up to {until}</cause>
@@ -26,28 +26,28 @@
     <command>{command} take-over</command>
     <details>This is so in the middle of a planned move, and after all nodes of the active region were off.</details>
     <details-ja>計画切り替えの途中と、稼働中のリージョンの全ノードが停止した後に、この状態になります。</details-ja>
-    <page>disaster-recovery.md#a-planned-move</page>
+    <page>operate/disaster-recovery.md#a-planned-move</page>
   </finding>
   <finding id="region-not-replicating" scope="resource" severity="warning">
     <cause>the other region does not have the latest data of {node}</cause>
     <cause-ja>{node} の最新のデータが、もう一方のリージョンに複製されていません</cause-ja>
     <remedy>run ocf-aws status there; if that region has taken over, stop the service here at once</remedy>
     <remedy-ja>相手のリージョンで ocf-aws status を実行する。相手が引き継ぎ済みであれば、こちらのサービスを直ちに停止する</remedy-ja>
-    <page>disaster-recovery.md</page>
+    <page>operate/disaster-recovery.md</page>
   </finding>
   <finding id="copy-behind" scope="resource" severity="warning">
     <cause>the copy on {node} is behind; it has all data up to {until}</cause>
     <cause-ja>{node} の複製が遅れています。{until} までのデータはそろっています</cause-ja>
     <remedy>wait if this time advances; otherwise read the syslog and the log of the database on {node}; one that has missed too much needs "{command} discard"</remedy>
     <remedy-ja>この時刻が進んでいれば待つ。進まなければ {node} の syslog とデータベースのログを確認する。遅れすぎたデータベースには "{command} discard" が必要</remedy-ja>
-    <page>disaster-recovery.md</page>
+    <page>operate/disaster-recovery.md</page>
   </finding>
   <finding id="copy-unusable" scope="resource" severity="warning">
     <cause>the copy on {node} is unusable and will not be promoted: it is stopped, or in the middle of a resync</cause>
     <cause-ja>{node} の複製は停止中または再同期の途中で、使用できません。昇格もされません</cause-ja>
     <remedy>keep the active region running until the resync has ended; if a copy or a rewind of PostgreSQL was interrupted, run "{command} discard" on {node}</remedy>
     <remedy-ja>再同期が終わるまで、稼働中のリージョンを停止しない。PostgreSQL のコピーや巻き戻しが中断した場合は、{node} で "{command} discard" を実行する</remedy-ja>
-    <page>disaster-recovery.md</page>
+    <page>operate/disaster-recovery.md</page>
   </finding>
   <finding id="mirror-interrupted" scope="resource" severity="warning">
     <cause>the synchronous mirror is interrupted; {node} has all data at least up to {until}</cause>
@@ -56,7 +56,7 @@
     <remedy-ja>ネットワークまたは相手ノードを復旧する。相手のリージョンが失われてフェンシングできない場合は、停止を確かめてから停止済みと宣言する</remedy-ja>
     <details>The cluster promotes this disk only if the other node has completed no write without it.</details>
     <details-ja>相手ノードが単独で完了した書き込みがない場合に限り、クラスターはこのディスクを昇格させます。</details-ja>
-    <page>regions.md#when-a-region-is-lost</page>
+    <page>set-up/regions.md#when-a-region-is-lost</page>
   </finding>
   <finding id="unreplicated-data-kept" scope="resource" severity="warning">
     <cause>{node} serves nobody, and keeps data from until about {until} that the active region may lack</cause>
@@ -64,7 +64,7 @@
     <remedy>save what you need; then run this on {node}, which erases its data and copies that of the active region</remedy>
     <remedy-ja>必要なデータを退避してから、{node} で次のコマンドを実行する。このノードのデータは消去され、稼働中のリージョンから複製される</remedy-ja>
     <command>{command} discard</command>
-    <page>disaster-recovery.md#the-way-back</page>
+    <page>operate/disaster-recovery.md#the-way-back</page>
   </finding>
   <finding id="copy-unknown" scope="resource" severity="unknown">
     <cause>{node} does not say how complete its data is</cause>
@@ -72,6 +72,6 @@
     <remedy>check that {watcher} runs and is monitored on {node}, and read its messages there</remedy>
     <remedy-ja>{node} で {watcher} が稼働し監視されていることと、そのメッセージを確認する</remedy-ja>
     <command>journalctl -t ocf-aws-remote-copy</command>
-    <page>disaster-recovery.md</page>
+    <page>operate/disaster-recovery.md</page>
   </finding>
 </findings>

@@ -6,7 +6,7 @@
     <remedy>wait for the fencing; if it fails again and again, its history says why</remedy>
     <remedy-ja>フェンシングを待つ。失敗を繰り返す場合は、履歴で原因を確認する</remedy-ja>
     <command>stonith_admin --history {node} --verbose</command>
-    <page>cluster.md#fencing</page>
+    <page>set-up/cluster.md#fencing</page>
   </finding>
   <finding id="node-offline" scope="node" severity="warning" failover="impossible">
     <cause>{node} is offline</cause>
@@ -58,21 +58,21 @@
     <remedy>none is needed while AWS has announced an event; if the attribute is left over, delete it</remedy>
     <remedy-ja>AWS がイベントを予告している間は対処不要。属性が残っているだけなら削除する</remedy-ja>
     <command>attrd_updater --node {node} --name {attribute} --delete</command>
-    <page>agents/instance-health.md#announced-events</page>
+    <page>reference/instance-health.md#announced-events</page>
   </finding>
   <finding id="aws-event" scope="node" severity="warning">
     <cause>AWS has announced an event for {node}: {text}</cause>
     <cause-ja>AWS が {node} のイベントを予告しています: {text}</cause-ja>
     <remedy>make sure that another node can take its services</remedy>
     <remedy-ja>他のノードがサービスを引き継げることを確認する</remedy-ja>
-    <page>agents/instance-health.md#announced-events</page>
+    <page>reference/instance-health.md#announced-events</page>
   </finding>
   <finding id="no-quorum" scope="cluster" severity="error" failover="impossible">
     <cause>this part of the cluster has no quorum, so it starts no service; other nodes may serve the clients</cause>
     <cause-ja>この区画にはクォーラムがないため、サービスを起動しません。他のノードがサービス中の可能性があります</cause-ja>
     <remedy>run ocf-aws status on the other nodes; start those that are off, or repair the network to them</remedy>
     <remedy-ja>他のノードで ocf-aws status を実行する。停止中のノードを起動するか、ネットワークを修復する</remedy-ja>
-    <page>cluster.md#quorum</page>
+    <page>set-up/cluster.md#quorum</page>
   </finding>
   <finding id="last-vote" scope="cluster" severity="error" failover="impossible">
     <cause>the cluster has only {votes} votes, so it loses its quorum with the next node</cause>
@@ -80,7 +80,7 @@
     <remedy>bring back the missing node or the quorum device</remedy>
     <remedy-ja>停止中のノードまたはクォーラムデバイスを復旧する</remedy-ja>
     <command>corosync-quorumtool -s</command>
-    <page>cluster.md#quorum</page>
+    <page>set-up/cluster.md#quorum</page>
   </finding>
   <finding id="no-coordinator" scope="cluster" severity="unknown">
     <cause>the cluster is electing its coordinator (DC), so its state may be out of date</cause>
@@ -94,20 +94,20 @@
     <remedy>run this command</remedy>
     <remedy-ja>次のコマンドを実行する</remedy-ja>
     <command>pcs property set no-quorum-policy=stop</command>
-    <page>cluster.md#quorum</page>
+    <page>set-up/cluster.md#quorum</page>
   </finding>
   <finding id="two-node-missing" scope="cluster" severity="error" failover="impossible">
     <cause>when one of the two nodes is lost, the other one has no quorum</cause>
     <cause-ja>2 ノードの一方を失うと、もう一方もクォーラムを失います</cause-ja>
     <remedy>add "two_node: 1" to the section quorum of corosync.conf</remedy>
     <remedy-ja>corosync.conf の quorum セクションに "two_node: 1" を追加する</remedy-ja>
-    <page>cluster.md#quorum</page>
+    <page>set-up/cluster.md#quorum</page>
   </finding>
   <finding id="waits-for-other-node" scope="cluster" severity="warning">
     <cause>this node has not seen the other one since it started, and runs nothing before that</cause>
     <cause-ja>このノードは起動後にもう一方のノードを認識しておらず、それまでは何も起動しません</cause-ja>
     <remedy>start the other node; if it is off for good, run pcs quorum unblock</remedy>
     <remedy-ja>もう一方のノードを起動する。起動できない場合は pcs quorum unblock を実行する</remedy-ja>
-    <page>cluster.md#quorum</page>
+    <page>set-up/cluster.md#quorum</page>
   </finding>
 </findings>

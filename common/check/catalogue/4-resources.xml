@@ -6,7 +6,7 @@
     <remedy>run this command</remedy>
     <remedy-ja>次のコマンドを実行する</remedy-ja>
     <command>pcs resource defaults update resource-stickiness=@stickiness@</command>
-    <page>cluster.md#resource-defaults</page>
+    <page>set-up/cluster.md#resource-defaults</page>
   </finding>
   <finding id="stickiness-overridden" scope="resource" severity="warning">
     <cause>{resource} has no stickiness, so a healthy service may move when another resource fails</cause>
@@ -14,7 +14,7 @@
     <remedy>run this command</remedy>
     <remedy-ja>次のコマンドを実行する</remedy-ja>
     <command>pcs resource meta {resource} resource-stickiness=@stickiness@</command>
-    <page>cluster.md#resource-defaults</page>
+    <page>set-up/cluster.md#resource-defaults</page>
   </finding>
   <finding id="no-failure-timeout" scope="cluster" severity="warning">
     <cause>a node on which a start failed is not used again</cause>
@@ -22,7 +22,7 @@
     <remedy>run this command</remedy>
     <remedy-ja>次のコマンドを実行する</remedy-ja>
     <command>pcs resource defaults update failure-timeout=@failure_timeout@</command>
-    <page>cluster.md#resource-defaults</page>
+    <page>set-up/cluster.md#resource-defaults</page>
   </finding>
   <finding id="start-repeated-for-ever" scope="cluster" severity="warning">
     <cause>a start that fails is repeated on the same node for ever</cause>
@@ -30,7 +30,7 @@
     <remedy>let Pacemaker try another node, or set migration-threshold</remedy>
     <remedy-ja>他のノードを試すようにするか、migration-threshold を設定する</remedy-ja>
     <command>pcs property set start-failure-is-fatal=true</command>
-    <page>cluster.md#a-service-that-keeps-failing</page>
+    <page>set-up/cluster.md#a-service-that-keeps-failing</page>
   </finding>
   <finding id="default-timeout-short" scope="cluster" severity="warning">
     <cause>a start may take only {timeout}, but AWS can need longer</cause>
@@ -99,14 +99,14 @@
     <remedy>prefer the node only while it is ready</remedy>
     <remedy-ja>引き継ぎが可能な間だけ、そのノードを優先する</remedy-ja>
     <command>pcs constraint delete {constraint}; pcs constraint location {part} rule score={score} '#uname' eq {preferred} and ready-{resource} eq 1</command>
-    <page>agents/instance-health.md#is-the-standby-ready</page>
+    <page>reference/instance-health.md#is-the-standby-ready</page>
   </finding>
   <finding id="rule-too-strong" scope="resource" severity="warning">
     <cause>{constraint} is stronger than the stickiness: a healthy service stops whenever the preferred node is tried again</cause>
     <cause-ja>{constraint} が stickiness より強いため、優先ノードを試すたびに正常なサービスが停止します</cause-ja>
     <remedy>add "and ready-{resource} eq 1" to its rule</remedy>
     <remedy-ja>ルールに "and ready-{resource} eq 1" を追加する</remedy-ja>
-    <page>agents/instance-health.md#is-the-standby-ready</page>
+    <page>reference/instance-health.md#is-the-standby-ready</page>
   </finding>
   <finding id="deep-monitor-missing" scope="resource" severity="warning">
     <cause>nothing checks whether the nodes are ready</cause>
@@ -114,7 +114,7 @@
     <remedy>run this command</remedy>
     <remedy-ja>次のコマンドを実行する</remedy-ja>
     <command>pcs resource op add {resource} monitor interval=600s timeout=120s OCF_CHECK_LEVEL=10</command>
-    <page>agents/instance-health.md#is-the-standby-ready</page>
+    <page>reference/instance-health.md#is-the-standby-ready</page>
   </finding>
   <finding id="health-not-cloned" scope="resource" severity="warning">
     <cause>{resource} is no clone, so it watches only one node</cause>
@@ -123,7 +123,7 @@
     <remedy-ja>次のコマンドを実行する</remedy-ja>
     <command>pcs resource clone {resource} allow-unhealthy-nodes=true</command>
     <crmsh>crm configure clone {resource}-clone {resource} meta allow-unhealthy-nodes=true</crmsh>
-    <page>agents/instance-health.md#example</page>
+    <page>reference/instance-health.md#example</page>
   </finding>
   <finding id="health-strategy-missing" scope="cluster" severity="warning">
     <cause>services do not leave a node that AWS is about to stop</cause>
@@ -131,7 +131,7 @@
     <remedy>run this command</remedy>
     <remedy-ja>次のコマンドを実行する</remedy-ja>
     <command>pcs property set node-health-strategy=@node_health_strategy@</command>
-    <page>agents/instance-health.md#example</page>
+    <page>reference/instance-health.md#example</page>
   </finding>
   <finding id="health-stops-itself" scope="resource" severity="warning">
     <cause>{resource} stops on an unhealthy node, which then stays unhealthy when AWS withdraws its event</cause>
@@ -139,7 +139,7 @@
     <remedy>run this command</remedy>
     <remedy-ja>次のコマンドを実行する</remedy-ja>
     <command>pcs resource meta {resource} allow-unhealthy-nodes=true</command>
-    <page>agents/instance-health.md#example</page>
+    <page>reference/instance-health.md#example</page>
   </finding>
   <finding id="unit-enabled" scope="resource" severity="warning">
     <cause>systemd starts {unit} at each boot, although only the cluster may start {resource}</cause>
@@ -147,7 +147,7 @@
     <remedy>disable the unit; on a standby also stop it</remedy>
     <remedy-ja>ユニットを無効にする。待機系では停止も行う</remedy-ja>
     <command>systemctl disable {unit}</command>
-    <page>operating-system.md#services-that-the-cluster-starts</page>
+    <page>set-up/install.md#services-that-the-cluster-starts</page>
   </finding>
   <finding id="unit-beside-cluster" scope="resource" severity="note">
     <cause>systemd starts {unit} at each boot, which keeps {resource} from starting if it takes the same port</cause>
@@ -155,7 +155,7 @@
     <remedy>disable the unit, unless it is another server on another port</remedy>
     <remedy-ja>別のポートを使う別のサーバーでなければ、ユニットを無効にする</remedy-ja>
     <command>systemctl disable --now {unit}</command>
-    <page>operating-system.md#services-that-the-cluster-starts</page>
+    <page>set-up/install.md#services-that-the-cluster-starts</page>
   </finding>
   <finding id="scripts-copied" scope="resource" severity="warning">
     <cause>{resource} depends on the copy {file}, which no upgrade mends; the copies of 0.2.0 can lose commits</cause>
@@ -163,7 +163,7 @@
     <remedy>change to the installed programs on each node; the database goes on running</remedy>
     <remedy-ja>各ノードで、インストール済みのプログラムに移行する。データベースは停止しない</remedy-ja>
     <command>/usr/libexec/ocf-aws/postgresql migrate</command>
-    <page>postgresql.md#update-the-scripts</page>
+    <page>set-up/postgresql.md#update-the-scripts</page>
   </finding>
   <finding id="scripts-half-migrated" scope="resource" severity="warning">
     <cause>the change to the installed programs is not finished: {parameter} of {resource} has its old value</cause>
@@ -171,7 +171,7 @@
     <remedy>run the migration on each node; the last one changes the resource</remedy>
     <remedy-ja>各ノードで移行を実行する。最後のノードでリソースが変更される</remedy-ja>
     <command>/usr/libexec/ocf-aws/postgresql migrate</command>
-    <page>postgresql.md#update-the-scripts</page>
+    <page>set-up/postgresql.md#update-the-scripts</page>
   </finding>
   <finding id="nfs-clients-kept-locally" scope="resource" severity="error">
     <cause>nfsdcld keeps the list of NFS clients on this node's own disk, so they lose their locks when {resource} moves</cause>
@@ -179,7 +179,7 @@
     <remedy>on a standby stop it; on the active node restart {resource} at a time when no client holds a lock</remedy>
     <remedy-ja>待機系では nfsdcld を停止する。稼働系では、ロックを保持するクライアントがいないときに {resource} を再起動する</remedy-ja>
     <command>systemctl stop nfs-server nfsdcld</command>
-    <page>nfs.md#set-up</page>
+    <page>set-up/nfs.md#set-up</page>
   </finding>
   <finding id="filesystem-unchecked" scope="resource" severity="warning">
     <cause>a hanging volume is not noticed at {directory} of {resource}</cause>
@@ -187,7 +187,7 @@
     <remedy>let the monitor write to the volume</remedy>
     <remedy-ja>ボリュームに書き込む監視を設定する</remedy-ja>
     <command>pcs resource update {resource} op monitor interval=5s timeout=40s OCF_CHECK_LEVEL=20 on-fail=fence</command>
-    <page>volumes.md</page>
+    <page>set-up/volumes.md</page>
   </finding>
   <finding id="volume-unchecked" scope="resource" severity="warning">
     <cause>a hanging volume is not noticed at {directory} of {resource}</cause>
@@ -195,14 +195,14 @@
     <remedy>add a resource that writes to the volume</remedy>
     <remedy-ja>ボリュームに書き込むリソースを追加する</remedy-ja>
     <command>pcs resource create {name}-check ocf:heartbeat:Filesystem device={mount} directory=/run/{name}-check fstype=none options=bind force_unmount=safe op monitor interval=5s timeout=40s OCF_CHECK_LEVEL=20 on-fail=fence clone</command>
-    <page>volumes.md</page>
+    <page>set-up/volumes.md</page>
   </finding>
   <finding id="drbd-volume-unchecked" scope="resource" severity="warning">
     <cause>a hanging volume is not noticed below {resource}</cause>
     <cause-ja>{resource} の下位ボリュームのハングを検出できません</cause-ja>
     <remedy>check a second partition of that volume by a clone of ocf:heartbeat:Filesystem with force_clones=true op monitor interval=5s timeout=40s OCF_CHECK_LEVEL=20 on-fail=fence</remedy>
     <remedy-ja>そのボリュームの別パーティションを、ocf:heartbeat:Filesystem のクローン (force_clones=true op monitor interval=5s timeout=40s OCF_CHECK_LEVEL=20 on-fail=fence) で監視する</remedy-ja>
-    <page>volumes.md</page>
+    <page>set-up/volumes.md</page>
   </finding>
   <finding id="check-in-data-directory" scope="resource" severity="warning">
     <cause>{check} writes into the data directory of {resource}, so pg_rewind fails</cause>
@@ -211,6 +211,6 @@
     <remedy-ja>ボリュームの別のディレクトリを監視するか、データをサブディレクトリに移す</remedy-ja>
     <details>Remove .Filesystem_status from the data directory afterwards.</details>
     <details-ja>その後、データディレクトリから .Filesystem_status を削除してください。</details-ja>
-    <page>volumes.md#a-volume-on-each-node</page>
+    <page>set-up/volumes.md#a-volume-on-each-node</page>
   </finding>
 </findings>

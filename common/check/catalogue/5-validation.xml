@@ -9,7 +9,7 @@
     <command>{command}</command>
     <details>IAM does not allow a call that a start needs, so no failover to this node can succeed. Attach the policy of the agent, or add the object to its Resource.</details>
     <details-ja>起動に必要な呼び出しが IAM で許可されていないため、このノードへのフェイルオーバーは失敗します。エージェントのポリシーをアタッチするか、その Resource に対象を追加してください。</details-ja>
-    <page>security.md#iam-policies</page>
+    <page>reference/security.md#iam-policies</page>
   </finding>
   <finding id="credentials" scope="resource" severity="error" exit="1">
     <cause>{error}</cause>
@@ -20,7 +20,7 @@
     <command>{command}</command>
     <details>The node has no credentials, or AWS rejects them. Attach an instance profile, or correct the keys or the clock.</details>
     <details-ja>ノードに認証情報がないか、AWS に拒否されています。インスタンスプロファイルをアタッチするか、アクセスキーや時刻を修正してください。</details-ja>
-    <page>troubleshooting.md</page>
+    <page>operate/troubleshooting.md</page>
   </finding>
   <finding id="no-answer" scope="resource" severity="error" exit="1">
     <cause>{error}</cause>
@@ -31,7 +31,7 @@
     <command>{command}</command>
     <details>AWS does not answer this node, or throttles it. Running services go on, but cannot fail over meanwhile.</details>
     <details-ja>AWS がこのノードに応答しないか、スロットリングしています。稼働中のサービスは動き続けますが、その間はフェイルオーバーできません。</details-ja>
-    <page>outages.md</page>
+    <page>decide/outages.md</page>
   </finding>
   <finding id="wrong-parameter" scope="resource" severity="error" exit="6">
     <cause>{error}</cause>
@@ -42,7 +42,7 @@
     <command>{command}</command>
     <details>A parameter is wrong for all nodes. The resource runs on, but its next start would fail, and Pacemaker would try no other node.</details>
     <details-ja>全ノードで誤りとなるパラメーターがあります。リソースは稼働し続けますが、次の起動は失敗し、他のノードも試されません。</details-ja>
-    <page>parameters.md</page>
+    <page>reference/parameters.md</page>
   </finding>
   <finding id="wrong-on-node" scope="resource" severity="error" exit="2">
     <cause>{error}</cause>
@@ -53,7 +53,7 @@
     <command>{command}</command>
     <details>A parameter does not suit this node, for example the name of its interface.</details>
     <details-ja>インターフェイス名など、このノードに合わないパラメーターがあります。</details-ja>
-    <page>parameters.md</page>
+    <page>reference/parameters.md</page>
   </finding>
   <finding id="start-would-fail" scope="resource" severity="error" exit="1">
     <cause>{error}</cause>
@@ -64,7 +64,7 @@
     <command>{command}</command>
     <details>An object at AWS, or this node, is not as a start needs it. Search the troubleshooting page for words of the message.</details>
     <details-ja>AWS のオブジェクトまたはこのノードが、起動に必要な状態ではありません。メッセージの語句でトラブルシューティングのページを検索してください。</details-ja>
-    <page>troubleshooting.md</page>
+    <page>operate/troubleshooting.md</page>
   </finding>
   <finding id="agent-warning" scope="resource" severity="warning">
     <cause>{error}</cause>
@@ -75,14 +75,14 @@
     <command>{command}</command>
     <details>The agent has found a problem that does not make a start fail.</details>
     <details-ja>起動の失敗には至らない問題を、エージェントが検出しました。</details-ja>
-    <page>troubleshooting.md</page>
+    <page>operate/troubleshooting.md</page>
   </finding>
   <finding id="address-inside-vpc" scope="resource" severity="error" exit="6">
     <cause>ip="{address}" lies inside {network} of {vpc}</cause>
     <cause-ja>ip="{address}" は {vpc} の {network} の範囲内です</cause-ja>
     <remedy>choose an address outside the VPC</remedy>
     <remedy-ja>VPC の範囲外のアドレスを選ぶ</remedy-ja>
-    <page>choosing.md</page>
+    <page>decide/choosing.md</page>
   </finding>
   <finding id="networkd-removes-address" scope="resource" severity="warning">
     <cause>systemd-networkd removes the address from {interface} whenever it restarts, as in each upgrade of systemd, and the service restarts then</cause>
@@ -90,7 +90,7 @@
     <remedy>let it keep the addresses of other programs</remedy>
     <remedy-ja>他のプログラムが付与したアドレスを保持するように設定する</remedy-ja>
     <command>cd /etc/systemd/network &amp;&amp; mkdir -p {file}.d &amp;&amp; printf '[Network]\nKeepConfiguration=yes\n' &gt;{file}.d/ocf-aws.conf &amp;&amp; networkctl reload</command>
-    <page>operating-system.md#keep-the-address</page>
+    <page>set-up/install.md#keep-the-address</page>
   </finding>
   <finding id="nm-cloud-setup-enabled" scope="resource" severity="warning">
     <cause>nm-cloud-setup rewrites the addresses and routing rules of {interface} every few minutes</cause>
@@ -98,7 +98,7 @@
     <remedy>disable it</remedy>
     <remedy-ja>無効にする</remedy-ja>
     <command>systemctl disable --now nm-cloud-setup.timer nm-cloud-setup.service</command>
-    <page>operating-system.md#keep-the-address</page>
+    <page>set-up/install.md#keep-the-address</page>
   </finding>
   <finding id="cloud-netconfig-enabled" scope="resource" severity="warning">
     <cause>cloud-netconfig removes addresses from {interface} that the cluster has added</cause>
@@ -106,14 +106,14 @@
     <remedy>turn it off for this interface</remedy>
     <remedy-ja>このインターフェイスでは無効にする</remedy-ja>
     <command>sed -i 's/^CLOUD_NETCONFIG_MANAGE=.*/CLOUD_NETCONFIG_MANAGE=no/' /etc/sysconfig/network/ifcfg-{interface}</command>
-    <page>operating-system.md#keep-the-address</page>
+    <page>set-up/install.md#keep-the-address</page>
   </finding>
   <finding id="address-outside-subnet" scope="resource" severity="error" exit="2">
     <cause>ip="{address}" lies outside {subnet}</cause>
     <cause-ja>ip="{address}" は {subnet} の範囲外です</cause-ja>
     <remedy>choose an address of that subnet</remedy>
     <remedy-ja>そのサブネットのアドレスを選ぶ</remedy-ja>
-    <page>choosing.md</page>
+    <page>decide/choosing.md</page>
   </finding>
   <finding id="unknown-parameter" scope="resource" severity="warning">
     <cause>{parameter}: {agent} has no such parameter</cause>
@@ -138,7 +138,7 @@
     <cause-ja>{variables} の値がこのシェルと Pacemaker で異なるため、Pacemaker の値で確認しました</cause-ja>
     <remedy>if the agents need them, set them in /etc/default/pacemaker or /etc/sysconfig/pacemaker, and restart Pacemaker</remedy>
     <remedy-ja>エージェントに必要なら /etc/default/pacemaker または /etc/sysconfig/pacemaker に設定し、Pacemaker を再起動する</remedy-ja>
-    <page>parameters.md#settings-of-the-aws-cli-and-sdks</page>
+    <page>reference/parameters.md#settings-of-the-aws-cli-and-sdks</page>
   </finding>
   <finding id="validation-failed" scope="resource" severity="error" exit="1">
     <cause>validate-all returned {code}: {reason}</cause>

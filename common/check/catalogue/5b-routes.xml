@@ -8,7 +8,7 @@
     <command>{command}</command>
     <details>The routes of cidr_routes lead to the active node, whose kernel drops the packets. A start succeeds all the same, because a later resource may turn forwarding on.</details>
     <details-ja>cidr_routes のルートは稼働系ノードに向きますが、そのカーネルがパケットを破棄します。後続のリソースが転送を有効にする場合があるため、起動は成功します。</details-ja>
-    <page>agents/route-table-vip.md#ip-forwarding</page>
+    <page>reference/route-table-vip.md#ip-forwarding</page>
   </finding>
   <finding id="route-lost" scope="resource" severity="error" clients="some-lost">
     <cause>{table} has lost its route to {address} ({region}); a failover moves the other routes, but does not bring this one back</cause>
@@ -18,7 +18,7 @@
     <command>{command}</command>
     <details>The subnets of this table no longer reach the service.</details>
     <details-ja>このテーブルを使うサブネットからは、サービスに到達できません。</details-ja>
-    <page>agents/route-table-vip.md#removing-a-route-table</page>
+    <page>reference/route-table-vip.md#removing-a-route-table</page>
   </finding>
   <finding id="attachment-cuts-off-clients" scope="resource" severity="error" clients="some-lost" failover="impossible">
     <cause>packets from the Transit Gateway stop in {subnet}, because {table} has no route to {address}</cause>
@@ -28,7 +28,7 @@
     <command>{command}</command>
     <details>Packets enter the VPC in a subnet of the attachment, and follow the route table of that subnet.</details>
     <details-ja>パケットはアタッチメントのサブネットから VPC に入り、そのサブネットのルートテーブルに従います。</details-ja>
-    <page>agents/route-table-vip.md#clients-behind-a-transit-gateway</page>
+    <page>reference/route-table-vip.md#clients-behind-a-transit-gateway</page>
   </finding>
   <finding id="attachment-lacks-route" scope="resource" severity="warning">
     <cause>only clients inside the VPC reach {address}; any behind a Transit Gateway would not, because {table} of the attachment's {subnet} has no route to it</cause>
@@ -38,7 +38,7 @@
     <command>{command}</command>
     <details>The agent does not know whether any client comes this way. The route alone lets no client in: the Transit Gateway needs a route to the address too.</details>
     <details-ja>この経路を使うクライアントがあるかどうかは、エージェントにはわかりません。Transit Gateway にもこのアドレスへのルートがなければ、クライアントは到達できません。</details-ja>
-    <page>agents/route-table-vip.md#clients-behind-a-transit-gateway</page>
+    <page>reference/route-table-vip.md#clients-behind-a-transit-gateway</page>
   </finding>
   <finding id="address-not-carried" scope="resource" severity="note">
     <cause>clients behind {gateway} cannot reach {address}: it carries only the addresses of the VPC</cause>
@@ -47,7 +47,7 @@
     <remedy-ja>この経路を使うクライアントがなければ不要。あれば、route53-record による名前、Network Load Balancer、Transit Gateway のいずれかを使う</remedy-ja>
     <details>A route table of the resource leads to a VPC peering or a virtual private gateway. AWS does not say whether there are clients behind it.</details>
     <details-ja>リソースのルートテーブルに、VPC ピアリングまたは仮想プライベートゲートウェイへのルートがあります。その先にクライアントがあるかどうかは、AWS からはわかりません。</details-ja>
-    <page>choosing.md</page>
+    <page>decide/choosing.md</page>
   </finding>
   <finding id="route-table-denied" scope="resource" severity="warning">
     <cause>this node may not change {table}</cause>
@@ -56,7 +56,7 @@
     <remedy-ja>IAM ポリシーで、ec2:{action} の Resource に arn:*:ec2:{region}:*:route-table/{table} を追加する</remedy-ja>
     <details>A table belongs to the resource as soon as it has the route, and a start fails unless it can change all tables. The validation names up to 10 tables.</details>
     <details-ja>ルートを持つテーブルはその時点でリソースの対象になり、すべてのテーブルを変更できなければ起動は失敗します。検証で表示されるテーブルは 10 個までです。</details-ja>
-    <page>security.md#iam-policies</page>
+    <page>reference/security.md#iam-policies</page>
   </finding>
   <finding id="lookup-failed" scope="resource" severity="unknown">
     <cause>{what} not checked: {error}</cause>

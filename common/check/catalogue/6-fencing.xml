@@ -6,7 +6,7 @@
     <remedy>run this command</remedy>
     <remedy-ja>次のコマンドを実行する</remedy-ja>
     <command>pcs property set {property}=true</command>
-    <page>cluster.md#fencing</page>
+    <page>set-up/cluster.md#fencing</page>
   </finding>
   <finding id="no-fence-device" scope="fencing" severity="error" failover="impossible">
     <cause>there is no fence device, so a lost node is never replaced</cause>
@@ -14,7 +14,7 @@
     <remedy>run this command</remedy>
     <remedy-ja>次のコマンドを実行する</remedy-ja>
     <command>pcs stonith create fence fence_ec2_instance pcmk_reboot_timeout=@fencing_timeout@</command>
-    <page>cluster.md#fencing</page>
+    <page>set-up/cluster.md#fencing</page>
   </finding>
   <finding id="fence-device-disabled" scope="fencing" severity="error" failover="impossible">
     <cause>{node} cannot be fenced, because {device} is disabled</cause>
@@ -23,7 +23,7 @@
     <remedy-ja>次のコマンドを実行する</remedy-ja>
     <command>pcs stonith enable {device}</command>
     <crmsh>crm resource start {device}</crmsh>
-    <page>cluster.md#fencing</page>
+    <page>set-up/cluster.md#fencing</page>
   </finding>
   <finding id="fencing-timeout-short" scope="cluster" severity="warning">
     <cause>{device} may take only {value}, but EC2 can need longer</cause>
@@ -31,7 +31,7 @@
     <remedy>run this command</remedy>
     <remedy-ja>次のコマンドを実行する</remedy-ja>
     <command>pcs stonith update {device} {parameter}=@fencing_timeout@</command>
-    <page>cluster.md#fencing</page>
+    <page>set-up/cluster.md#fencing</page>
   </finding>
   <finding id="fencing-gives-up" scope="cluster" severity="warning">
     <cause>after some failed attempts, Pacemaker stops fencing a node</cause>
@@ -39,7 +39,7 @@
     <remedy>run this command</remedy>
     <remedy-ja>次のコマンドを実行する</remedy-ja>
     <command>pcs property set {property}=@stonith_max_attempts@</command>
-    <page>cluster.md#fencing</page>
+    <page>set-up/cluster.md#fencing</page>
   </finding>
   <finding id="fencing-delay-missing" scope="cluster" severity="warning">
     <cause>two nodes that lose each other may fence each other</cause>
@@ -47,7 +47,7 @@
     <remedy>give the two nodes different delays</remedy>
     <remedy-ja>2 台のノードに異なる遅延を設定する</remedy-ja>
     <command>pcs stonith update {device} pcmk_delay_base="{delay}"</command>
-    <page>cluster.md#fencing</page>
+    <page>set-up/cluster.md#fencing</page>
   </finding>
   <finding id="node-without-device" scope="fencing" severity="error" exit="1">
     <cause>{node} has no fence device</cause>
@@ -55,7 +55,7 @@
     <remedy>run this command</remedy>
     <remedy-ja>次のコマンドを実行する</remedy-ja>
     <command>pcs stonith create {device} fence_ec2_instance</command>
-    <page>cluster.md#fencing</page>
+    <page>set-up/cluster.md#fencing</page>
   </finding>
   <finding id="map-names-no-node" scope="fencing" severity="error" exit="1">
     <cause>{node} has no fence device; {device} is for {entry}, which is no node</cause>
@@ -63,7 +63,7 @@
     <remedy>correct the map</remedy>
     <remedy-ja>マップを修正する</remedy-ja>
     <command>pcs stonith update {device} pcmk_host_map="{map}"</command>
-    <page>agents/fence_ec2_instance.md#which-instance-is-a-node</page>
+    <page>reference/fence_ec2_instance.md#which-instance-is-a-node</page>
   </finding>
   <finding id="map-wrong" scope="fencing" severity="error" exit="1">
     <cause>{node} cannot be fenced, it is {instance}, but {device} has "{plug}" for it</cause>
@@ -72,7 +72,7 @@
     <remedy>correct the map</remedy>
     <remedy-ja>マップを修正する</remedy-ja>
     <command>pcs stonith update {device} pcmk_host_map="{map}"</command>
-    <page>agents/fence_ec2_instance.md#which-instance-is-a-node</page>
+    <page>reference/fence_ec2_instance.md#which-instance-is-a-node</page>
   </finding>
   <finding id="map-outdated" scope="fencing" severity="warning">
     <cause>{node} is {instance}, but {device} has "{plug}" for it</cause>
@@ -80,7 +80,7 @@
     <remedy>correct the map</remedy>
     <remedy-ja>マップを修正する</remedy-ja>
     <command>pcs stonith update {device} pcmk_host_map="{map}"</command>
-    <page>agents/fence_ec2_instance.md#which-instance-is-a-node</page>
+    <page>reference/fence_ec2_instance.md#which-instance-is-a-node</page>
   </finding>
   <finding id="instance-unknown" scope="fencing" severity="error" exit="1">
     <cause>{node} has no known instance in this VPC</cause>
@@ -88,7 +88,7 @@
     <remedy>name its instance in the map</remedy>
     <remedy-ja>マップでインスタンスを指定する</remedy-ja>
     <command>pcs stonith update {device} pcmk_host_map="{map}"</command>
-    <page>agents/fence_ec2_instance.md#which-instance-is-a-node</page>
+    <page>reference/fence_ec2_instance.md#which-instance-is-a-node</page>
   </finding>
   <finding id="instance-uncertain" scope="fencing" severity="error" exit="1">
     <cause>{node} cannot be fenced, {error}</cause>
@@ -99,28 +99,28 @@
     <command>{command}</command>
     <details>Address, record, map and tag do not agree on the instance of the node.</details>
     <details-ja>アドレス、記録、マップ、タグの示すインスタンスが一致しません。</details-ja>
-    <page>agents/fence_ec2_instance.md#which-instance-is-a-node</page>
+    <page>reference/fence_ec2_instance.md#which-instance-is-a-node</page>
   </finding>
   <finding id="counts-as-fenced" scope="fencing" severity="error" exit="1">
     <cause>{node} is running, but would count as fenced because {instance} is {state}</cause>
     <cause-ja>{node} は稼働中ですが、{instance} が {state} のためフェンシング済みとみなされます</cause-ja>
     <remedy>correct pcmk_host_map or the tag, then run ocf-aws check on {node}</remedy>
     <remedy-ja>pcmk_host_map またはタグを修正してから、{node} で ocf-aws check を実行する</remedy-ja>
-    <page>agents/fence_ec2_instance.md#which-instance-is-a-node</page>
+    <page>reference/fence_ec2_instance.md#which-instance-is-a-node</page>
   </finding>
   <finding id="tag-missing" scope="fencing" severity="warning">
     <cause>{node} is {instance}, which lacks the tag {tag}={node}</cause>
     <cause-ja>{node} のインスタンス {instance} にタグ {tag}={node} がありません</cause-ja>
     <remedy>set the tag there, and remove it from all other instances</remedy>
     <remedy-ja>タグを設定し、他のインスタンスからは削除する</remedy-ja>
-    <page>agents/fence_ec2_instance.md#which-instance-is-a-node</page>
+    <page>reference/fence_ec2_instance.md#which-instance-is-a-node</page>
   </finding>
   <finding id="record-missing" scope="fencing" severity="warning">
     <cause>{node} has no record of its instance</cause>
     <cause-ja>{node} のインスタンスが記録されていません</cause-ja>
     <remedy>run ocf-aws check on {node}</remedy>
     <remedy-ja>{node} で ocf-aws check を実行する</remedy-ja>
-    <page>agents/fence_ec2_instance.md#which-instance-is-a-node</page>
+    <page>reference/fence_ec2_instance.md#which-instance-is-a-node</page>
   </finding>
   <finding id="node-is-copy" scope="fencing" severity="warning">
     <cause>{node} is a copy from {vpc} and fences only in its own VPC</cause>
@@ -128,21 +128,21 @@
     <remedy>correct the fence devices, then delete the records of the instances</remedy>
     <remedy-ja>フェンスデバイスを修正してから、インスタンスの記録を削除する</remedy-ja>
     <command>cibadmin --delete-all --force --xpath "//nodes//nvpair[@name='ec2-instance' or @name='ec2-vpc']"</command>
-    <page>agents/fence_ec2_instance.md#a-copy-of-a-cluster</page>
+    <page>reference/fence_ec2_instance.md#a-copy-of-a-cluster</page>
   </finding>
   <finding id="stop-denied" scope="fencing" severity="error" exit="1">
     <cause>{node} cannot be fenced, IAM denies it</cause>
     <cause-ja>IAM で拒否されるため、{node} をフェンシングできません</cause-ja>
     <remedy>allow ec2:StopInstances for {instance} in the IAM policy</remedy>
     <remedy-ja>IAM ポリシーで {instance} への ec2:StopInstances を許可する</remedy-ja>
-    <page>agents/fence_ec2_instance.md#tried-before-it-is-needed</page>
+    <page>reference/fence_ec2_instance.md#tried-before-it-is-needed</page>
   </finding>
   <finding id="start-denied" scope="fencing" severity="warning">
     <cause>{node} would stay off after fencing, IAM denies its start</cause>
     <cause-ja>IAM で起動が拒否されるため、フェンシングされた {node} は停止したままになります</cause-ja>
     <remedy>allow ec2:StartInstances for {instance} in the IAM policy</remedy>
     <remedy-ja>IAM ポリシーで {instance} への ec2:StartInstances を許可する</remedy-ja>
-    <page>agents/fence_ec2_instance.md#tried-before-it-is-needed</page>
+    <page>reference/fence_ec2_instance.md#tried-before-it-is-needed</page>
   </finding>
   <finding id="stop-protected" scope="fencing" severity="error" exit="1">
     <cause>{node} cannot be fenced, its instance has stop protection</cause>
@@ -150,14 +150,14 @@
     <remedy>turn it off, with your own credentials</remedy>
     <remedy-ja>管理者の認証情報で停止保護を無効にする</remedy-ja>
     <command>aws ec2 modify-instance-attribute --instance-id {instance} --no-disable-api-stop</command>
-    <page>agents/fence_ec2_instance.md#tried-before-it-is-needed</page>
+    <page>reference/fence_ec2_instance.md#tried-before-it-is-needed</page>
   </finding>
   <finding id="stop-unsupported" scope="fencing" severity="error" exit="1">
     <cause>{node} cannot be fenced, its Spot Instance cannot be stopped</cause>
     <cause-ja>スポットインスタンスを停止できないため、{node} をフェンシングできません</cause-ja>
     <remedy>replace {instance} by On-Demand or persistent Spot</remedy>
     <remedy-ja>{instance} をオンデマンドまたは永続的なスポットインスタンスに置き換える</remedy-ja>
-    <page>agents/fence_ec2_instance.md#tried-before-it-is-needed</page>
+    <page>reference/fence_ec2_instance.md#tried-before-it-is-needed</page>
   </finding>
   <finding id="fence-device-refused" scope="fencing" severity="error" exit="1">
     <cause>{node} cannot be fenced by {device}: {error}</cause>
@@ -168,7 +168,7 @@
     <command>{command}</command>
     <details>The trial has used the credentials of the fence device, which may differ from those of the resources.</details>
     <details-ja>フェンスデバイスの認証情報で試行した結果です。リソースの認証情報とは異なる場合があります。</details-ja>
-    <page>agents/fence_ec2_instance.md#tried-before-it-is-needed</page>
+    <page>reference/fence_ec2_instance.md#tried-before-it-is-needed</page>
   </finding>
   <finding id="fencing-problem" scope="fencing" severity="warning">
     <cause>{node} {text}</cause>
@@ -176,20 +176,20 @@
     <remedy>correct it, and have it tried again</remedy>
     <remedy-ja>修正してから、再度確認する</remedy-ja>
     <command>ocf-aws check</command>
-    <page>agents/fence_ec2_instance.md#tried-before-it-is-needed</page>
+    <page>reference/fence_ec2_instance.md#tried-before-it-is-needed</page>
   </finding>
   <finding id="fencing-needs-help" scope="node" severity="error">
     <cause>the fencing of {node} needs an operator: {text}</cause>
     <cause-ja>{node} のフェンシングに管理者の対応が必要です: {text}</cause-ja>
     <remedy>do what the text says; confirm a node only after you have seen that it is off</remedy>
     <remedy-ja>表示された内容に従う。confirm は、ノードの停止を確認してから実行する</remedy-ja>
-    <page>agents/fence_ec2_instance.md#when-ec2-cannot-confirm</page>
+    <page>reference/fence_ec2_instance.md#when-ec2-cannot-confirm</page>
   </finding>
   <finding id="node-may-be-stopped" scope="node" severity="warning" failover="impossible">
     <cause>{node} takes no service, because EC2 may still stop it</cause>
     <cause-ja>EC2 がこれから停止する可能性があるため、{node} はサービスを引き継ぎません</cause-ja>
     <remedy>wait; the fence agent deletes its constraint when the stop has ended</remedy>
     <remedy-ja>待つ。停止が完了すると、フェンスエージェントが制約を削除する</remedy-ja>
-    <page>agents/fence_ec2_instance.md#with-a-second-fencing-level</page>
+    <page>reference/fence_ec2_instance.md#with-a-second-fencing-level</page>
   </finding>
 </findings>

@@ -22,7 +22,7 @@
     <remedy-ja>クローンを作成するか、各ノードで ocf-aws check を実行する</remedy-ja>
     <command>pcs property set node-health-strategy=@node_health_strategy@; pcs resource create health ocf:aws:instance-health clone; pcs resource meta health-clone allow-unhealthy-nodes=true</command>
     <crmsh>crm configure property node-health-strategy=@node_health_strategy@; crm configure primitive health ocf:aws:instance-health op start timeout=60s op monitor interval=10s timeout=30s op monitor interval=600s timeout=120s OCF_CHECK_LEVEL=10; crm configure clone health-clone health meta allow-unhealthy-nodes=true</crmsh>
-    <page>agents/instance-health.md#example</page>
+    <page>reference/instance-health.md#example</page>
   </finding>
   <finding id="no-report" scope="node" severity="unknown">
     <cause>{node} has not reported whether it could start the services</cause>
@@ -30,7 +30,7 @@
     <remedy>wait a minute after a start; then make sure that instance-health runs there, in the same version</remedy>
     <remedy-ja>起動直後なら 1 分待つ。その後、同じバージョンの instance-health がそのノードで稼働していることを確認する</remedy-ja>
     <command>ocf-aws check</command>
-    <page>agents/instance-health.md#is-the-standby-ready</page>
+    <page>reference/instance-health.md#is-the-standby-ready</page>
   </finding>
   <finding id="report-pending" scope="node" severity="unknown">
     <cause>{node} has not checked the present configuration yet</cause>
@@ -38,7 +38,7 @@
     <remedy>wait for its next monitor, or ask for the check</remedy>
     <remedy-ja>次の監視を待つか、確認を要求する</remedy-ja>
     <command>ocf-aws check</command>
-    <page>agents/instance-health.md#is-the-standby-ready</page>
+    <page>reference/instance-health.md#is-the-standby-ready</page>
   </finding>
   <finding id="report-old" scope="node" severity="unknown">
     <cause>the results of {node} are older than the interval of the deep monitor</cause>
@@ -46,14 +46,14 @@
     <remedy>ask for new ones, and make sure that instance-health runs there with its monitor of OCF_CHECK_LEVEL=10</remedy>
     <remedy-ja>確認を要求する。また、そのノードで instance-health が OCF_CHECK_LEVEL=10 の監視付きで稼働していることを確認する</remedy-ja>
     <command>ocf-aws check</command>
-    <page>agents/instance-health.md#is-the-standby-ready</page>
+    <page>reference/instance-health.md#is-the-standby-ready</page>
   </finding>
   <finding id="check-not-answered" scope="node" severity="unknown">
     <cause>{node} has not finished its checks in time, so its results are older ones</cause>
     <cause-ja>{node} の確認が時間内に終わらなかったため、以前の結果を表示しています</cause-ja>
     <remedy>try again; instance-health needs a monitor every 10 s, and the same version of ocf-aws</remedy>
     <remedy-ja>再実行する。instance-health には、10 秒間隔の監視と同じバージョンの ocf-aws が必要</remedy-ja>
-    <page>agents/instance-health.md#is-the-standby-ready</page>
+    <page>reference/instance-health.md#is-the-standby-ready</page>
   </finding>
   <finding id="validation-not-run" scope="resource" severity="unknown">
     <cause>{resource} was not checked: {error}</cause>
@@ -70,7 +70,7 @@
     <command>{command}</command>
     <details>EC2 has not answered the trial. While that lasts, this device cannot fence either.</details>
     <details-ja>EC2 が試行に応答しませんでした。この状態が続く間は、このデバイスでのフェンシングもできません。</details-ja>
-    <page>agents/fence_ec2_instance.md#tried-before-it-is-needed</page>
+    <page>reference/fence_ec2_instance.md#tried-before-it-is-needed</page>
   </finding>
   <finding id="nodes-not-listed" scope="fencing" severity="unknown">
     <cause>fencing was not tried: {error}</cause>

@@ -30,8 +30,8 @@ CLUSTER = "web"
 SPARE = "n3"
 GROUP = WatchedGroup("db", ["vip", "postgres"], "postgres", lambda lab: owners.of_routes(lab, VIP))
 PACKAGE = BUILD / "crmsh"
-TASKS = section(REPOSITORY / "docs/cluster.md", "pcs and crmsh")
-OPERATIONS = section(REPOSITORY / "docs/operations.md", "With crmsh")
+TASKS = section(REPOSITORY / "docs/set-up/cluster.md", "pcs and crmsh")
+OPERATIONS = section(REPOSITORY / "docs/operate/operations.md", "With crmsh")
 
 both_tools = pytest.mark.parametrize("tool", ["pcs", "crmsh"])
 
@@ -39,7 +39,7 @@ both_tools = pytest.mark.parametrize("tool", ["pcs", "crmsh"])
 @pytest.fixture(scope="module")
 def cluster(agents: Path) -> Iterator[Lab]:
     """n1 and n2, after the commands that create a cluster."""
-    create, _shorten = commands("docs/cluster.md", "A first cluster with crmsh")
+    create, _shorten = commands("docs/set-up/cluster.md", "A first cluster with crmsh")
     debian_archive.unpack("trixie", ["crmsh"], PACKAGE)
     scenario = SCENARIOS["three-zones"](3)
     scenario["clusters"] = {CLUSTER: ["n1", "n2"], "spare": [SPARE]}
@@ -69,10 +69,10 @@ def test_first_cluster_is_as_the_page_says(cluster: Lab) -> None:
 
 @pytest.fixture(scope="module")
 def service(cluster: Lab) -> Lab:
-    _create, shorten = commands("docs/cluster.md", "A first cluster with crmsh")
+    _create, shorten = commands("docs/set-up/cluster.md", "A first cluster with crmsh")
     run(cluster, "n1", shorten)
     prepare_services(cluster)
-    run(cluster, "n1", "".join(commands("docs/cluster.md", "crmsh")))
+    run(cluster, "n1", "".join(commands("docs/set-up/cluster.md", "crmsh")))
     return cluster
 
 

@@ -85,7 +85,7 @@ def test_instance_that_got_the_address_of_a_terminated_node_is_left_alone(agents
     with cluster(agents) as lab:
         wait_for_record(lab, "n2")
         (identify, _for_a_copy) = commands(
-            "docs/agents/fence_ec2_instance.md", "Which instance is a node"
+            "docs/reference/fence_ec2_instance.md", "Which instance is a node"
         )
         assert lab.exec("n1", "sh", "-ec", identify).stdout == f"{instance(lab, 'n2')} running\n"
         address = lab.topology.member("n2").enis[0].ip
@@ -144,7 +144,7 @@ def test_copy_in_another_vpc_does_not_fence_production(agents: Path) -> None:
         assert power_requests(lab) == set()
         assert lab.online() == {"n1", "n2"}
         lab.exec(copy, "pcs", "property", "set", "stonith-enabled=false")
-        (accept,) = commands("docs/agents/fence_ec2_instance.md", "A copy of a cluster")
+        (accept,) = commands("docs/reference/fence_ec2_instance.md", "A copy of a cluster")
         lab.exec(copy, "sh", "-ec", accept)
         assert record(lab, "n2", on=copy) == ""
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""A cluster with all agents goes back to the last release, by the steps of docs/changes.md."""
+"""A cluster with all agents goes back to the last release, by the steps of docs/operate/changes.md."""
 
 from pathlib import Path
 
@@ -28,8 +28,8 @@ def install(lab: Lab, node: str, build: Path) -> None:
 def test_released_agents_take_over_and_fence(agents: Path, tmp_path: Path) -> None:
     """They find the state files and node attributes that the new agents have left."""
     released = release.build(release.SECOND) / "build"
-    (fencing,) = commands("docs/cluster.md", "Fencing")
-    add_map, leave, join = commands("docs/changes.md", "Going back")
+    (fencing,) = commands("docs/set-up/cluster.md", "Fencing")
+    add_map, leave, join = commands("docs/operate/changes.md", "Going back")
     with all_agents_cluster.bring_up(lab_name("going_back"), 2, agents, health=True) as cluster:
         lab = cluster.lab
         # The lab's devices have maps, and the device of the manual has none.

@@ -118,7 +118,7 @@ def commands_in(text: str) -> list[str]:
 
 IN_MANUAL = {command for page in english_pages() for command in commands_in(page.read_text())}
 # test_crmsh_pages.py runs the first table of each.
-TABLES = (("docs/cluster.md", "pcs and crmsh"), ("docs/operations.md", "With crmsh"))
+TABLES = (("docs/set-up/cluster.md", "pcs and crmsh"), ("docs/operate/operations.md", "With crmsh"))
 IN_TABLES = {
     command
     for page, title in TABLES

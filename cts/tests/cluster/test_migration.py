@@ -26,7 +26,7 @@ from lab.topology import REGION, SECONDARY
 pytestmark = [pytest.mark.long, pytest.mark.manual]
 
 LAB_NAME = lab_name("migration")
-PAGE = REPOSITORY / "docs" / "migration.md"
+PAGE = REPOSITORY / "docs" / "set-up/migration.md"
 STEPS, CRMSH = "Steps", "With crmsh"
 # The names in the commands of the page.
 GROUP, ADDRESS, PROGRAM = "web", "vip", "service"

@@ -28,7 +28,7 @@ from lab.state import REPOSITORY
 
 pytestmark = [pytest.mark.long, pytest.mark.manual]
 
-PAGES = {3: "docs/postgresql.md", 2: "docs/postgresql-two-nodes.md"}
+PAGES = {3: "docs/set-up/postgresql.md", 2: "docs/set-up/postgresql-two-nodes.md"}
 FRANKFURT = "eu-central-1"
 # The page starts the AWS CLI over thirty times, which takes ten seconds each on a busy machine.
 PAGE_S = 1200
@@ -49,13 +49,13 @@ def new_account(nodes):
 
 def set_up_aws(lab: Lab) -> None:
     blocks = [
-        *commands("docs/aws-setup.md", "VPC, subnets and instances"),
-        *commands("docs/aws-setup.md", "Routes"),
-        *commands("docs/aws-setup.md", "Source/destination check"),
-        *commands("docs/aws-setup.md", "Role"),
-        *commands("docs/aws-setup.md", "Security group"),
-        *commands("docs/aws-setup.md", "Way to the API"),
-        *commands("docs/aws-setup.md", "Instance metadata, time and names"),
+        *commands("docs/set-up/aws.md", "VPC, subnets and instances"),
+        *commands("docs/set-up/aws.md", "Routes"),
+        *commands("docs/set-up/aws.md", "Source/destination check"),
+        *commands("docs/set-up/aws.md", "Role"),
+        *commands("docs/set-up/aws.md", "Security group"),
+        *commands("docs/set-up/aws.md", "Way to the API"),
+        *commands("docs/set-up/aws.md", "Instance metadata, time and names"),
     ]
     nodes = [instance(lab, node) for node in lab.topology.nodes]
     tables = list(map(Ec2(lab, FRANKFURT).table, TABLES))
@@ -93,7 +93,7 @@ def first_cluster(nodes: int, agents: Path) -> Iterator[Lab]:
     with logged_lab(lab_name(f"pgpage{nodes}"), **options) as lab:
         set_up_aws(lab)
         check_aws(lab)
-        destroy, create, _fence = commands("docs/cluster.md", "A first cluster on EC2")
+        destroy, create, _fence = commands("docs/set-up/cluster.md", "A first cluster on EC2")
         if nodes == 3:
             create = create.replace("10.0.4.10", "10.0.4.10 n3 addr=10.0.6.10")
             create = create.replace("n1 n2", "n1 n2 n3")

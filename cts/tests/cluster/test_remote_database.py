@@ -124,7 +124,10 @@ def test_regions_that_lose_each_other_do_not_both_accept_writes(scene):
     lab.cut_region(home.region, api=False)
     for finding in far.findings("region-silent").values():
         assert "only cut off goes on writing" in finding["remedy"]
-        assert finding["command"] in commands("docs/disaster-recovery.md", "A region is lost")[0]
+        assert (
+            finding["command"]
+            in commands("docs/operate/disaster-recovery.md", "A region is lost")[0]
+        )
     status.record(lab, far.nodes[0], "region-silent")
     assert "does not answer" in far.refusal("take-over")
     assert "may be the only data" in far.refusal("discard")
@@ -148,7 +151,7 @@ def test_region_is_lost_with_its_api_and_the_way_back(scene):
     lab.heal()
     home.switch("on", home.machines)
     kept = home.findings("unreplicated-data-kept")[active]
-    assert kept["command"] in commands("docs/disaster-recovery.md", "The way back")[0]
+    assert kept["command"] in commands("docs/operate/disaster-recovery.md", "The way back")[0]
     status.record(lab, active, "region-returned")
     assert not lost & scene.missing(active)
     as_client = (
@@ -160,7 +163,7 @@ def test_region_is_lost_with_its_api_and_the_way_back(scene):
     assert "The other region is active" in home.refusal("take-over")
     home.discard()
     scene.wait_well()
-    (move,) = commands("docs/disaster-recovery.md", "A planned move")
+    (move,) = commands("docs/operate/disaster-recovery.md", "A planned move")
     for site, line in zip((far, home), move.splitlines(), strict=True):
         lab.exec(site.nodes[0], *line.split()[1:], timeout_s=WAIT_S)
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""SAP's ASCS and ERS as docs/sap-ascs-ers.md sets them up, with stand-ins for SAP's programs.
+"""SAP's ASCS and ERS as docs/set-up/sap-ascs-ers.md sets them up, with stand-ins for SAP's programs.
 
 Each test sets a lock first. Waiting for the instances also checks that no lock is lost.
 """
@@ -24,7 +24,7 @@ from lab.state import until
 SCENARIO = "sap-ascs-ers"
 NODES = ("n1", "n2")
 # The blocks of the section. The lab's nodes have neither NFS nor SAP's systemd units.
-HOSTS, _FSTAB, ADDRESSES, _UNITS, LOAD, VALIDATE = commands("docs/sap-ascs-ers.md", "Set-up")
+HOSTS, _FSTAB, ADDRESSES, _UNITS, LOAD, VALIDATE = commands("docs/set-up/sap-ascs-ers.md", "Set-up")
 
 
 @contextmanager
@@ -103,7 +103,7 @@ def by_the_page(agents: Path) -> Iterator[CentralServices]:
         stand_ins.remove_configuration(lab)
         cloud = Ec2(lab)
         n1, n2 = map(cloud.eni, NODES)
-        # test_postgresql_pages.py runs the commands of docs/aws-setup.md.
+        # test_postgresql_pages.py runs the commands of docs/set-up/aws.md.
         for table in cloud.targets():
             cloud.set_route(table, n2, f"{ERS.address}/32")
         for eni in (n1, n2):
@@ -146,7 +146,7 @@ class TestPage:
 
     def test_planned_move(self, services: CentralServices) -> None:
         """With pcs to n2, and with crm back. ERS stops only after ASCS has started on its node."""
-        for block in commands("docs/sap-ascs-ers.md", "Moving ASCS"):
+        for block in commands("docs/set-up/sap-ascs-ers.md", "Moving ASCS"):
             ascs, ers = services.begin()
             run(services.lab, "n1", block.replace("n2", ers))
             services.wait_served(ers, ascs)

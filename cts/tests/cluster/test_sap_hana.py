@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""SAP HANA as docs/sap-hana.md sets it up. The tests share a cluster, and run in this order.
+"""SAP HANA as docs/set-up/sap-hana.md sets it up. The tests share a cluster, and run in this order.
 
 The lab has no SAP HANA. Example agents of Pacemaker stand in for its agents.
 """
@@ -35,7 +35,7 @@ from lab.topology import VIP
 
 pytestmark = [pytest.mark.long, pytest.mark.manual]
 
-PAGE = "docs/sap-hana.md"
+PAGE = "docs/set-up/sap-hana.md"
 NO_START_AT_BOOT, _HOOK, _SUDO, LOAD, PROBE, MANAGE, VALIDATE = commands(PAGE, "Set-up")
 MOVE_BY_PCS, MOVE_BY_CRM, REJOIN = commands(PAGE, "Takeover")
 ADD_READ = commands(PAGE, "An address for reading")

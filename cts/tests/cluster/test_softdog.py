@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Fencing by softdog and the units of sbd, as docs/watchdog.md sets it up, on machines."""
+"""Fencing by softdog and the units of sbd, as docs/set-up/watchdog.md sets it up, on machines."""
 
 import contextlib
 import time
@@ -26,9 +26,9 @@ mode: sync\\nexec_active: /usr/bin/test -e /run/active-node\\n}" /etc/corosync/c
 
 @pytest.fixture(scope="module")
 def cluster():
-    (settings,) = commands("docs/watchdog.md", "Settings")
+    (settings,) = commands("docs/set-up/watchdog.md", "Settings")
     settings = settings.replace("token=3000", f"token={TOKEN_OF_MACHINES_MS}")
-    install, _with_pcs, without_pcs = commands("docs/watchdog.md", "sbd")
+    install, _with_pcs, without_pcs = commands("docs/set-up/watchdog.md", "sbd")
     with machines.machines(lab_name("softdog"), quorum_device=DEVICE) as lab:
         # A new cluster does not have the fence devices of the lab.
         for section in ("constraints", "resources", "rsc_defaults"):
@@ -37,11 +37,11 @@ def cluster():
             )
         run(lab, "systemctl stop corosync")
         machines.as_installed(lab, "nginx")
-        run(lab, commands("docs/watchdog.md", "The watchdog")[0])
-        run(lab, commands("docs/watchdog.md", "The web server")[0])
+        run(lab, commands("docs/set-up/watchdog.md", "The watchdog")[0])
+        run(lab, commands("docs/set-up/watchdog.md", "The web server")[0])
         run(lab, settings + DEVICE_SETTINGS + install + without_pcs)
         until(lambda: are_all_online(lab), SETTLE_S, "the cluster to form", 3)
-        run(lab, settings + commands("docs/watchdog.md", "The service")[0] + "sync", "n1")
+        run(lab, settings + commands("docs/set-up/watchdog.md", "The service")[0] + "sync", "n1")
         yield lab
 
 

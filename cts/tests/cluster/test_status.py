@@ -88,7 +88,7 @@ def test_cluster_without_instance_health_says_what_it_cannot_know(
 
 
 def test_sample_of_the_manual(lab: Lab) -> None:
-    (sample,) = manual.commands("docs/monitoring.md", "The state of the cluster")
+    (sample,) = manual.commands("docs/operate/monitoring.md", "The state of the cluster")
     command, _, output = sample.removeprefix("n1# ").partition("\n")
     varying = re.compile(r"n[12]|\d+ (s|min)")
     assert varying.sub("", lab.exec("n1", *command.split()).stdout) == varying.sub("", output)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""docs/watchdog.md, followed on new machines: each configuration, each tool, and a long token."""
+"""docs/set-up/watchdog.md, followed on new machines: each configuration, each tool, and a long token."""
 
 import json
 from collections.abc import Iterator
@@ -60,7 +60,7 @@ class Operator:
 
     def __init__(self, lab: Lab, choice: Choice):
         self.lab, self.choice = lab, choice
-        (block,) = commands("docs/watchdog.md", "Settings")
+        (block,) = commands("docs/set-up/watchdog.md", "Settings")
         default = "token=3000 nodes=2 next_level_after=0"
         assert default in block
         chosen = (
@@ -81,9 +81,9 @@ class Operator:
 
     def set_up_corosync(self) -> None:
         if self.choice.nodes == 3:
-            self.on("n1", *commands("docs/watchdog.md", "Three nodes"))
+            self.on("n1", *commands("docs/set-up/watchdog.md", "Three nodes"))
             return
-        provide, add = commands("docs/cluster.md", "Quorum")
+        provide, add = commands("docs/set-up/cluster.md", "Quorum")
         pcsd.start(self.lab, ARBITER)
         # As the package of RHEL creates it.
         self.lab.exec(
@@ -92,15 +92,15 @@ class Operator:
         run(self.lab, ARBITER, provide)
         if self.choice.tool == "crmsh":
             # `crm cluster init` needs ssh between the nodes, so pcs makes the usual cluster here.
-            _destroy, usual, _fence = commands("docs/cluster.md", "A first cluster on EC2")
+            _destroy, usual, _fence = commands("docs/set-up/cluster.md", "A first cluster on EC2")
             self.on("n1", usual)
             self.on("n1", add)
-            self.on_each(*commands("docs/watchdog.md", "Without pcs"))
+            self.on_each(*commands("docs/set-up/watchdog.md", "Without pcs"))
         else:
-            self.on("n1", *commands("docs/watchdog.md", "Two nodes and a quorum device"))
+            self.on("n1", *commands("docs/set-up/watchdog.md", "Two nodes and a quorum device"))
 
     def start(self) -> None:
-        install, with_pcs, without_pcs = commands("docs/watchdog.md", "sbd")
+        install, with_pcs, without_pcs = commands("docs/set-up/watchdog.md", "sbd")
         self.on_each(install)
         if self.choice.tool == "crmsh":
             self.on_each(without_pcs)
@@ -110,9 +110,9 @@ class Operator:
     def configure(self) -> None:
         index = TOOLS.index(self.choice.tool)
         if not (self.choice.next_level_after and self.choice.tool == "xml"):
-            self.on("n1", commands("docs/watchdog.md", "The service")[index])
+            self.on("n1", commands("docs/set-up/watchdog.md", "The service")[index])
         if self.choice.next_level_after:
-            self.on("n1", commands("docs/watchdog.md", "EC2 first")[index])
+            self.on("n1", commands("docs/set-up/watchdog.md", "EC2 first")[index])
 
 
 def machines(choice: Choice) -> dict[str, Any]:
@@ -138,7 +138,7 @@ def followed(choice: Choice, agents: Path, directory: Path) -> Iterator[Watch]:
             for node in choice.members:
                 lab.cut(node, "aws")
         services.nginx(lab)
-        destroy, _usual, _fence = commands("docs/cluster.md", "A first cluster on EC2")
+        destroy, _usual, _fence = commands("docs/set-up/cluster.md", "A first cluster on EC2")
         for node in choice.members:
             run(lab, node, destroy)
         pcsd.start(lab, *lab.topology.nodes)
@@ -166,7 +166,7 @@ def followed(choice: Choice, agents: Path, directory: Path) -> Iterator[Watch]:
 def check_configuration(operator: Operator) -> None:
     """Validation has no complaint, and each tool makes the configuration of the XML file."""
     choice = operator.choice
-    validate, _fence = commands("docs/watchdog.md", "Try it")
+    validate, _fence = commands("docs/set-up/watchdog.md", "Try it")
     for found in operator.on_each(validate):
         assert "ok: settings of the cluster" in found
         assert [
@@ -191,7 +191,7 @@ def were_reset(watch: Watch) -> list[str]:
 
 
 def wait_fenced(watch: Watch, node: str, asked: str) -> None:
-    (show,) = commands("docs/watchdog.md", "When a node was reset")
+    (show,) = commands("docs/set-up/watchdog.md", "When a node was reset")
     text = f"reboot of {node} successful"
     until(lambda: text in run(watch.lab, asked, show), RETURN_S, f"the history: {text}", 0.5)
 
@@ -246,7 +246,7 @@ def test_node_that_was_reset_waits_until_it_reaches_the_other_one(
 )
 def test_fenced_node_comes_back(choice: Choice, agents: Path, tmp_path: Path) -> None:
     """EC2 fences the node if it is the first level, and otherwise the watchdog does."""
-    _validate, fence = commands("docs/watchdog.md", "Try it")
+    _validate, fence = commands("docs/set-up/watchdog.md", "Try it")
     with followed(choice, agents, tmp_path) as watch:
         run(watch.lab, "n1", fence)
         wait_fenced(watch, "n2", asked="n1")

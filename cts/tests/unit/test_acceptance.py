@@ -68,7 +68,9 @@ def test_each_text_has_a_translation_with_the_same_fields():
         assert sorted(re.findall("{.*?}", english)) == sorted(re.findall("{.*?}", japanese))
 
 
-@pytest.mark.parametrize("page", ["docs/acceptance-test.md", "docs/ja/acceptance-test.md"])
+@pytest.mark.parametrize(
+    "page", ["docs/set-up/acceptance-test.md", "docs/ja/set-up/acceptance-test.md"]
+)
 def test_page_names_each_case_and_option(page, capsys):
     with pytest.raises(SystemExit):
         cli.main(["--help"])

@@ -80,5 +80,5 @@ def test_completion_follows_the_command(words: list[str], expected: set[str]) ->
 
 
 def test_completion_offers_the_ids_of_the_page() -> None:
-    page = (REPOSITORY / "docs" / "findings.md").read_text()
+    page = (REPOSITORY / "docs" / "operate/findings.md").read_text()
     assert completions("explain", "") == set(re.findall(r"^\| `(.*?)`", page, re.MULTILINE))

@@ -16,31 +16,46 @@ NOT_READ = {
     ("README.md", "Try it"): "the demo and the tests themselves",
     ("README.md", "Install"): "changes this machine; test_packages.py unpacks the packages",
     ("README.md", "Protect a service"): "test_setup_pages.py runs setup, but not its scripts",
-    ("docs/cloudformation.md", "Create the stack"): "needs AWS; test_cloudformation.py checks it",
-    ("docs/cloudformation.md", "Delete the stack"): "needs AWS; test_stack.py deletes the lab's",
-    ("docs/cloudformation.md", "Terraform and Ansible"): "needs AWS",
-    ("docs/disaster-recovery.md", "A mirrored disk over VPC peering"): "test_setup_pages.py has it",
-    ("docs/disaster-recovery.md", "PostgreSQL on four nodes"): "test_setup_pages.py has it",
-    ("docs/monitoring.md", "The agent"): "needs the CloudWatch agent",
-    ("docs/platforms.md", "RHEL 9 and 10"): "needs that system",
-    ("docs/platforms.md", "SLES 15 SP6"): "needs that system",
-    ("docs/platforms.md", "Ubuntu 24.04 and Debian"): "changes this machine",
-    ("docs/platforms.md", "Tests with the libraries of other systems"): "the tests themselves",
-    ("docs/regions.md", "When a region is lost"): "test_two_regions.py runs it with --force",
-    ("docs/testing.md", "The lab"): "every test starts a lab",
-    ("docs/testing.md", "Faults, crashes and chaos"): "takes hours; make check-long has samples",
-    ("docs/testing.md", "Stories"): "takes an hour; make check-long has a sample",
+    (
+        "docs/set-up/cloudformation.md",
+        "Create the stack",
+    ): "needs AWS; test_cloudformation.py checks it",
+    (
+        "docs/set-up/cloudformation.md",
+        "Delete the stack",
+    ): "needs AWS; test_stack.py deletes the lab's",
+    ("docs/set-up/cloudformation.md", "Terraform and Ansible"): "needs AWS",
+    (
+        "docs/operate/disaster-recovery.md",
+        "A mirrored disk over VPC peering",
+    ): "test_setup_pages.py has it",
+    ("docs/operate/disaster-recovery.md", "PostgreSQL on four nodes"): "test_setup_pages.py has it",
+    ("docs/operate/monitoring.md", "The agent"): "needs the CloudWatch agent",
+    ("docs/decide/platforms.md", "RHEL 9 and 10"): "needs that system",
+    ("docs/decide/platforms.md", "SLES 15 SP6"): "needs that system",
+    ("docs/decide/platforms.md", "Ubuntu 24.04 and Debian"): "changes this machine",
+    (
+        "docs/decide/platforms.md",
+        "Tests with the libraries of other systems",
+    ): "the tests themselves",
+    ("docs/set-up/regions.md", "When a region is lost"): "test_two_regions.py runs it with --force",
+    ("docs/develop/testing.md", "The lab"): "every test starts a lab",
+    (
+        "docs/develop/testing.md",
+        "Faults, crashes and chaos",
+    ): "takes hours; make check-long has samples",
+    ("docs/develop/testing.md", "Stories"): "takes an hour; make check-long has a sample",
 }
 # These pages have tests of their own, which run other files or whole pages.
 OTHER_PAGES = {
-    "docs/drbd.md",
-    "docs/migration.md",
-    "docs/nfs.md",
-    "docs/operating-system.md",
-    "docs/postgresql.md",
-    "docs/postgresql-two-nodes.md",
-    "docs/sap-hana.md",
-    "docs/setup.md",
+    "docs/set-up/drbd.md",
+    "docs/set-up/migration.md",
+    "docs/set-up/nfs.md",
+    "docs/set-up/install.md",
+    "docs/set-up/postgresql.md",
+    "docs/set-up/postgresql-two-nodes.md",
+    "docs/set-up/sap-hana.md",
+    "docs/set-up/service.md",
 }
 
 
@@ -56,7 +71,7 @@ def sections_with_commands(page: Path) -> list[str]:
 
 
 def test_all_commands_of_the_manual_are_run_or_listed() -> None:
-    """A test names the page and the heading, as in commands("docs/cluster.md", "Fencing")."""
+    """A test names the page and the heading, as in commands("docs/set-up/cluster.md", "Fencing")."""
     sections = {
         (str(page.relative_to(REPOSITORY)), heading)
         for page in english_pages()

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 from harness.agent_metadata import WITHOUT_POLICY, metadata
 from harness.ec2 import actions_of
-from harness.pages import anchors, blocks, section
+from harness.pages import anchors, blocks, section, user_pages
 from lab.state import REPOSITORY
 
 # Fence agents have metadata of another kind, and pages of their own. The command has none.
@@ -34,7 +34,7 @@ IAM = {"en": "IAM policies", "ja": "IAM ポリシー"}
 def pages(language: str) -> dict[str, Path]:
     """The pages of a language, by a name that is the same in all of them."""
     place = REPOSITORY / PLACES[language]
-    others = [*place.glob("*.md"), *place.glob("agents/*.md")]
+    others = user_pages(PLACES[language])
     return {"README": REPOSITORY / FIRST[language]} | {
         str(path.relative_to(place)): path for path in others
     }
@@ -51,7 +51,7 @@ on_each_page = pytest.mark.parametrize(
 
 
 def agent_page(agent: str, language: str) -> Path:
-    return pages(language)[f"agents/{agent}.md"]
+    return pages(language)[f"reference/{agent}.md"]
 
 
 def parameter_rows(agent: str, language: str) -> dict[str, str]:
@@ -84,7 +84,7 @@ def own_table(agent: str, language: str) -> dict[str, str]:
 
 
 def shared_table(language: str) -> dict[str, str]:
-    return table(pages(language)["parameters.md"], SHARED[language])
+    return table(pages(language)["reference/parameters.md"], SHARED[language])
 
 
 def commands(page: Path) -> list[str]:
@@ -151,7 +151,7 @@ def test_each_agent_is_in_the_table_of_agents_and_has_an_example(agent: str, lan
 def test_policy_is_linked_with_all_its_actions(agent: str, language: str) -> None:
     policy = f"xml/iam/{agent}.json"
     allowed = set(actions_of(json.loads((REPOSITORY / policy).read_text())))
-    lines = section(pages(language)["security.md"], IAM[language]).splitlines()
+    lines = section(pages(language)["reference/security.md"], IAM[language]).splitlines()
     (row,) = [line for line in lines if policy in line]
     assert set(re.findall(r"`([a-z0-9]+:[A-Za-z0-9]+)`", row)) == allowed
 
@@ -160,7 +160,7 @@ def test_policy_is_linked_with_all_its_actions(agent: str, language: str) -> Non
 @of_each_agent
 def test_recommended_timeouts_are_those_of_the_metadata(agent: str, language: str) -> None:
     title = {"en": "Recommended timeouts", "ja": "推奨タイムアウト"}[language]
-    lines = section(pages(language)["parameters.md"], title).splitlines()
+    lines = section(pages(language)["reference/parameters.md"], title).splitlines()
     (row,) = [line for line in lines if f"`{agent}`" in line]
     start, stop, monitor = (
         metadata(agent).find(f".//action[@name='{name}']") for name in ("start", "stop", "monitor")
@@ -218,7 +218,7 @@ def write_tables() -> None:
         shared = shared_table(language)
         # Each table as its page, its title and its rows.
         common = [every[name] for name in shared if name in every]
-        tables = [(pages(language)["parameters.md"], SHARED[language], common)]
+        tables = [(pages(language)["reference/parameters.md"], SHARED[language], common)]
         for agent, rows in have.items():
             own = [row for name, row in rows.items() if name not in shared]
             tables.append((agent_page(agent, language), PARAMETERS[language], own))

@@ -21,9 +21,11 @@ from lab.state import REPOSITORY
 
 VERSION = re.search(r"^VERSION +:= (.*)$", (REPOSITORY / "Makefile").read_text(), re.MULTILINE)[1]
 NAME = f"ocf-aws-{VERSION}"
-CHANGES = ["docs/changes.md", "docs/ja/changes.md"]
+CHANGES = ["docs/operate/changes.md", "docs/ja/operate/changes.md"]
 WITH_CONTACT = [
-    f"{place}/{page}.md" for place in ("docs", "docs/ja") for page in ("support", "security-policy")
+    f"{place}/decide/{page}.md"
+    for place in ("docs", "docs/ja")
+    for page in ("support", "security-policy")
 ]
 FILES = ["Makefile", ".commit", ".gitattributes", ".gitignore", *CHANGES, *WITH_CONTACT]
 FILES += ["README.md", "README.ja.md"]
@@ -167,9 +169,9 @@ def test_archive_is_the_same_whoever_makes_it(clone: Path, tmp_path: Path) -> No
 
 
 def test_archive_of_a_changed_clone_has_the_changes(clone: Path, tmp_path: Path) -> None:
-    tree = unpack(archive(clone, "touch new; rm docs/support.md"), tmp_path / "unpacked")
+    tree = unpack(archive(clone, "touch new; rm docs/decide/support.md"), tmp_path / "unpacked")
     assert (tree / "new").exists()
-    assert not (tree / "docs" / "support.md").exists()
+    assert not (tree / "docs" / "decide/support.md").exists()
     assert compiled_version(tree) == f"{VERSION}+{revision(clone)}.dirty"
 
 

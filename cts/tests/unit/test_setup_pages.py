@@ -47,7 +47,7 @@ def test_command_line_is_accepted(page: str, line: str, tmp_path: Path) -> None:
 
 
 def test_output_is_that_of_the_page(tmp_path: Path) -> None:
-    (block,) = blocks(section(DOCS / "setup.md", "The steps"))
+    (block,) = blocks(section(DOCS / "set-up/service.md", "The steps"))
     command, _, shown = block.partition("\n")
     assert setup("setup.md", LINE.search(command)[1], tmp_path) == shown
 

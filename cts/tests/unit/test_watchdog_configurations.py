@@ -166,8 +166,8 @@ def seconds_in_table(page: str, title: str, token_ms: int) -> list[int | None]:
 @pytest.mark.parametrize(
     ("page", "outages", "formula"),
     [
-        ("docs/failover-time.md", "Outage times", "The formula"),
-        ("docs/ja/failover-time.md", "中断時間", "計算式"),
+        ("docs/decide/failover-time.md", "Outage times", "The formula"),
+        ("docs/ja/decide/failover-time.md", "中断時間", "計算式"),
     ],
     ids=["en", "ja"],
 )
