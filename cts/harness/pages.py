@@ -8,7 +8,8 @@ from pathlib import Path
 from lab.state import REPOSITORY
 
 FOLDERS = ("decide", "set-up", "operate", "reference")
-BLOCK = re.compile(r"^( *)```\n(.*?)^\1```$", flags=re.DOTALL | re.MULTILINE)
+# A fenced block: its indentation, its kind and its lines. Commands have no kind, output has "text".
+BLOCK = re.compile(r"^( *)```(\w*)\n(.*?)^\1```$", flags=re.DOTALL | re.MULTILINE)
 HEADING = re.compile(r"^(#+) (.*)$")
 
 
@@ -23,13 +24,26 @@ def english_pages() -> list[Path]:
 
 
 def without_blocks(text: str) -> str:
-    """Return a page's text without its blocks of commands."""
+    """Return a page's text without its fenced blocks."""
     return BLOCK.sub("", text)
+
+
+def _blocks_of_kind(text: str, wanted: str) -> list[str]:
+    return [
+        re.sub(f"(?m)^{indent}", "", block)
+        for indent, kind, block in BLOCK.findall(text)
+        if kind == wanted
+    ]
 
 
 def blocks(text: str) -> list[str]:
     """Return the blocks of commands in a page's text, without comments."""
-    return [re.sub(r" +#.*", "", textwrap.dedent(block)) for _indent, block in BLOCK.findall(text)]
+    return [re.sub(r" +#.*", "", textwrap.dedent(block)) for block in _blocks_of_kind(text, "")]
+
+
+def outputs(text: str) -> list[str]:
+    """Return the blocks of a page's text that show the output of a command."""
+    return _blocks_of_kind(text, "text")
 
 
 def anchors(page: Path) -> list[str]:
