@@ -193,7 +193,7 @@ def test_node_is_fenced(watch: Watch, tool: str) -> None:
 def test_operator_confirms_that_a_node_is_off(watch: Watch, tool: str) -> None:
     """EC2 refuses the stop, so only the operator can end the wait."""
     lab = watch.lab
-    (confirm,) = cell(TASKS, "confirm that", tool)
+    (confirm,) = cell(TASKS, "declare a node off", tool)
     lab.exec("n1", "pcs", "resource", "move", "db", "n2")
     watch.wait_served_by("n2")
     lab.fault("ec2", "denied", action="StopInstances")

@@ -71,12 +71,17 @@ def test_each_text_has_a_translation_with_the_same_fields():
 @pytest.mark.parametrize(
     "page", ["docs/set-up/acceptance-test.md", "docs/ja/set-up/acceptance-test.md"]
 )
-def test_page_names_each_case_and_option(page, capsys):
+def test_page_names_each_case(page):
+    text = (REPOSITORY / page).read_text()
+    assert [name for name in NAMES if f"`{name}`" not in text] == []
+
+
+def test_man_page_names_each_option(capsys):
     with pytest.raises(SystemExit):
         cli.main(["--help"])
     options = set(re.findall(r"--[a-z-]+", capsys.readouterr().out)) - {"--help"}
-    text = (REPOSITORY / page).read_text()
-    assert [word for word in [*options, *(f"`{name}`" for name in NAMES)] if word not in text] == []
+    text = (REPOSITORY / "cts/acceptance/ocf-aws-acceptance.1").read_text().replace("\\-", "-")
+    assert set(re.findall(r"--[a-z-]+", text)) == options
 
 
 # --- options -------------------------------------------------------------------------------------

@@ -134,10 +134,9 @@ def test_bad_parameters_are_refused(parameters, message):
         template(REQUIRED | parameters)
 
 
-@pytest.mark.parametrize("page", [PAGE, PAGE.parent / "ja" / PAGE.name], ids=["en", "ja"])
-def test_page_has_all_parameters(page):
-    cells = re.findall(r"^\| (`[A-Z][^|]*) \|", page.read_text(), re.MULTILINE)
-    assert sorted(re.findall(r"`(\w+)`", "".join(cells))) == sorted(SECTIONS["Parameters"])
+def test_template_describes_each_parameter():
+    """The manual refers to these descriptions."""
+    assert [name for name, one in SECTIONS["Parameters"].items() if "Description" not in one] == []
 
 
 def test_command_of_the_page_gives_valid_parameters(tmp_path):

@@ -20,16 +20,15 @@ def script(path: Path, text: str) -> Path:
     return path
 
 
-@pytest.mark.parametrize("page", ["docs/decide/platforms.md", "docs/ja/decide/platforms.md"])
-def test_manual_has_the_versions_that_are_installed(page: str) -> None:
-    text = re.sub(r" \([\d.]+\)", "", (REPOSITORY / page).read_text())
+def test_manual_has_the_versions_that_are_installed() -> None:
+    text = re.sub(r" \([\d.]+\)", "", (REPOSITORY / "docs/develop/testing.md").read_text())
     for name, distribution in conda.DISTRIBUTIONS.items():
         assert f"| `{name}` | {' | '.join(astuple(distribution)[:-1])} |" in text
 
 
 def test_manual_installs_on_sles_what_the_spec_needs() -> None:
     module = re.compile(r"pkgconfig\(.+?\)")
-    installed = module.findall("".join(commands("docs/decide/platforms.md", "SLES 15 SP6")))
+    installed = module.findall("".join(commands("docs/set-up/install.md", "SLES 15 SP6")))
     assert set(installed) == set(module.findall((REPOSITORY / "rpm/ocf-aws.spec").read_text()))
 
 

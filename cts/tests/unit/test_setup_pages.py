@@ -16,12 +16,17 @@ from lab.state import REPOSITORY
 
 DOCS = REPOSITORY / "docs"
 LINE = re.compile(r"ocf-aws setup (--name [^`\n]+)")
-LINES = [(page.name, line) for page in english_pages() for line in LINE.findall(page.read_text())]
+LINES = [line for page in english_pages() for line in LINE.findall(page.read_text())]
 
 
-def setup(page: str, line: str, directory: Path) -> str:
+def node_counts(line: str) -> tuple[int, ...]:
+    """Replication within one region has the same command line for two and for three nodes."""
+    return (2, 3) if "--data replication" in line and "--remote-nodes" not in line else (2,)
+
+
+def setup(line: str, directory: Path, node_count: int = 2) -> str:
     """Run a command line with the facts that a node of the page's cluster would know."""
-    nodes = "n1=10.0.2.10,n2=10.0.4.10" + (",n3=10.0.6.10" if page == "postgresql.md" else "")
+    nodes = "n1=10.0.2.10,n2=10.0.4.10" + (",n3=10.0.6.10" if node_count == 3 else "")
     if "--replica" in line.split():
         nodes = nodes.replace("10.0.", "10.2.")
     words = [*shlex.split(line), "--nodes", nodes, "--region", "ap-northeast-1"]
@@ -40,19 +45,21 @@ def setup(page: str, line: str, directory: Path) -> str:
     )
 
 
-@pytest.mark.parametrize(("page", "line"), LINES)
-def test_command_line_is_accepted(page: str, line: str, tmp_path: Path) -> None:
-    setup(page, line, tmp_path)
+@pytest.mark.parametrize(
+    ("line", "node_count"), [(line, count) for line in LINES for count in node_counts(line)]
+)
+def test_command_line_is_accepted(line: str, node_count: int, tmp_path: Path) -> None:
+    setup(line, tmp_path, node_count)
     assert len(list(tmp_path.glob("*/cluster.sh"))) == 1
 
 
 def test_output_is_that_of_the_page(tmp_path: Path) -> None:
     (block,) = blocks(section(DOCS / "set-up/service.md", "The steps"))
     command, _, shown = block.partition("\n")
-    assert setup("setup.md", LINE.search(command)[1], tmp_path) == shown
+    assert setup(LINE.search(command)[1], tmp_path) == shown
 
 
 def test_japanese_pages_have_the_same_command_lines() -> None:
     pages = [REPOSITORY / "README.ja.md", *(DOCS / "ja").rglob("*.md")]
     japanese = [line for page in pages for line in LINE.findall(page.read_text())]
-    assert sorted(japanese) == sorted(line for _page, line in LINES)
+    assert sorted(japanese) == sorted(LINES)
