@@ -22,11 +22,7 @@ from lab.state import REPOSITORY
 VERSION = re.search(r"^VERSION +:= (.*)$", (REPOSITORY / "Makefile").read_text(), re.MULTILINE)[1]
 NAME = f"ocf-aws-{VERSION}"
 CHANGES = ["docs/operate/changes.md", "docs/ja/operate/changes.md"]
-WITH_CONTACT = [
-    f"{place}/decide/{page}.md"
-    for place in ("docs", "docs/ja")
-    for page in ("support", "security-policy")
-]
+WITH_CONTACT = ["docs/decide/support.md", "docs/ja/decide/support.md"]
 FILES = ["Makefile", ".commit", ".gitattributes", ".gitignore", *CHANGES, *WITH_CONTACT]
 FILES += ["README.md", "README.ja.md"]
 FOLDERS = [".copr", "cts/release", "debian", "rpm"]
