@@ -12,15 +12,16 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from harness import manual, release, status, web_group
+from harness import release, status, web_group
 from harness.aws_daemon import allow
 from harness.clusters import attribute, on_standby, started_on
 from harness.ec2 import ROLE, Ec2
 from harness.lab_names import lab_name
+from harness.pages import section
 from harness.status import CRITICAL, OK, SETTLE_S, UNKNOWN, WARNING, Status
 from harness.web_group import ADDRESS, GROUP
 from lab.handle import Lab
-from lab.state import until
+from lab.state import REPOSITORY, until
 from lab.topology import VIP
 
 pytestmark = pytest.mark.long
@@ -88,10 +89,10 @@ def test_cluster_without_instance_health_says_what_it_cannot_know(
 
 
 def test_sample_of_the_manual(lab: Lab) -> None:
-    (sample,) = manual.commands("docs/operate/monitoring.md", "The state of the cluster")
-    command, _, output = sample.removeprefix("n1# ").partition("\n")
+    text = section(REPOSITORY / "docs/operate/operations.md", "A healthy cluster")
+    (output,) = re.findall(r"```text\n(.*?)```", text, re.DOTALL)
     varying = re.compile(r"n[12]|\d+ (s|min)")
-    assert varying.sub("", lab.exec("n1", *command.split()).stdout) == varying.sub("", output)
+    assert varying.sub("", lab.exec("n1", "ocf-aws", "status").stdout) == varying.sub("", output)
 
 
 def test_status_calls_no_aws_service(lab: Lab) -> None:
