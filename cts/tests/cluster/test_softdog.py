@@ -1,11 +1,11 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Fencing by softdog and the units of sbd, as docs/set-up/watchdog.md sets it up, on machines."""
+"""Fencing by softdog and the units of sbd, set up by hand, on machines."""
 
 import contextlib
 import time
 
 import pytest
-from harness import machines
+from harness import machines, watchdog_by_hand
 from harness.clusters import started_on
 from harness.lab_names import lab_name
 from harness.machines import SETTLE_S, are_all_online, run
@@ -17,7 +17,7 @@ from lab.state import until
 pytestmark = [pytest.mark.long, pytest.mark.machines]
 
 DEVICE = "client-c"
-# The lab has added the quorum device. This is what the page gives to `pcs quorum device add`.
+# The lab has added the quorum device. This is what an operator gives to `pcs quorum device add`.
 DEVICE_SETTINGS = """
 sed -i "/votes: 1/a timeout: $device_timeout_ms\\nsync_timeout: $device_timeout_ms\\nheuristics {\\n\
 mode: sync\\nexec_active: /usr/bin/test -e /run/active-node\\n}" /etc/corosync/corosync.conf
@@ -26,9 +26,8 @@ mode: sync\\nexec_active: /usr/bin/test -e /run/active-node\\n}" /etc/corosync/c
 
 @pytest.fixture(scope="module")
 def cluster():
-    (settings,) = commands("docs/set-up/watchdog.md", "Settings")
-    settings = settings.replace("token=3000", f"token={TOKEN_OF_MACHINES_MS}")
-    install, _with_pcs, without_pcs = commands("docs/set-up/watchdog.md", "sbd")
+    settings = watchdog_by_hand.SETTINGS.replace("token=3000", f"token={TOKEN_OF_MACHINES_MS}")
+    start_sbd = watchdog_by_hand.INSTALL + watchdog_by_hand.START_WITHOUT_PCS
     with machines.machines(lab_name("softdog"), quorum_device=DEVICE) as lab:
         # A new cluster does not have the fence devices of the lab.
         for section in ("constraints", "resources", "rsc_defaults"):
@@ -37,11 +36,11 @@ def cluster():
             )
         run(lab, "systemctl stop corosync")
         machines.as_installed(lab, "nginx")
-        run(lab, commands("docs/set-up/watchdog.md", "The watchdog")[0])
-        run(lab, commands("docs/set-up/watchdog.md", "The web server")[0])
-        run(lab, settings + DEVICE_SETTINGS + install + without_pcs)
+        run(lab, commands("docs/set-up/watchdog.md", "What you need")[0])
+        run(lab, watchdog_by_hand.WEB_SERVER)
+        run(lab, settings + DEVICE_SETTINGS + start_sbd)
         until(lambda: are_all_online(lab), SETTLE_S, "the cluster to form", 3)
-        run(lab, settings + commands("docs/set-up/watchdog.md", "The service")[0] + "sync", "n1")
+        run(lab, settings + watchdog_by_hand.SERVICE[0] + "sync", "n1")
         yield lab
 
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""docs/set-up/watchdog.md, followed on new machines: each configuration, each tool, and a long token."""
+"""A watchdog, set up by hand on new machines: each configuration, each tool, and a long token."""
 
 import json
 from collections.abc import Iterator
@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from harness import multi_region, owners, pcsd, services
+from harness import multi_region, owners, pcsd, services, watchdog_by_hand
 from harness.clusters import logged_lab
 from harness.ec2 import ROLE
 from harness.lab_names import lab_name
@@ -31,15 +31,15 @@ GROUP = WatchedGroup(
 )
 # With the long token, fencing and the delay of Corosync take a minute each.
 RETURN_S = 240
-# The order of the blocks in a section that has one for each tool.
+# The order of the commands in a step that has one for each tool.
 TOOLS = ("pcs", "crmsh", "xml")
-# What the page changes in the ready configuration for three nodes.
+# The changes to the template for three nodes.
 THREE_NODES = {"no-quorum-policy": "suicide"}
 
 
 @dataclass(frozen=True)
 class Choice:
-    """The decisions of an operator who follows the page."""
+    """The decisions of an operator who sets up a watchdog."""
 
     tool: str
     nodes: int = 2
@@ -56,11 +56,11 @@ class Choice:
 
 
 class Operator:
-    """Runs the blocks of the page in shells that have the page's settings."""
+    """Runs the commands in shells that have the chosen settings."""
 
     def __init__(self, lab: Lab, choice: Choice):
         self.lab, self.choice = lab, choice
-        (block,) = commands("docs/set-up/watchdog.md", "Settings")
+        block = watchdog_by_hand.SETTINGS
         default = "token=3000 nodes=2 next_level_after=0"
         assert default in block
         chosen = (
@@ -81,7 +81,7 @@ class Operator:
 
     def set_up_corosync(self) -> None:
         if self.choice.nodes == 3:
-            self.on("n1", *commands("docs/set-up/watchdog.md", "Three nodes"))
+            self.on("n1", watchdog_by_hand.THREE_NODES)
             return
         provide, add = commands("docs/set-up/cluster.md", "Quorum")
         pcsd.start(self.lab, ARBITER)
@@ -95,24 +95,23 @@ class Operator:
             _destroy, usual, _fence = commands("docs/set-up/cluster.md", "A first cluster on EC2")
             self.on("n1", usual)
             self.on("n1", add)
-            self.on_each(*commands("docs/set-up/watchdog.md", "Without pcs"))
+            self.on_each(watchdog_by_hand.COROSYNC_WITHOUT_PCS)
         else:
-            self.on("n1", *commands("docs/set-up/watchdog.md", "Two nodes and a quorum device"))
+            self.on("n1", watchdog_by_hand.TWO_NODES)
 
     def start(self) -> None:
-        install, with_pcs, without_pcs = commands("docs/set-up/watchdog.md", "sbd")
-        self.on_each(install)
+        self.on_each(watchdog_by_hand.INSTALL)
         if self.choice.tool == "crmsh":
-            self.on_each(without_pcs)
+            self.on_each(watchdog_by_hand.START_WITHOUT_PCS)
         else:
-            self.on("n1", with_pcs)
+            self.on("n1", watchdog_by_hand.START_WITH_PCS)
 
     def configure(self) -> None:
         index = TOOLS.index(self.choice.tool)
         if not (self.choice.next_level_after and self.choice.tool == "xml"):
-            self.on("n1", commands("docs/set-up/watchdog.md", "The service")[index])
+            self.on("n1", watchdog_by_hand.SERVICE[index])
         if self.choice.next_level_after:
-            self.on("n1", commands("docs/set-up/watchdog.md", "EC2 first")[index])
+            self.on("n1", watchdog_by_hand.EC2_FIRST[index])
 
 
 def machines(choice: Choice) -> dict[str, Any]:
@@ -129,7 +128,7 @@ def machines(choice: Choice) -> dict[str, Any]:
 
 @contextmanager
 def followed(choice: Choice, agents: Path, directory: Path) -> Iterator[Watch]:
-    """Follow the page up to the check of the settings; a client then watches the service on n2."""
+    """Follow the steps up to the check of the settings; a client then watches the service on n2."""
     options = {"agents": agents, "with_cluster": False, "watchdog": True, "cross_zone": True}
     with logged_lab(lab_name(f"wd{choice.name}"), scenario=machines(choice), **options) as lab:
         policy = json.loads((REPOSITORY / "xml/iam/fence_ec2_instance.json").read_text())
@@ -166,8 +165,7 @@ def followed(choice: Choice, agents: Path, directory: Path) -> Iterator[Watch]:
 def check_configuration(operator: Operator) -> None:
     """Validation has no complaint, and each tool makes the configuration of the XML file."""
     choice = operator.choice
-    validate, _fence = commands("docs/set-up/watchdog.md", "Try it")
-    for found in operator.on_each(validate):
+    for found in operator.on_each(watchdog_by_hand.VALIDATE):
         assert "ok: settings of the cluster" in found
         assert [
             line for line in found.strip().splitlines()[1:] if not line.startswith("ok: ")
@@ -246,7 +244,7 @@ def test_node_that_was_reset_waits_until_it_reaches_the_other_one(
 )
 def test_fenced_node_comes_back(choice: Choice, agents: Path, tmp_path: Path) -> None:
     """EC2 fences the node if it is the first level, and otherwise the watchdog does."""
-    _validate, fence = commands("docs/set-up/watchdog.md", "Try it")
+    (fence,) = commands("docs/set-up/watchdog.md", "Set it up")
     with followed(choice, agents, tmp_path) as watch:
         run(watch.lab, "n1", fence)
         wait_fenced(watch, "n2", asked="n1")

@@ -56,7 +56,7 @@ def first_cluster(nodes: int, agents: Path) -> Iterator[Lab]:
 
 def prepare(lab: Lab, *nodes: str) -> list[str]:
     """Run the command of the manual on some nodes at the same time."""
-    (block,) = commands("docs/set-up/watchdog.md", "A cluster that is running")
+    (block,) = commands("docs/set-up/watchdog.md", "Settings")
     argv = block.replace("nodes=2", f"nodes={len(lab.topology.nodes)}").split()
     with ThreadPoolExecutor() as pool:
         return list(pool.map(lambda node: lab.exec(node, *argv, timeout_s=SETTLE_S).stdout, nodes))

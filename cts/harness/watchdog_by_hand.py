@@ -1,0 +1,49 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""The released commands that set up a watchdog without `ocf-aws setup`. They must go on working."""
+
+WEB_SERVER = """\
+systemctl disable --now nginx
+cat >/srv/nginx.conf <<'EOF'
+pid /run/nginx.pid;
+error_log /var/log/nginx/error.log;
+events { }
+http { server { listen 80; return 200 $hostname; } }
+EOF
+"""
+SETTINGS = """\
+cp /usr/share/ocf-aws/scenarios/watchdog* .
+settings="token=3000 nodes=2 next_level_after=0"
+/usr/libexec/ocf-aws/watchdog values $settings
+eval "$(/usr/libexec/ocf-aws/watchdog values $settings)"
+"""
+TWO_NODES = """\
+pcs host auth -u hacluster n1 addr=10.0.2.10 n2 addr=10.0.4.10 10.0.6.10
+pcs cluster setup web n1 n2 totem token=$token --enable
+pcs quorum device add timeout=$device_timeout_ms sync_timeout=$device_timeout_ms \\
+    model net host=10.0.6.10 algorithm=ffsplit \\
+    heuristics mode=sync exec_active="/usr/bin/test -e /run/active-node"
+"""
+THREE_NODES = """\
+pcs host auth -u hacluster n1 addr=10.0.2.10 n2 addr=10.0.4.10 n3 addr=10.0.6.10
+pcs cluster setup web n1 n2 n3 totem token=$token --enable
+sed -i "/no-quorum-policy/s/stop/$no_quorum_policy/" watchdog*.xml watchdog-crmsh.conf
+"""
+COROSYNC_WITHOUT_PCS = """\
+systemctl stop corosync
+cp watchdog-corosync.conf /etc/corosync/corosync.conf
+"""
+INSTALL = "/usr/libexec/ocf-aws/watchdog install $settings\n"
+START_WITH_PCS = "pcs cluster start --all --wait --request-timeout=$((start_delay + 60))\n"
+START_WITHOUT_PCS = "systemctl start corosync corosync-qdevice pacemaker\n"
+VALIDATE = "OCF_CHECK_LEVEL=10 crm_resource -r probe --validate\n"
+# These have one command each for pcs, crmsh and XML.
+SERVICE = (
+    "./watchdog.sh $settings\n",
+    "crm configure load update watchdog-crmsh.conf\n",
+    "cibadmin -M -c -o configuration -x watchdog.xml\n",
+)
+EC2_FIRST = (
+    "./watchdog-ec2.sh $settings\n",
+    "crm configure load update watchdog-ec2-crmsh.conf\n",
+    "cibadmin -M -c -o configuration -x watchdog-ec2.xml\n",
+)
