@@ -28,7 +28,7 @@ from harness.replicated_postgresql import (
     until_it_boots,
 )
 
-PAGE = "docs/set-up/postgresql-two-nodes.md"
+PAGE = "docs/operate/postgresql.md"
 # How long EC2 refuses to fence a node that is cut off. It is longer than all timeouts of replication.
 REFUSAL_S = 45
 # How long the operator lets the cluster try before promoting a database.

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Two machines with DRBD, set up by the commands of docs/set-up/drbd.md, and their faults."""
+"""Two machines with DRBD, set up by hand from the templates, and their faults."""
 
 import contextlib
 import re
@@ -14,15 +14,11 @@ from lab.state import REPOSITORY, LabError, until
 
 from harness import machines, replicated_postgresql
 from harness.machines import SETTLE_S, run
-from harness.pages import blocks, section
 from harness.recommended import RECOMMENDED
 from harness.replicated_postgresql import until_it_boots
 
-PAGE = REPOSITORY / "docs" / "set-up/drbd.md"
 NFS_PAGE = REPOSITORY / "docs" / "set-up/nfs.md"
 CLONE = "drbd-clone"
-# Of the commands that load a configuration, on both pages, this one takes the XML.
-AS_XML = 2
 # Longer than the 90 s after which DRBD's handler by default lets writes go on without fencing.
 LATE_S = 100
 # Longer than the interval and the timeout of the volume's check together.
@@ -44,6 +40,54 @@ _NO_REPLICATION = """table ip no_replication {
 
 # --- the set-up ----------------------------------------------------------------------------------
 
+# The set-up from the templates, without `ocf-aws setup`, must keep working.
+_CREATE_DISK = (
+    """\
+parted --script /dev/nvme1n1 mklabel gpt mkpart check 1MiB 33MiB mkpart drbd 33MiB 100%
+udevadm settle
+mkfs.ext4 /dev/disk/by-partlabel/check
+""",
+    """\
+modprobe drbd
+if grep -q '^version: 8' /proc/drbd; then file=drbd-8.4.conf; else file=drbd.conf; fi
+sed 's/^resource nfs/resource db/' $file >/etc/drbd.d/db.res
+mkdir -p /srv/db
+drbdadm create-md db
+drbdadm up db
+""",
+    """\
+n1# drbdadm primary --force db
+n1# mkfs.ext4 /dev/drbd0
+n1# mount /dev/drbd0 /srv/db
+""",
+)
+_DISABLE_POSTGRESQL = "systemctl disable --now postgresql\n"
+_CREATE_DATABASE = """\
+n1# data=/srv/db/postgresql
+n1# install -d -o postgres -g postgres -m 700 $data
+n1# runuser -u postgres -- /usr/lib/postgresql/15/bin/initdb -D $data --data-checksums \\
+        -E UTF8 --locale=C.UTF-8 --auth-local=peer --auth-host=scram-sha-256
+n1# echo "listen_addresses = '*'" >>$data/postgresql.conf
+n1# echo "unix_socket_directories = '/tmp'" >>$data/postgresql.conf
+n1# echo "host all all 10.0.0.0/16 scram-sha-256" >>$data/pg_hba.conf
+"""
+_RELEASE_DISK = """\
+n1# umount /srv/db
+n1# until drbdadm dstate db | grep -qx UpToDate/UpToDate; do sleep 2; done
+n1# drbdadm secondary db
+"""
+_DISABLE_NFS = """\
+systemctl disable --now nfs-server
+systemctl stop nfsdcld
+"""
+_CREATE_EXPORT = """\
+n1# install -d -m 777 /srv/nfs/data
+n1# mkdir /srv/nfs/state
+n1# umount /srv/nfs
+n1# until drbdadm dstate nfs | grep -qx UpToDate/UpToDate; do sleep 2; done
+n1# drbdadm secondary nfs
+"""
+
 
 @contextlib.contextmanager
 def _disk(lab_name: str, disk: str, **options: Any) -> Iterator[Lab]:
@@ -52,7 +96,7 @@ def _disk(lab_name: str, disk: str, **options: Any) -> Iterator[Lab]:
         # The first CIB of the lab has an older schema than that of a new cluster.
         lab.exec("n1", "cibadmin", "--upgrade", "--force")
         machines.keep_the_address(lab)
-        for block in blocks(section(PAGE, "The disk")):
+        for block in _CREATE_DISK:
             run(lab, re.sub(r"\bdb\b", disk, block))
         yield lab
 
@@ -60,16 +104,15 @@ def _disk(lab_name: str, disk: str, **options: Any) -> Iterator[Lab]:
 @contextlib.contextmanager
 def postgresql(name: str, **options: Any) -> Iterator[Lab]:
     """Run a lab with PostgreSQL on the disk, and the client's table."""
-    disable_unit, create, release, alternatives = blocks(section(PAGE, "PostgreSQL"))
     with _disk(name, "db", **options) as lab:
         machines.as_installed(lab, "postgresql")
-        run(lab, disable_unit)
-        run(lab, create)
+        run(lab, _DISABLE_POSTGRESQL)
+        run(lab, _CREATE_DATABASE)
         run(lab, f"echo cluster_name = $(hostname) >{_NAME}")
         run(lab, f"echo \"include '{_NAME}'\" >>/srv/db/postgresql/postgresql.conf", "n1")
-        run(lab, release)
+        run(lab, _RELEASE_DISK)
         machines.stretch_operations(lab, "drbd-postgresql.xml")
-        run(lab, alternatives.splitlines()[AS_XML])
+        run(lab, "n1# pcs cluster cib-push drbd-postgresql.xml scope=configuration")
         replicated_postgresql.create_table(lab, wait_healthy(lab))
         run(lab, "sync")
         yield lab
@@ -78,13 +121,12 @@ def postgresql(name: str, **options: Any) -> Iterator[Lab]:
 @contextlib.contextmanager
 def nfs(name: str, **options: Any) -> Iterator[Lab]:
     """Run a lab with an NFS server on the disk."""
-    disable_units, create, alternatives = blocks(section(NFS_PAGE, "Set-up"))
     with _disk(name, "nfs", **options) as lab:
         machines.as_installed(lab, "nfs-server")
-        run(lab, disable_units)
-        run(lab, create)
+        run(lab, _DISABLE_NFS)
+        run(lab, _CREATE_EXPORT)
         machines.stretch_operations(lab, "nfs.xml")
-        run(lab, alternatives.splitlines()[AS_XML])
+        run(lab, "n1# pcs cluster cib-push nfs.xml scope=configuration")
         wait_healthy(lab)
         run(lab, "sync")
         yield lab

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # --- the guard of three nodes ---------------------------------------------------------------------
-# docs/set-up/postgresql.md has the invariant. The guard keeps it with these attributes:
+# docs/develop/replication.md has the invariant. The guard keeps it with these attributes:
 #
 #   db-position   The end of the WAL of a running database, while none is promoted.
 #   db-seen       What the active database saw last: "POSITION PROMOTED NODE=POSITION ...". The first

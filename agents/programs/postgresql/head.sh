@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: GPL-2.0-or-later
 # Prepares a replicated PostgreSQL database on a node, repairs it after the node was fenced, and decides
-# whether it has all commits. Run it as root; usage() lists the commands, and docs/set-up/postgresql.md explains them.
+# whether it has all commits. Run it as root; usage() lists the commands, and docs/operate/postgresql.md explains them.
 #
 # make joins this program from the files in agents/programs/postgresql.
 set -eu

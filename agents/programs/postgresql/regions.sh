@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # --- a cluster in each of two regions -------------------------------------------------------------
-# docs/operate/disaster-recovery.md has the invariant. A node is either a member or passive. The resource db runs
+# docs/develop/replication.md has the invariant. A node is either a member or passive. The resource db runs
 # only on members, as in any cluster of two nodes. A passive node runs a standby that accepts no client.
 
 # This file exists while the node is passive. ocf:ocf-aws:pgsql and postgresql-alert then do nothing.

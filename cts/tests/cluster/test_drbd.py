@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""PostgreSQL on DRBD, set up as docs/set-up/drbd.md says, on machines. A client writes all the time."""
+"""PostgreSQL on DRBD, set up from its template, on machines. A client writes all the time."""
 
 import pytest
 from harness import ready_configurations, replicated_disk, status

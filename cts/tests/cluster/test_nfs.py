@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""The NFS server on DRBD, set up as docs/set-up/nfs.md says, on machines. A client holds a lock and syncs."""
+"""The NFS server on DRBD, set up from its template, on machines. A client holds a lock and syncs."""
 
 import time
 

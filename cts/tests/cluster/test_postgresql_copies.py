@@ -57,7 +57,7 @@ def start_times(lab: Lab) -> list[str]:
 def test_copies_of_the_release_are_migrated_while_a_client_writes(
     agents: Path, released: Path, nodes: int
 ) -> None:
-    (migrate,) = manual.commands("docs/set-up/postgresql.md", "Update the scripts")
+    (migrate,) = manual.commands("docs/operate/postgresql.md", "Update the scripts")
     with three_zones(lab_name(f"pgmigrate{nodes}"), nodes, agents=agents) as lab:
         prepare_with_copies(lab, released)
         load(lab, released)

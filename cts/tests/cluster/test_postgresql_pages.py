@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""The first set-up on AWS, the first cluster and both pages about PostgreSQL, followed in Frankfurt.
+"""The first set-up on AWS, the first cluster and the templates for PostgreSQL, in Frankfurt.
 
 At first the nodes have no role, no routes and no cluster, and their interfaces check source and
 destination.
@@ -28,11 +28,56 @@ from lab.state import REPOSITORY
 
 pytestmark = [pytest.mark.long, pytest.mark.manual]
 
-PAGES = {3: "docs/set-up/postgresql.md", 2: "docs/set-up/postgresql-two-nodes.md"}
 FRANKFURT = "eu-central-1"
 # The page starts the AWS CLI over thirty times, which takes ten seconds each on a busy machine.
 PAGE_S = 1200
 TABLES = ("private-a", "private-c", "private-d")
+
+# The set-up from the templates, without `ocf-aws setup`, must keep working.
+FILES_OF_THREE = """\
+cp /usr/share/ocf-aws/scenarios/postgresql* .
+install -d /etc/ocf-aws
+cat >/etc/ocf-aws/postgresql.conf <<'EOF'
+agent=pgsqlms
+nodes="n1=10.0.2.10 n2=10.0.4.10 n3=10.0.6.10"
+network=10.0.0.0/16
+active=10.1.0.10
+programs=/usr/lib/postgresql/15/bin
+EOF
+(umask 077; echo 'your own password' >/etc/ocf-aws/postgresql.password)
+"""
+CREATE_THREE = """\
+n1# /usr/libexec/ocf-aws/postgresql prepare
+n2# /usr/libexec/ocf-aws/postgresql prepare
+n3# /usr/libexec/ocf-aws/postgresql prepare
+n1# /usr/libexec/ocf-aws/postgresql hand-over
+"""
+LOAD_THREE = "pcs cluster cib-push postgresql.xml scope=configuration\n"
+VALIDATE = "OCF_CHECK_LEVEL=10 crm_resource -r vip --validate\n"
+CHECK_THREE = "runuser -u postgres -- psql -h /tmp -c 'SELECT application_name, state FROM pg_stat_replication'\n"
+FILES_OF_TWO = """\
+cp /usr/share/ocf-aws/scenarios/postgresql* .
+install -d /etc/ocf-aws
+cat >/etc/ocf-aws/postgresql.conf <<'EOF'
+agent=pgsql
+nodes="n1=10.0.2.10 n2=10.0.4.10"
+network=10.0.0.0/16
+active=10.1.0.10
+programs=/usr/lib/postgresql/15/bin
+EOF
+(umask 077; echo 'your own password' >/etc/ocf-aws/postgresql.password)
+"""
+CREATE_TWO = """\
+n1# /usr/libexec/ocf-aws/postgresql prepare
+n2# /usr/libexec/ocf-aws/postgresql prepare
+n1# /usr/libexec/ocf-aws/postgresql hand-over
+"""
+LOAD_TWO = "pcs cluster cib-push postgresql-two-nodes.xml scope=configuration\n"
+LOAD_TWO_BY_CRM = "crm configure load update postgresql-two-nodes-crmsh.conf\n"
+CHECK_TWO = """\
+OCF_CHECK_LEVEL=10 crm_resource -r vip --validate
+crm_mon -1A
+"""
 
 
 def new_account(nodes):
@@ -120,7 +165,7 @@ def run_where_the_prompts_say(lab: Lab, block: str) -> None:
 
 
 def check_commits_survive_the_active_node(lab: Lab, writer: replicated_postgresql.Writer) -> None:
-    (commit,) = commands(PAGES[3], "Clients")
+    (commit,) = commands("docs/set-up/postgresql.md", "Clients")
     run_where_the_prompts_say(lab, commit)
     assert ready_configurations.findings(lab) == []
     result = writer.observe("active node killed")
@@ -132,46 +177,42 @@ def check_commits_survive_the_active_node(lab: Lab, writer: replicated_postgresq
 
 
 def test_three_nodes(agents: Path, tmp_path: Path) -> None:
-    # The lab has no unit of PostgreSQL that the first block could disable.
-    _disable, files, create, load, _crm, validate, check = commands(PAGES[3], "Set-up")
     with first_cluster(3, agents) as lab:
         for node in lab.topology.nodes:
-            install_files(lab, node, files)
-        run_where_the_prompts_say(lab, create)
-        run(lab, "n1", load)
+            install_files(lab, node, FILES_OF_THREE)
+        run_where_the_prompts_say(lab, CREATE_THREE)
+        run(lab, "n1", LOAD_THREE)
         assert wait_healthy(lab) == "n1"
-        assert run(lab, "n1", check).count("streaming") == 2
+        assert run(lab, "n1", CHECK_THREE).count("streaming") == 2
         with writing(lab, tmp_path / "client.jsonl") as writer:
             writer.wait_served_by("n1")
-            assert "ok: " in run(lab, "n1", validate)
+            assert "ok: " in run(lab, "n1", VALIDATE)
             check_commits_survive_the_active_node(lab, writer)
 
 
 def test_two_nodes(agents: Path, tmp_path: Path) -> None:
-    _disable, files, create, load, _crm, check = commands(PAGES[2], "Set-up")
     with first_cluster(2, agents) as lab:
         for node in lab.topology.nodes:
-            install_files(lab, node, files)
-        run_where_the_prompts_say(lab, create)
-        run(lab, "n1", load)
+            install_files(lab, node, FILES_OF_TWO)
+        run_where_the_prompts_say(lab, CREATE_TWO)
+        run(lab, "n1", LOAD_TWO)
         assert wait_healthy(lab) == "n1"
         with writing(lab, tmp_path / "client.jsonl") as writer:
             writer.wait_served_by("n1")
-            assert "HS:sync" in run(lab, "n1", check)
+            assert "HS:sync" in run(lab, "n1", CHECK_TWO)
             check_commits_survive_the_active_node(lab, writer)
             assert writer.observe("planned move", CASES["planned move"].fault).lost == []
-            (switchover,) = commands(PAGES[3], "Switchover")
+            (switchover,) = commands("docs/operate/postgresql.md", "Switchover")
             assert "n2 is the active node" in run(lab, "n1", switchover)
             assert writer.losses("n2") == []
 
 
 def test_pcs_and_crm_create_the_ready_configuration_of_two_nodes(agents: Path) -> None:
     name = "postgresql-two-nodes"
-    *_steps, _load, crm, _check = commands(PAGES[2], "Set-up")
     with three_zones(lab_name("pgtools"), nodes=2, agents=agents) as lab:
         multi_region.make_by_pcs(lab, name)
         assert multi_region.of_cluster(lab) == multi_region.of_file(name)
         for section in ("alerts", "constraints", "resources", "rsc_defaults", "crm_config"):
             lab.exec("n1", "cibadmin", "--replace", "--scope", section, "-X", f"<{section}/>")
-        run(lab, "n1", f"cd {SCENARIOS}\n{crm}")
+        run(lab, "n1", f"cd {SCENARIOS}\n{LOAD_TWO_BY_CRM}")
         assert multi_region.of_cluster(lab) == multi_region.of_file(name)

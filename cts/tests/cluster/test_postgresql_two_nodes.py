@@ -140,7 +140,7 @@ def test_operator_can_give_up_the_commits_of_a_node_that_is_lost(cluster: Cluste
     with until_it_boots(lab, active):
         two_nodes.unblock_quorum(lab, standby)
     lab.kill(active)
-    two_nodes.follow(lab, standby, "The other node is lost for good")
+    two_nodes.follow(lab, standby, "A node is lost for good")
     writer.wait_served_by(standby)
 
     two_nodes.switch(lab, active, "on")

@@ -24,7 +24,11 @@ from lab.state import until
 SCENARIO = "sap-ascs-ers"
 NODES = ("n1", "n2")
 # The blocks of the section. The lab's nodes have neither NFS nor SAP's systemd units.
-HOSTS, _FSTAB, ADDRESSES, _UNITS, LOAD, VALIDATE = commands("docs/set-up/sap-ascs-ers.md", "Set-up")
+HOSTS, _FSTAB, ADDRESSES, _UNITS, LOAD = commands("docs/set-up/sap-ascs-ers.md", "Set-up")
+VALIDATE = """\
+OCF_CHECK_LEVEL=10 crm_resource -r ascs-vip --validate
+OCF_CHECK_LEVEL=10 crm_resource -r ers-vip --validate
+"""
 
 
 @contextmanager

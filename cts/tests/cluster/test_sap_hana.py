@@ -36,9 +36,31 @@ from lab.topology import VIP
 pytestmark = [pytest.mark.long, pytest.mark.manual]
 
 PAGE = "docs/set-up/sap-hana.md"
-NO_START_AT_BOOT, _HOOK, _SUDO, LOAD, PROBE, MANAGE, VALIDATE = commands(PAGE, "Set-up")
+NO_START_AT_BOOT, _HOOK, _SUDO, LOAD, PROBE, MANAGE = commands(PAGE, "Set-up")
 MOVE_BY_PCS, MOVE_BY_CRM, REJOIN = commands(PAGE, "Takeover")
-ADD_READ = commands(PAGE, "An address for reading")
+# The page leaves these commands to `ocf-aws check` and to the guides of the distributions.
+VALIDATE = "OCF_CHECK_LEVEL=10 crm_resource -r vip --validate\n"
+ADD_SHARED_CHECK = (
+    """\
+pcs resource create shared-check ocf:heartbeat:SAPHanaFilesystem SID=HA1 InstanceNumber=00 \\
+    op start timeout=10s op stop timeout=20s on-fail=fence op monitor interval=60s timeout=60s clone
+pcs resource meta shared-check-clone interleave=true
+""",
+    """\
+crm configure load update - <<END
+primitive shared-check ocf:suse:SAPHanaFilesystem params SID=HA1 InstanceNumber=00 \\
+    op start interval=0s timeout=10s op stop interval=0s timeout=20s on-fail=fence \\
+    op monitor interval=60s timeout=60s
+clone shared-check-clone shared-check meta interleave=true
+END
+""",
+)
+ADD_READ_BY_CRM = """\
+crm configure primitive vip-read ocf:aws:route-table-vip params ip=10.1.0.11 disable_source_dest_check=true \\
+    op start timeout=180s op stop timeout=30s op monitor interval=10s timeout=30s meta failure-timeout=60s
+crm configure colocation vip-read-with-secondary 2000: vip-read:Started hana-clone:Unpromoted
+"""
+ADD_READ = (*commands(PAGE, "An address for reading"), ADD_READ_BY_CRM)
 RHEL, SLES = 0, 1  # the lines of a block that has a command for each
 READ = "10.1.0.11"  # the page's second address
 
@@ -242,12 +264,12 @@ def test_crm_makes_the_same_configuration(cluster: Cluster) -> None:
 def test_successor(cluster: Cluster) -> None:
     """The page's steps make the same working configuration on both systems."""
     lab = cluster.lab
-    rename, *add_check = commands(PAGE, "With a successor")
+    (rename,) = commands(PAGE, "With a successor")
     made = []
     for system in (RHEL, SLES):
         renamed = load(lab, system, rename)
         assert renamed == cluster.made_by_pcs.replace("'SAPHana'", "'SAPHanaController'")
-        run(lab, "n1", add_check[system])
+        run(lab, "n1", ADD_SHARED_CHECK[system])
         made.append(pformat(multi_region.of_cluster(lab)).replace("suse", "heartbeat"))
         manage(lab, system)
         cluster.wait_settled("n1")
