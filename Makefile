@@ -1,48 +1,8 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # ocf-aws: native OCF resource agents for Pacemaker on AWS
 #
-#   make deps        install what is needed to build, test and run the lab
-#   make             build the agents
-#   make check-unit  the C unit tests alone, which need no network and no Python
-#   make check-quick  the C unit tests, cts/tests/unit, and a failover in a real cluster
-#   make check       all tests but those marked `long`; SANITIZE=1 has ASan and UBSan in them
-#   make check-long  the slow tests: clusters over regions, outages, and the like
-#   make check-manual  the commands and examples of the manual, run in clusters
-#   make check-machines  DRBD, NFS, softdog, systemd and cloud-init on guests (root, Debian 12)
-#   make check-setup  the systems that `ocf-aws setup` builds on such guests
-#   make check-platforms  build, unit tests and a failover with the compilers and libraries nearest to
-#                    those of PLATFORM="rhel9 rhel10 sles15 ubuntu24" (micromamba; root, or NO_LAB=1)
-#   make check-arm64  a cross build, and its unit tests in an emulator (root)
-#   make outage      a cluster with all agents, and AWS away for MINUTES (20)
-#   make fuzz        libFuzzer on every parser, FUZZ_SECONDS each (30); FUZZ="ec2 dns" for some
-#   make fuzz-coverage  the lines of the parsers that the targets reach
-#   make faults      every agent, in every action, under every fault, in the lab (root);
-#                    AGENT="..." ROW="..." for some, SANITIZE=1 or VALGRIND=1
-#   make crash       every agent killed at every point, and all that may follow (root)
-#   make chaos       a cluster with all agents under chaos, MINUTES (5) of two nodes, then of four
-#                    with watchdogs, and stories beside them; SEED repeats a schedule (root)
-#   make stories     only the stories: what operators and AWS ordinarily do, for MINUTES (10); SEED and
-#                    STORY="..." repeat some; AGENTS_OF=COMMIT tests a release, also in chaos (root)
-#   make chaos-postgresql  STORIES (30) of faults and operators in PostgreSQL on NODES (2) nodes, LABS at
-#                    once (3); SEED and NAMES repeat them, AGENTS_OF=COMMIT tests a release (root)
-#   make compare     ClusterLabs' agents and these, in the same cluster under the same failures, RUNS
-#                    times (3); AGENT="..." for some; DEBIAN=sid takes theirs from that suite (root)
-#   make compare-answers  the answers of AWS that are recorded in RECORDINGS=DIR against the lab's
-#   make bench-failover  what clients wait for in a move and a failover, RUNS times (5) under both
-#                    profiles of AWS; SERVICE="..." for some (root)
-#   make bench-fencing  outages when a node is killed, and who survives a split (root)
-#   make watchdog    failures in clusters that fence by watchdog, against the manual's limits (root);
-#                    SETUP="..." FAILURE="..." for some, RUNS of each, LABS at once (8), TOKEN (3000)
-#   make demo        a VIP failing over on a real cluster in the lab (root)
-#   make demo-postgresql   a replicated database whose active node dies while a client writes (root)
-#   make bench-postgresql  the same RUNS times (10) for each fault, on three nodes and on two (root)
-#   make expected    rewrite the expected outputs of ocf-aws, and the pages of findings
-#   make lint        style, types of Python, banned calls, layers, static analysis
-#   make install     DESTDIR, PREFIX and OCF_ROOT are honoured
-#   make deb, make rpm   packages, in build/packages; make dsc, make srpm: source packages
-#   make dist        the source as an archive, in build/packages
-#   make release     archive, source packages and SHA256SUMS of a clean clone, in build/release
-#   make contact     write CONTACT into packages and pages
+# `make help` lists the main targets. docs/develop/testing.md has all targets for tests and benchmarks,
+# and docs/develop/releases.md those for packages.
 
 VERSION  := 0.3.0
 # The web address and the mail address of the project, as "https://HOST/PATH NAME@HOST". Run
@@ -129,6 +89,27 @@ endif
 .PHONY: all deps install uninstall check check-unit check-quick check-long check-manual valgrind lint demo bench faults crash clean tests man
 
 all: $(PROGRAMS)
+
+define HELP
+make deps         install what is needed to build, test and run the lab (root)
+make all          build the agents and ocf-aws; the default
+make demo         show a switchover and a failover in the lab (root)
+make check-unit   run the C unit tests, which need no network and no Python
+make check-quick  run all unit tests and one failover (root)
+make check        run all tests but the slow ones (root)
+make lint         check style, types and layers, and run the static analysers
+make generated    rewrite the generated pages, tables, pictures and expected outputs
+make install      install everything; DESTDIR, PREFIX and OCF_ROOT are honoured
+make deb          build the Debian package in build/packages
+make rpm          build the RPM in build/packages
+make clean        remove build/
+
+Slow tests and benchmarks: docs/develop/testing.md. Releases: docs/develop/releases.md.
+endef
+
+.PHONY: help
+help:
+	@:$(info $(HELP))
 
 $(B)/pkg-config: Makefile
 	@mkdir -p $(@D)
@@ -353,10 +334,11 @@ AGENT_DIR := $(DESTDIR)$(OCF_ROOT)/resource.d/aws
 FENCE_DIR := $(DESTDIR)$(SBINDIR)
 WRAPPER_DIR := $(DESTDIR)$(OCF_ROOT)/resource.d/ocf-aws
 PROGRAM_DIR := $(DESTDIR)$(LIBEXECDIR)/ocf-aws
-EXAMPLES  := $(filter-out xml/parts/% xml/scenarios/%,$(wildcard xml/*/*))
+EXAMPLES  := $(filter-out xml/parts/%.xml xml/scenarios/%,$(wildcard xml/*/*))
 ACCEPTANCE := ocf-aws-acceptance
 COMPLETION := $(DESTDIR)$(DATADIR)/bash-completion/completions/$(COMMAND)
-DOCS      := README.md README.ja.md COPYING cts/README.md cts/lab/README.md $(wildcard docs/*.md docs/*/*.md docs/*/*/*.md docs/images/* docs/ja/images/*)
+DOCS      := README.md README.ja.md COPYING cts/README.md cts/lab/README.md \
+             $(wildcard docs/*.md docs/*/*.md docs/*/*/*.md docs/images/* docs/ja/images/*)
 
 # Installs the files $1 in the directory $2, each by a rename.
 install_renamed = install -d $2 && for f in $1; do if [ -x $$f ]; then mode=755; else mode=644; fi; \
@@ -499,10 +481,14 @@ check-long: deps
 	$(MAKE) --no-print-directory fuzz-build
 	$(CHECK) --mark "long and not manual and not machines" $(PYTEST)
 
-.PHONY: expected
-expected: deps
+# All generated files that are committed. `make check` fails if one of them is out of date.
+.PHONY: generated expected
+expected: generated
+generated: deps
 	$(SUBMAKE) all
 	$(PYTHON_RUN) -m tools.findings_page
+	$(PYTHON_RUN) -m tools.japanese_pictures
+	OCF_AWS_BUILD=$(abspath $(B)) $(PYTHON_RUN) -m tools.parameter_tables
 	REWRITE_EXPECTED=1 OCF_AWS_BUILD=$(abspath $(B)) $(PYTHON_RUN) -m pytest -q cts/tests/unit/test_status_output.py
 
 check-manual:

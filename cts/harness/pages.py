@@ -2,6 +2,7 @@
 """Reads the pages of the manual, so that tests can run the commands that they show."""
 
 import re
+import subprocess
 import textwrap
 from pathlib import Path
 
@@ -21,6 +22,19 @@ def user_pages(place: str = "docs") -> list[Path]:
 def english_pages() -> list[Path]:
     """Return the README and the English pages for users that are written by hand."""
     return [REPOSITORY / "README.md", *(one for one in user_pages() if one.name != "findings.md")]
+
+
+def all_pages() -> list[Path]:
+    """Return the Markdown files of docs/ and, in a clone, all others that git tracks."""
+    listed = subprocess.run(
+        ["git", "ls-files", "-z", "*.md"],
+        cwd=REPOSITORY,
+        capture_output=True,
+        text=True,
+        check=False,
+    )
+    tracked = [REPOSITORY / name for name in listed.stdout.split("\0")]
+    return sorted({*filter(Path.is_file, tracked), *REPOSITORY.glob("docs/**/*.md")})
 
 
 def without_blocks(text: str) -> str:

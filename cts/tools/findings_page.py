@@ -18,7 +18,7 @@ SEVERITIES = {"ok": "正常", "note": "情報", "unknown": "不明", "warning": 
 
 _HEADER = """\
 <!-- SPDX-License-Identifier: GPL-2.0-or-later -->
-<!-- cts/tools/findings_page.py writes this page from common/check/catalogue. -->"""
+<!-- `make generated` writes this page from common/check/catalogue. -->"""
 _OPENING = {
     "en": """\
 # Findings

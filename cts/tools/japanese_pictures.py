@@ -51,7 +51,7 @@ _PHRASES = {
     r"no answer": "応答なし",
     rf"answered by {_NODE}": r"\1 が応答",
     r"Tokyo is lost, with its API": "東京が API ごと失われる",
-    rf"the operator: {_NODE} and {_NODE} are off": r"運用者が \1 と \2 の停止を確認",
+    rf"the operator: {_NODE} and {_NODE} are off": r"運用者が \1 と \2 を停止済みと宣言",
     r"Osaka and Singapore are served": "大阪とシンガポールに応答",
     r"Tokyo is back": "東京が復旧",
     rf"every route of Tokyo leads to {_NODE}": r"東京の全ルートが \1 を指す",
@@ -117,10 +117,13 @@ def japanese_of(english: Path) -> Path:
 
 
 def main() -> int:
-    """Write the translations of all pictures."""
+    """Write the translations of all pictures, and remove those of deleted pictures."""
     JAPANESE.mkdir(exist_ok=True)
     for picture in sorted(ENGLISH.glob("*.svg")):
         japanese_of(picture).write_text(translate(picture.read_text()))
+    for translation in JAPANESE.glob("*.svg"):
+        if not (ENGLISH / translation.name).exists():
+            translation.unlink()
     return 0
 
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""The commands of docs/reference/recording.md, in a cluster whose service runs."""
+"""The commands of docs/develop/recording.md, in a cluster whose service runs."""
 
 import re
 from pathlib import Path
@@ -38,7 +38,7 @@ def files(lab: Lab, node: str) -> str:
 
 
 def test_recording_is_turned_on_and_off_without_a_restart(agents: Path) -> None:
-    turn_on, turn_off, collect = commands("docs/reference/recording.md", "Record")
+    turn_on, turn_off, collect = commands("docs/develop/recording.md", "Record")
     with logged_lab(lab_name("recording"), agents=agents) as lab:
         # The manual's cluster has one fence device for all nodes.
         lab.exec("n1", "pcs", "stonith", "create", "fence", "fence_ec2_instance")

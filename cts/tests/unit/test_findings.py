@@ -126,7 +126,7 @@ def entry_faults(entry: ET.Element) -> Iterator[str]:
 
 
 def test_pages_are_current() -> None:
-    """After a change in common/check/catalogue, run `python -m tools.findings_page`."""
+    """After a change in common/check/catalogue, run `make generated`."""
     pages = findings_page.outputs()
     assert [path for path, text in pages.items() if path.read_text() != text] == []
 

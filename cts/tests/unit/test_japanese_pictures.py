@@ -6,7 +6,7 @@ from tools.japanese_pictures import ENGLISH, JAPANESE, japanese_of, translate
 
 
 def test_are_translations_of_the_current_pictures() -> None:
-    """After a change in docs/images, run `python -m tools.japanese_pictures`."""
+    """After a change in docs/images, run `make generated`."""
     pictures = sorted(ENGLISH.glob("*.svg"))
     assert sorted(JAPANESE.iterdir()) == [japanese_of(picture) for picture in pictures]
     for picture in pictures:

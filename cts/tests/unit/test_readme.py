@@ -1,8 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""README and docs/ say of each parameter what the agent's metadata says, in both languages alike.
-
-`python cts/tests/unit/test_readme.py` writes the tables of parameters anew from the metadata.
-"""
+"""README and docs/ agree with the programs and between their languages, and stay short."""
 
 import json
 import re
@@ -11,22 +8,17 @@ from pathlib import Path
 import pytest
 from harness.agent_metadata import WITHOUT_POLICY, metadata
 from harness.ec2 import actions_of
-from harness.pages import anchors, blocks, section, user_pages
+from harness.pages import all_pages, anchors, blocks, outputs, section, user_pages, without_blocks
 from lab.state import REPOSITORY
+from tools import parameter_tables
+from tools.parameter_tables import AGENTS, agent_page, own_table, parameter_rows, shared_table
 
-# Fence agents have metadata of another kind, and pages of their own. The command has none.
-AGENTS = sorted(
-    path.name
-    for path in (REPOSITORY / "agents").iterdir()
-    if not path.name.startswith("fence_") and path.name not in ("ocf-aws", "programs")
-)
-PARAMETER_ROW = re.compile(r"\| `([a-z0-9_]+)` \|")
+README_LINES = 110
+MANUAL_WORDS = 28_000
 # Where the pages of a language are, and its first page.
 PLACES = {"en": "docs", "ja": "docs/ja"}
 FIRST = {"en": "README.md", "ja": "README.ja.md"}
 LANGUAGES = tuple(PLACES)
-PARAMETERS = {"en": "Parameters", "ja": "パラメーター"}
-SHARED = {"en": "Shared parameters", "ja": "共通パラメーター"}
 FIGURES = {"en": "Figures", "ja": "測定値"}
 IAM = {"en": "IAM policies", "ja": "IAM ポリシー"}
 
@@ -41,50 +33,9 @@ def pages(language: str) -> dict[str, Path]:
 
 
 PAGES = sorted(pages("en").keys() | pages("ja").keys())
-FILES = [path for language in LANGUAGES for path in pages(language).values()]
 
 in_each_language = pytest.mark.parametrize("language", LANGUAGES)
 of_each_agent = pytest.mark.parametrize("agent", AGENTS)
-on_each_page = pytest.mark.parametrize(
-    "page", FILES, ids=[str(path.relative_to(REPOSITORY)) for path in FILES]
-)
-
-
-def agent_page(agent: str, language: str) -> Path:
-    return pages(language)[f"reference/{agent}.md"]
-
-
-def parameter_rows(agent: str, language: str) -> dict[str, str]:
-    """The rows of the tables by parameter, from the metadata."""
-    rows = {}
-    for parameter in metadata(agent).iter("parameter"):
-        default = parameter.find("content").get("default")
-        required = {"en": "required", "ja": "必須"}[language]
-        shown = f"`{default}`" if default is not None else ""
-        if parameter.get("required") == "1":
-            shown = required
-        # The table has a column for what the text of the metadata ends with.
-        ending = {"en": f" Default: {default}.", "ja": f"既定値: {default}。"}[language]
-        text = parameter.find(f"longdesc[@lang='{language}']").text.removesuffix(ending)
-        name = parameter.get("name")
-        rows[name] = f"| `{name}` | {shown} | {text} |"
-    return rows
-
-
-def table(page: Path, title: str) -> dict[str, str]:
-    """The rows of the parameters in a section of a page; each parameter has one."""
-    rows = [line for line in section(page, title).splitlines() if PARAMETER_ROW.match(line)]
-    by_parameter = {PARAMETER_ROW.match(row)[1]: row for row in rows}
-    assert len(by_parameter) == len(rows)
-    return by_parameter
-
-
-def own_table(agent: str, language: str) -> dict[str, str]:
-    return table(agent_page(agent, language), PARAMETERS[language])
-
-
-def shared_table(language: str) -> dict[str, str]:
-    return table(pages(language)["reference/parameters.md"], SHARED[language])
 
 
 def commands(page: Path) -> list[str]:
@@ -103,6 +54,12 @@ def test_each_parameter_is_described_in_both_languages(agent: str) -> None:
         if not parameter.findtext(f"{kind}[@lang='{language}']")
     ]
     assert lacking == []
+
+
+def test_tables_of_parameters_are_current() -> None:
+    written = parameter_tables.outputs()
+    outdated = [page for page, text in written.items() if page.read_text() != text]
+    assert outdated == [], "run: make generated"
 
 
 @in_each_language
@@ -180,56 +137,79 @@ def test_commands_are_the_same_in_both_languages(name: str) -> None:
     assert english == japanese
 
 
+def links(page: Path) -> list[tuple[Path, str]]:
+    """Return the file and the anchor of each link that stays in the repository."""
+    text = without_blocks(page.read_text())
+    found = re.findall(r"\]\(([^)]+)\)", text) + re.findall(r"(?m)^\[[^]]+\]: (\S+)$", text)
+    parts = [link.partition("#") for link in found if not re.match("[a-z]+:", link)]
+    return [((page.parent / name).resolve() if name else page, anchor) for name, _, anchor in parts]
+
+
 @in_each_language
 def test_each_page_is_linked_from_the_first(language: str) -> None:
     first = pages(language)["README"]
-    linked = {first.parent / target for target in re.findall(r"\]\(([^)#:]+)", first.read_text())}
-    assert [name for name, page in pages(language).items() if page not in linked | {first}] == []
+    linked = {first, *(file for file, _anchor in links(first))}
+    assert [name for name, page in pages(language).items() if page not in linked] == []
 
 
-@on_each_page
+def test_each_page_for_developers_is_linked_from_their_index() -> None:
+    linked = {file for file, _anchor in links(REPOSITORY / "docs/CONTRIBUTING.md")}
+    assert set(REPOSITORY.glob("docs/develop/*.md")) - linked == set()
+
+
+@pytest.mark.parametrize("page", all_pages(), ids=lambda page: str(page.relative_to(REPOSITORY)))
 def test_links_lead_to_files_and_headings(page: Path) -> None:
-    links = re.findall(r"\]\(([^)#:]*)(?:#([^)]+))?\)", page.read_text())
-    assert links != []
-    broken = []
-    for target, heading in links:
-        file = page.parent / target if target else page
-        if not file.exists() or (heading and heading not in anchors(file)):
-            broken.append(f"{target}#{heading}")
+    assert links(page) != []
+    broken = [
+        f"{file}#{anchor}"
+        for file, anchor in links(page)
+        if not file.exists() or (anchor and anchor not in anchors(file))
+    ]
     assert broken == []
 
 
 @in_each_language
+def test_shown_output_is_recorded_output(language: str) -> None:
+    """test_status_output.py compares the same files with what `ocf-aws status` prints."""
+    recorded = (Path(__file__).with_name("status") / f"{language}.txt").read_text().splitlines()
+    invented = [
+        (name, line)
+        for name, page in pages(language).items()
+        for line in "".join(outputs(page.read_text())).splitlines()
+        if line not in recorded
+    ]
+    assert invented == []
+
+
+def numbers(text: str) -> set[str]:
+    """Return the numbers that a reader sees, without the digits in names such as EC2."""
+    shown = re.sub(r"<!--.*?-->|\]\([^)]*\)", "", text)
+    return set(re.findall(r"\b\d+(?:[.,/]\d+)*", shown, re.ASCII))
+
+
+@in_each_language
 def test_figures_of_the_first_page_are_those_of_the_measurements(language: str) -> None:
-    """The first page shows a few of them, each as the page of measurements begins it."""
-    first = pages(language)["README"]
-    measured = pages(language)["measurements.md"].read_text()
-    rows = [line for line in section(first, FIGURES[language]).splitlines() if "`make " in line]
-    assert rows != []
-    figures = [re.split(r" ?\| ?", row)[2] for row in rows]
-    assert [figure for figure in figures if f"| {figure}" not in measured] == []
+    sources = (
+        pages(language)["decide/failover-time.md"],
+        REPOSITORY / "docs/develop/measurements.md",
+    )
+    figures = numbers(section(pages(language)["README"], FIGURES[language]))
+    assert figures != set()
+    assert figures - numbers("".join(page.read_text() for page in sources)) == set()
 
 
-def write_tables() -> None:
-    """Write the tables of parameters anew from the metadata."""
-    for language in LANGUAGES:
-        have = {agent: parameter_rows(agent, language) for agent in AGENTS}
-        every = {name: row for rows in have.values() for name, row in rows.items()}
-        shared = shared_table(language)
-        # Each table as its page, its title and its rows.
-        common = [every[name] for name in shared if name in every]
-        tables = [(pages(language)["reference/parameters.md"], SHARED[language], common)]
-        for agent, rows in have.items():
-            own = [row for name, row in rows.items() if name not in shared]
-            tables.append((agent_page(agent, language), PARAMETERS[language], own))
-        for page, title, rows in tables:
-            text = page.read_text()
-            before, heading, after = text.partition(f"\n## {title}\n")
-            head, rule, rest = after.partition("|---|---|---|\n")
-            rest = re.sub(r"\A(\|.*\n)*", "", rest)
-            table_text = "".join(f"{row}\n" for row in rows)
-            page.write_text(before + heading + head + rule + table_text + rest)
+def test_readme_is_short() -> None:
+    assert len((REPOSITORY / "README.md").read_text().splitlines()) <= README_LINES
 
 
-if __name__ == "__main__":
-    write_tables()
+def words(page: Path) -> int:
+    """Count the words of a page with its blocks, but without the rows of parameter tables."""
+    text = page.read_text()
+    if page.parent.name == "reference":
+        tables = r"(?ms)^## (?:Shared p|P)arameters\n.*?(?=^## |\Z)"
+        text = re.sub(tables, lambda found: re.sub(r"(?m)^\| `.*\n", "", found[0]), text)
+    return sum(1 for word in re.sub("<!--.*?-->", "", text).split() if re.search(r"\w", word))
+
+
+def test_manual_is_short() -> None:
+    assert sum(words(page) for page in user_pages() if page.name != "findings.md") <= MANUAL_WORDS

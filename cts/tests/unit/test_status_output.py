@@ -2,7 +2,7 @@
 """What `ocf-aws status` makes of recorded clusters. It asks no cluster and no AWS service here.
 
 The files status/*.xz are the snapshots of reports that the tests cluster/test_status*.py have kept in
-build/check/status. `make expected` rewrites the expected outputs beside them.
+build/check/status. `make generated` rewrites the expected outputs beside them.
 """
 
 import json
@@ -71,7 +71,7 @@ def compare(name: str, output: str) -> None:
     expected = RECORDS / f"{name}.txt"
     if os.environ.get("REWRITE_EXPECTED"):
         expected.write_text(HEAD + output)
-    assert HEAD + output == expected.read_text(), "if the change is wanted, run: make expected"
+    assert HEAD + output == expected.read_text(), "if the change is wanted, run: make generated"
 
 
 @pytest.mark.parametrize("name", ANSWERS)

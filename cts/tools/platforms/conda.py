@@ -43,7 +43,7 @@ class Distribution:
         ]
 
 
-# docs/decide/platforms.md says where these differ from the distributions' own versions.
+# docs/develop/testing.md says where these differ from the distributions' own versions.
 DISTRIBUTIONS = {
     "rhel9": Distribution("11.4.0", "2.34", "3.5.1", "7.79.1", "0.15", "2.9.14", fortify=2),
     "rhel10": Distribution("14.3.0", "2.39", "3.5.1", "8.12.1", "0.18", "2.12.5", fortify=3),
