@@ -13,7 +13,7 @@ groups:
         expr: max without (instance) (ocf_aws_cluster_problems) > 0
         for: 2m
         labels: {severity: warning}
-        annotations: {summary: "The cluster has a problem; run crm_mon -1A on a node"}
+        annotations: {summary: "The cluster has a problem; run ocf-aws status on a node"}
       - alert: ClusterCheckStale
         expr: time() - node_textfile_mtime_seconds{file=~"(.*/)?cluster.prom"} > 300
         labels: {severity: warning}

@@ -3,10 +3,10 @@
   <option name="disk" kind="volume" keys="node" argument="NODE=VOLUME,..." en="An empty volume of the same size on each node: its id, or its device." ja="各ノードの同じサイズの空ボリューム (ID またはデバイス)。"/>
   <option name="directory" kind="path" argument="PATH" en="Where the active node mounts it. Default: /srv/NAME" ja="稼働系ノードでのマウント先。既定値は /srv/NAME。"/>
   <require name="disk" if="node_count=2 !refuses_disk"/>
-  <refuse if="refuses_disk" en="--service {service} cannot use a replicated disk; leave out --data and --disk." ja="--service {service} ではレプリケーションディスクを使えません。--data と --disk を外してください。"/>
+  <refuse if="refuses_disk" en="--service {service} cannot use a replicated disk; leave out --data and --disk." ja="--service {service} ではミラーディスクを使えません。--data と --disk を外してください。"/>
   <refuse if="!node_count=2"
     en="A replicated disk is for two nodes, but there are {node_count}. Use a quorum device as the third vote; PostgreSQL can take --data replication."
-    ja="レプリケーションディスクは 2 ノード用ですが、ノードが {node_count} 台あります。3 票目にはクォーラムデバイスを使ってください。PostgreSQL では --data replication も使えます。"/>
+    ja="ミラーディスクは 2 ノード用ですが、ノードが {node_count} 台あります。3 票目にはクォーラムデバイスを使ってください。PostgreSQL では --data replication も使えます。"/>
   <refuse each="n,v in disk" if="!nodes.{n}" en="--disk: {n} is no node; the nodes are {nodes}." ja="--disk: {n} というノードはありません。ノード: {nodes}"/>
   <refuse each="n,a in nodes" if="!disk.{n}" en="--disk lacks the node {n}." ja="--disk にノード {n} がありません。"/>
   <refuse if="ticket" en="The disk is replicated inside one cluster, so the other region would lack the data; leave out --ticket."
@@ -16,7 +16,7 @@
   <set name="minors" value="7=7796 6=7795 5=7794 4=7793 3=7792 2=7791 1=7790 0=7789"/>
   <set name="used_devices" cib="resources//primitive[@id!='{prefix}filesystem']//nvpair[@name='device']"/>
   <set name="minor" each="m,p in minors" value="{m}" if="!used_devices./dev/drbd{m}"/>
-  <refuse if="!minor" en="The cluster has eight replicated disks already." ja="クラスターには、すでに 8 つのレプリケーションディスクがあります。"/>
+  <refuse if="!minor" en="The cluster has eight replicated disks already." ja="クラスターには、すでに 8 つのミラーディスクがあります。"/>
   <add name="node_ports" value="tcp/{minors.{minor}}"/>
   <set name="drbd_files" value="9=drbd.conf 8=drbd-8.4.conf"/>
   <set name="handler" value="9=.9"/>

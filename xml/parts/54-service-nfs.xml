@@ -37,7 +37,7 @@
   </resource>
   <resource id="{prefix}export" agent="ocf:heartbeat:exportfs" group="{group}"
     en="Clients read and write this directory on the replicated disk."
-    ja="レプリケーションディスク上のこのディレクトリを、読み書き可能で公開する。">
+    ja="ミラーディスク上のこのディレクトリを、読み書き可能で公開する。">
     <param name="directory" value="{directory}/data"/>
     <param name="options" value="rw"/>
     <param name="clientspec" value="{clients}" own="yes"

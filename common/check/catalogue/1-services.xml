@@ -15,7 +15,7 @@
     <remedy>start the node that has the newest data; the attributes of the nodes say what the agent waits for</remedy>
     <remedy-ja>最新のデータを持つノードを起動する。エージェントが何を待っているかは、ノード属性で確認する</remedy-ja>
     <command>crm_mon -1A</command>
-    <page>decide/replication.md</page>
+    <page>decide/choosing.md#replicated-data</page>
   </finding>
   <finding id="service-recovering" scope="resource" severity="error" clients="lost">
     <cause>{resource} has failed or its node is lost; Pacemaker is about to recover it on {destination}</cause>
@@ -71,7 +71,7 @@
     <cause-ja>稼働系のゲートウェイ {node} で、トンネル {connection} が切断されています</cause-ja>
     <remedy>check the gateways at the other end, and that UDP 500 and 4500 pass; the log of the IPsec daemon on {node} has the cause</remedy>
     <remedy-ja>対向のゲートウェイと、UDP 500 および 4500 の疎通を確認する。原因は {node} の IPsec デーモンのログにある</remedy-ja>
-    <page>agents/ipsec-tunnel.md</page>
+    <page>reference/ipsec-tunnel.md</page>
   </finding>
   <finding id="monitor-cannot-tell" scope="resource" severity="warning" clients="unknown">
     <cause>the monitor cannot tell whether clients are served: {error}</cause>
@@ -81,7 +81,7 @@
     <command>{command}</command>
     <details>While AWS does not answer, the service runs on, and clients normally notice nothing. Do not move it: a start needs the same API.</details>
     <details-ja>AWS が応答しない間もサービスは稼働し続け、通常はクライアントに影響しません。起動には同じ API が必要なため、サービスを移動しないでください。</details-ja>
-    <page>decide/outages.md</page>
+    <page>decide/limits.md#what-fails-and-what-follows</page>
   </finding>
   <finding id="degraded" scope="resource" severity="warning">
     <cause>the monitor reports a fault: {error}</cause>
@@ -115,7 +115,7 @@
   </finding>
   <finding id="address-apart" scope="resource" severity="error" clients="lost" failover="impossible">
     <cause>{resource} leads clients to {holder}, but {service} is active on {active}</cause>
-    <cause-ja>{resource} はクライアントを {holder} に導いていますが、{service} の稼働系は {active} です</cause-ja>
+    <cause-ja>{resource} の接続先は {holder} ですが、{service} の稼働系は {active} です</cause-ja>
     <remedy>tie the address to the service by a colocation with the score INFINITY; if it has one, remove what keeps the address from {active}</remedy>
     <remedy-ja>スコア INFINITY の同居制約でアドレスをサービスに結び付ける。既にある場合は、アドレスが {active} で起動できない原因を取り除く</remedy-ja>
     <page>set-up/cluster.md#groups</page>
@@ -127,7 +127,7 @@
     <remedy-ja>同居制約を追加する</remedy-ja>
     <command>pcs constraint colocation add {resource} with Promoted {clone} INFINITY</command>
     <crmsh>crm configure colocation {resource}-with-promoted inf: {resource} {clone}:Promoted</crmsh>
-    <page>decide/replication.md</page>
+    <page>decide/choosing.md#replicated-data</page>
   </finding>
   <finding id="colocation-without-role" scope="resource" severity="warning">
     <cause>{constraint} lets {resource} run with any instance of {clone}, even with a standby</cause>
@@ -135,7 +135,7 @@
     <remedy>name the role in the constraint</remedy>
     <remedy-ja>制約にロールを指定する</remedy-ja>
     <command>cibadmin --modify --xml-text '&lt;rsc_colocation id="{constraint}" with-rsc-role="Promoted"/&gt;'</command>
-    <page>decide/replication.md</page>
+    <page>decide/choosing.md#replicated-data</page>
   </finding>
   <finding id="address-alone" scope="resource" severity="warning">
     <cause>{resource} is tied to no service, so it would not follow {other} to another node</cause>
@@ -153,7 +153,7 @@
     <remedy-ja>待機系を復旧する。ノード間で TCP {port} が通るかと、待機系の PostgreSQL のログを確認する</remedy-ja>
     <details>Clients can still connect and read. Do not turn synchronous replication off by hand: a failover would then lose commits.</details>
     <details-ja>接続と参照は可能です。同期レプリケーションを手動で無効にしないでください。フェイルオーバーでコミットが失われます。</details-ja>
-    <page>decide/replication.md</page>
+    <page>operate/postgresql.md#a-fenced-node-comes-back</page>
   </finding>
   <finding id="database-not-asked" scope="resource" severity="unknown" clients="unknown">
     <cause>it is not known whether commits wait: {error}</cause>
@@ -166,6 +166,6 @@
     <cause-ja>{node} のデータベースは昇格または起動されません: {text}</cause-ja>
     <remedy>do what the text says; the manual explains each case</remedy>
     <remedy-ja>表示された内容に従う。各ケースの説明はマニュアルにある</remedy-ja>
-    <page>set-up/postgresql.md#no-database-is-promoted</page>
+    <page>operate/postgresql.md#no-database-is-promoted</page>
   </finding>
 </findings>

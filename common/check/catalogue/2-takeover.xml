@@ -19,21 +19,21 @@
     <cause-ja>{node} のデータベースは稼働していますが、レプリケーションしていません</cause-ja>
     <remedy>check that TCP {port} is open between the nodes, and read the log of PostgreSQL on {node}; a standby that has missed too much needs a new copy</remedy>
     <remedy-ja>ノード間で TCP {port} が通るかと、{node} の PostgreSQL のログを確認する。遅れすぎた待機系は再同期する</remedy-ja>
-    <page>set-up/postgresql.md#a-fenced-node-comes-back</page>
+    <page>operate/postgresql.md#a-fenced-node-comes-back</page>
   </finding>
   <finding id="standby-tunnel-down" scope="resource" severity="warning" failover="impossible">
     <cause>the tunnel {connection} is down on {node}, so it could not serve clients</cause>
     <cause-ja>{node} はトンネル {connection} が切断されているため、引き継いでも通信できません</cause-ja>
     <remedy>check the gateways at the other end, and that UDP 500 and 4500 pass; the log of the IPsec daemon on {node} has the cause</remedy>
     <remedy-ja>対向のゲートウェイと、UDP 500 および 4500 の疎通を確認する。原因は {node} の IPsec デーモンのログにある</remedy-ja>
-    <page>agents/ipsec-tunnel.md</page>
+    <page>reference/ipsec-tunnel.md</page>
   </finding>
   <finding id="standby-not-promotable" scope="resource" severity="warning" failover="impossible">
     <cause>the data of {resource} on {node} is not in sync, so Pacemaker would not promote it (score {score})</cause>
     <cause-ja>{node} の {resource} はデータが同期していないため、昇格されません (スコア {score})</cause-ja>
     <remedy>wait if it is catching up; otherwise repair the replication to {node}</remedy>
     <remedy-ja>同期中であれば待つ。そうでなければ {node} へのレプリケーションを修復する</remedy-ja>
-    <page>decide/replication.md</page>
+    <page>decide/choosing.md#replicated-data</page>
   </finding>
   <finding id="action-failed" scope="resource" severity="warning">
     <cause>the {action} of {resource} has failed on {node} at {at:time}: {reason}</cause>
@@ -57,7 +57,7 @@
     <remedy-ja>原因を取り除く。その後、試しにサービスをこのノードへ移動するか、修復済みであることを伝える</remedy-ja>
     <command>ocf-aws check --repaired</command>
     <details>Pacemaker forgets a failure after failure-timeout. This finding stays until the resource has run on the node, its parameters have changed, or its validate-all has turned from failure to success.</details>
-    <details-ja>Pacemaker は failure-timeout の経過後に失敗を忘れます。この項目は、リソースがそのノードで稼働するか、パラメーターが変更されるか、validate-all が失敗から成功に変わるまで残ります。</details-ja>
+    <details-ja>Pacemaker は failure-timeout の経過後に故障の記録を消去します。この項目は、リソースがそのノードで稼働するか、パラメーターが変更されるか、validate-all が失敗から成功に変わるまで残ります。</details-ja>
   </finding>
   <finding id="failed-earlier" scope="resource" severity="note">
     <cause>past event, for information: its {action} failed at {at:time}: {reason}</cause>

@@ -163,7 +163,7 @@
     <remedy>change to the installed programs on each node; the database goes on running</remedy>
     <remedy-ja>各ノードで、インストール済みのプログラムに移行する。データベースは停止しない</remedy-ja>
     <command>/usr/libexec/ocf-aws/postgresql migrate</command>
-    <page>set-up/postgresql.md#update-the-scripts</page>
+    <page>operate/postgresql.md#update-the-scripts</page>
   </finding>
   <finding id="scripts-half-migrated" scope="resource" severity="warning">
     <cause>the change to the installed programs is not finished: {parameter} of {resource} has its old value</cause>
@@ -171,7 +171,7 @@
     <remedy>run the migration on each node; the last one changes the resource</remedy>
     <remedy-ja>各ノードで移行を実行する。最後のノードでリソースが変更される</remedy-ja>
     <command>/usr/libexec/ocf-aws/postgresql migrate</command>
-    <page>set-up/postgresql.md#update-the-scripts</page>
+    <page>operate/postgresql.md#update-the-scripts</page>
   </finding>
   <finding id="nfs-clients-kept-locally" scope="resource" severity="error">
     <cause>nfsdcld keeps the list of NFS clients on this node's own disk, so they lose their locks when {resource} moves</cause>

@@ -31,7 +31,7 @@
     <command>{command}</command>
     <details>AWS does not answer this node, or throttles it. Running services go on, but cannot fail over meanwhile.</details>
     <details-ja>AWS がこのノードに応答しないか、スロットリングしています。稼働中のサービスは動き続けますが、その間はフェイルオーバーできません。</details-ja>
-    <page>decide/outages.md</page>
+    <page>decide/limits.md#what-fails-and-what-follows</page>
   </finding>
   <finding id="wrong-parameter" scope="resource" severity="error" exit="6">
     <cause>{error}</cause>

@@ -8,7 +8,7 @@
     <command>{command}</command>
     <details>The routes of cidr_routes lead to the active node, whose kernel drops the packets. A start succeeds all the same, because a later resource may turn forwarding on.</details>
     <details-ja>cidr_routes のルートは稼働系ノードに向きますが、そのカーネルがパケットを破棄します。後続のリソースが転送を有効にする場合があるため、起動は成功します。</details-ja>
-    <page>reference/route-table-vip.md#ip-forwarding</page>
+    <page>reference/route-table-vip.md#example</page>
   </finding>
   <finding id="route-lost" scope="resource" severity="error" clients="some-lost">
     <cause>{table} has lost its route to {address} ({region}); a failover moves the other routes, but does not bring this one back</cause>

@@ -101,8 +101,7 @@ def test_token_is_shortened(service: Lab) -> None:
 
 
 def check_validation(lab: Lab, node: str) -> None:
-    _create, validate = commands("README.md", "Set up a virtual IP address")
-    found = run(lab, node, validate)
+    found = run(lab, node, "OCF_CHECK_LEVEL=10 crm_resource -r vip --validate")
     assert "ok: settings of the cluster" in found
     assert re.findall("ERROR.*|WARNING.*", found) == []
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""The commands in README.md and docs/ that build and operate a cluster, run from the pages.
+"""The commands in docs/ that build and operate a cluster, run from the pages.
 
 test_documented_examples.py runs the examples of the agents, and test_manual_coverage.py lists the
 commands that no test runs.
@@ -27,6 +27,19 @@ pytestmark = [pytest.mark.long, pytest.mark.manual]
 
 LAB_NAME = lab_name("manual")
 CLUSTER = "web"
+BY_HAND = r"""
+pcs resource defaults update resource-stickiness=100 failure-timeout=60s
+pcs resource create vip ocf:aws:route-table-vip ip=10.1.0.10 disable_source_dest_check=true \
+    op monitor interval=10s timeout=30s --group db --agent-validation
+pcs resource create postgres ocf:heartbeat:pgsql pgdata=/srv/postgresql \
+    pgctl=/usr/lib/postgresql/15/bin/pg_ctl op monitor interval=10s timeout=30s --group db
+pcs resource meta postgres failure-timeout=5min
+pcs constraint location postgres rule score=5000 not_defined 'fail-count-postgres#monitor_10000' \
+    or 'fail-count-postgres#monitor_10000' lt 3 or defined unknown-vip
+pcs property set node-health-strategy=migrate-on-red
+pcs resource create health ocf:aws:instance-health clone
+pcs resource meta health-clone allow-unhealthy-nodes=true
+"""
 # The machine n3 is not in the cluster.
 SPARE = "n3"
 GROUP = WatchedGroup("db", ["vip", "postgres"], "postgres", lambda lab: owners.of_routes(lab, VIP))
@@ -98,13 +111,12 @@ def test_first_cluster_on_ec2(cluster: Lab) -> None:
 
 @pytest.fixture(scope="module")
 def service(cluster: Lab) -> Lab:
-    """The virtual IP address of README.md, with PostgreSQL."""
-    create, _validate = commands("README.md", "Set up a virtual IP address")
+    """A virtual IP address with PostgreSQL, which is configured by hand."""
     prepare_services(cluster)
     cloud = Ec2(cluster)
     for table in cloud.targets():
         cloud.set_route(table, cloud.eni("n2"))
-    run(cluster, "n1", create)
+    run(cluster, "n1", BY_HAND)
     return cluster
 
 
@@ -126,9 +138,8 @@ def watch(service: Lab, tmp_path: Path) -> Iterator[Watch]:
 
 def test_virtual_ip_address(watch: Watch) -> None:
     """The client is served, and the check finds nothing to mend on either node."""
-    _create, validate = commands("README.md", "Set up a virtual IP address")
     for node in ("n1", "n2"):
-        found = run(watch.lab, node, validate)
+        found = run(watch.lab, node, "OCF_CHECK_LEVEL=10 crm_resource -r vip --validate")
         assert "ok: settings of the cluster" in found
         assert re.findall("ERROR.*|WARNING.*", found) == []
     assert watch.answered_by == ["n1"]
@@ -275,7 +286,7 @@ def test_instance_health(watch: Watch) -> None:
             "crm_mon to show what the page shows",
         )
 
-    lab.exec("n1", "pcs", "resource", "delete", "health")  # the clone of README.md
+    lab.exec("n1", "pcs", "resource", "delete", "health")  # the clone of BY_HAND
     lab.fault("ec2", "denied", action="ReplaceRoute", node="n2")
     run(lab, "n1", create)
     try:

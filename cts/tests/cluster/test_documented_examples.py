@@ -263,3 +263,14 @@ def test_planned_move_of_a_service_on_all_nodes(balanced: Lab, tmp_path: Path) -
         balanced.exec("n1", "pcs", "node", "unstandby", "n1")
         wait_healthy("n1", "n2")
     assert [request for request in read(record) if not request.ok] == []
+
+
+def test_agent_is_tried_as_the_readme_says(agents: Path) -> None:
+    (block,) = commands("README.md", "Agents")
+    create, check = block.splitlines()
+    with clusters.logged_lab(LAB_NAME, "readme", agents=agents) as lab:
+        run(lab, "n1", create)
+        active = clusters.started_on(lab, "vip")
+        for node in lab.topology.nodes:
+            code = lab.exec(node, *check.split(), check=False).returncode
+            assert (code == OK) == (node == active)

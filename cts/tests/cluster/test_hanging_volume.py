@@ -138,7 +138,7 @@ def test_volume_that_the_cluster_mounts(agents: Path) -> None:
 
 @pytest.mark.long
 def test_validation_names_the_volume_of_a_single_database(agents: Path) -> None:
-    """The database is that of the README. Only the node can tell that its data is on a volume."""
+    """The database is configured by hand. Only the node can tell that its data is on a volume."""
     with logged_lab(lab_name("hangsingle"), agents=agents, volumes=["data"]) as lab:
         create_valid_group(lab)
         database = services.postgresql(lab)

@@ -11,9 +11,8 @@ from pathlib import Path
 import pytest
 from harness import pcsd
 from harness.clusters import logged_lab, started_on
-from harness.ec2 import Ec2
 from harness.lab_names import lab_name
-from harness.manual import administrator, instance, run
+from harness.manual import instance, run
 from harness.pages import english_pages, section, without_blocks
 from harness.service_watch import SETTLE_S
 from lab.handle import SERVICE, SERVICE_PORT, Lab
@@ -41,16 +40,11 @@ NOT_RUN = {
     "would change the host": ("passwd",),
     "needs a watchdog device": ("sbd query-watchdog", "sbd test-watchdog"),
     "needs the kernel module of DRBD": ("drbdadm",),
-    "needs a proxy": ("curl -I -x",),
     "needs Libreswan": ("ipsec",),
     "needs the installed package": ("man",),
-    "the lab has no Route 53 Resolver": ("aws route53resolver",),
     "needs the bucket of the stack": ("aws s3",),
-    "needs a VPN; test_vpn.py validates the tunnels": (
-        "OCF_CHECK_LEVEL=10 crm_resource -r tunnel",
-    ),
     "has a test of its own here": (UNBLOCK,),
-    "is a message": ("sbd refuses", "sbd resets"),
+    "is a message": ("crm_resource returned",),
     "is run by test_crmsh_pages.py or test_documented_commands.py, for one of the nodes": (
         "crm node clearstate",
         "pcs cluster destroy",
@@ -61,20 +55,10 @@ NOT_RUN = {
 }
 # The text names these commands without their arguments.
 NAMES = {
-    "aws sts",
-    "crm cluster init",
-    "crm cluster join",
-    "crm resource clear",
-    "crm resource move",
     "crm resource trace",
-    "crm_resource --force-start",
-    "pcs cluster setup",
     "pcs host auth",
-    "pcs property set",
-    "pcs resource ban",
     "pcs resource move",
     "pcs resource update",
-    "OCF_CHECK_LEVEL=10 crm_resource --validate",
 }
 ALL_ON_N1 = """
 crm_standby --node n2 --update on && crm_resource --wait
@@ -82,10 +66,8 @@ crm_standby --node n2 --delete && crm_resource --wait
 """
 # Commands that make the situation which a command is for.
 BEFORE = {
-    "crm resource move db-clone n2": ALL_ON_N1,
-    "pcs resource move db-clone n2 --promoted": ALL_ON_N1,
-    "pcs resource move drbd-clone n2 --promoted": ALL_ON_N1,
-    "swanctl --list-conns": "systemctl start strongswan",
+    "crm_resource -r vip --force-check": ALL_ON_N1 + "crm_resource -r vip --force-start",
+    "pcs resource move db-drbd-clone n2 --promoted": ALL_ON_N1,
     "swanctl --list-sas": "systemctl start strongswan",
     "pcs constraint delete db-not-here": "pcs constraint location add db-not-here web n1 1",
     "pcs tag remove TAG": "pcs tag create TAG vip",
@@ -103,9 +85,9 @@ change resource create server ocf:heartbeat:anything binfile=/usr/bin/python3 \\
     cmdline_options="{SERVICE} {SERVICE_PORT}" --group db
 change constraint location db prefers n1=50
 change resource create probe ocf:aws:nlb-health-probe port=3999
-for name in web name local-job; do change resource create $name ocf:pacemaker:Dummy; done
+for name in web name; do change resource create $name ocf:pacemaker:Dummy; done
 change resource create database ocf:pacemaker:Stateful promotable db-clone
-change resource create drbd ocf:pacemaker:Stateful promotable
+change resource create db-drbd ocf:pacemaker:Stateful promotable
 change stonith create fence fence_ec2_instance --disabled
 pcs cluster cib-push /tmp/cib.xml scope=configuration --wait
 """
@@ -150,56 +132,19 @@ def lab(agents: Path) -> Iterator[Lab]:
 @pytest.fixture(scope="module")
 def values(lab: Lab) -> dict[str, str]:
     """What the reader puts in place of each placeholder."""
-    cloud, eni = Ec2(lab), lab.topology.member("n1").enis[0]
-    (zone, *_) = lab.control.aws(REGION, "route53", "ListHostedZones")["HostedZones"]
-    record = {"Name": f"new.{zone['Name']}", "Type": "A", "TTL": 10}
-    record["ResourceRecords"] = [{"Value": VIP}]
-    batch = {"Changes": [{"Action": "CREATE", "ResourceRecordSet": record}]}
-    change = lab.control.aws(
-        REGION, "route53", "ChangeResourceRecordSets", HostedZoneId=zone["Id"], ChangeBatch=batch
-    )
-    (targets, *_) = lab.control.aws(REGION, "elasticloadbalancing", "DescribeTargetGroups")[
-        "TargetGroups"
-    ]
     return {
-        "--hosted-zone-id ID": f"--hosted-zone-id {zone['Id']}",
-        "--id ID": f"--id {change['ChangeInfo']['Id']}",
-        "--role-arn ARN": f"--role-arn {lab.control.role_of('210987654321', 'other', [])}",
-        "--target-group-arn ARN": f"--target-group-arn {targets['TargetGroupArn']}",
-        "eni-...": eni.id,
-        "i-...": instance(lab, "n1"),
         "i-NEW": instance(lab, "n1"),
         "i-UNCHANGED": instance(lab, "n2"),
-        "rtb-...": cloud.table("private-a"),
-        "sg-...": cloud.call("DescribeSecurityGroups")["SecurityGroups"][0]["GroupId"],
-        "subnet-...": eni.subnet.id,
-        "ADDRESS": eni.ip,
-        "CLIENT": lab.topology.member("client").enis[0].ip,
-        "DIRECTORY": "/srv",
-        "FILE": "/etc/default/pacemaker",
-        "NAME": record["Name"],
-        "PID": "1",
         "REGION": REGION,
-        "RESOLVER": "10.0.0.2",
-        "RESOURCE": "vip",
-        "URL": f"http://{VIP}:{SERVICE_PORT}/",
-        "VPC": cloud.vpc(),
-        "create ... --group": "create new ocf:pacemaker:Dummy --group",
         " ...": "",
     }
 
 
-@pytest.fixture(scope="module")
-def credentials(lab: Lab) -> str:
-    """The command that gives the AWS CLI the reader's own key."""
-    return " ".join(["export", f"AWS_REGION={REGION}", *administrator(lab)])
-
-
 @pytest.mark.parametrize("command", TO_RUN)
-def test_command(lab: Lab, values: dict[str, str], credentials: str, command: str) -> None:
+def test_command(lab: Lab, values: dict[str, str], command: str) -> None:
     query = ["cibadmin", "--query", "--scope", "configuration"]
     before = lab.exec("n1", *query).stdout
-    preparation = credentials if command.startswith("aws ") else BEFORE.get(command, "")
+    preparation = BEFORE.get(command, "")
     for placeholder, value in values.items():
         command = command.replace(placeholder, value)
     try:

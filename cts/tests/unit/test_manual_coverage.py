@@ -13,7 +13,8 @@ HEADING_OR_BLOCK = re.compile(r"^#+ ([^\n]+)$|^ *```\n.*?^ *```$", re.DOTALL | r
 
 # Sections whose commands no test reads, with the reason.
 NOT_READ = {
-    ("README.md", "Try it"): "the demo and the tests themselves",
+    ("docs/set-up/install.md", "Keep the address"): "harness/machines.py runs it",
+    ("README.md", "ocf-aws"): "the demo and the tests themselves",
     ("README.md", "Install"): "changes this machine; test_packages.py unpacks the packages",
     ("README.md", "Protect a service"): "test_setup_pages.py runs setup, but not its scripts",
     (
@@ -31,29 +32,18 @@ NOT_READ = {
     ): "test_setup_pages.py has it",
     ("docs/operate/disaster-recovery.md", "PostgreSQL on four nodes"): "test_setup_pages.py has it",
     ("docs/operate/monitoring.md", "The agent"): "needs the CloudWatch agent",
-    ("docs/decide/platforms.md", "RHEL 9 and 10"): "needs that system",
-    ("docs/decide/platforms.md", "SLES 15 SP6"): "needs that system",
-    ("docs/decide/platforms.md", "Ubuntu 24.04 and Debian"): "changes this machine",
-    (
-        "docs/decide/platforms.md",
-        "Tests with the libraries of other systems",
-    ): "the tests themselves",
+    ("docs/set-up/install.md", "RHEL 9 and 10"): "needs that system",
+    ("docs/set-up/install.md", "SLES 15 SP6"): "needs that system",
+    ("docs/set-up/install.md", "Ubuntu 24.04 and Debian"): "changes this machine",
     ("docs/set-up/regions.md", "When a region is lost"): "test_two_regions.py runs it with --force",
-    ("docs/develop/testing.md", "The lab"): "every test starts a lab",
-    (
-        "docs/develop/testing.md",
-        "Faults, crashes and chaos",
-    ): "takes hours; make check-long has samples",
-    ("docs/develop/testing.md", "Stories"): "takes an hour; make check-long has a sample",
 }
 # These pages have tests of their own, which run other files or whole pages.
 OTHER_PAGES = {
     "docs/set-up/drbd.md",
     "docs/set-up/migration.md",
     "docs/set-up/nfs.md",
-    "docs/set-up/install.md",
     "docs/set-up/postgresql.md",
-    "docs/set-up/postgresql-two-nodes.md",
+    "docs/operate/postgresql.md",
     "docs/set-up/sap-hana.md",
     "docs/set-up/service.md",
 }

@@ -59,6 +59,12 @@ def test_output_is_that_of_the_page(tmp_path: Path) -> None:
     assert setup(LINE.search(command)[1], tmp_path) == shown
 
 
+def test_readme_shows_the_beginning_of_the_output(tmp_path: Path) -> None:
+    (block,) = blocks(section(REPOSITORY / "README.md", "Protect a service"))
+    command, _, shown = block.partition("\n")
+    assert shown and setup(LINE.search(command)[1], tmp_path).startswith(shown)
+
+
 def test_japanese_pages_have_the_same_command_lines() -> None:
     pages = [REPOSITORY / "README.ja.md", *(DOCS / "ja").rglob("*.md")]
     japanese = [line for page in pages for line in LINE.findall(page.read_text())]
