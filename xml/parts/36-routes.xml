@@ -23,15 +23,18 @@ route_in_vpc() {
             found="$found $table=$(value_of "$table" "$all")"
         done
     fi
+    next_hop=$4
     for table in $found; do
         [ -n "${table#*=}" ] || fail "${table%=*} is no route table of $1; correct --route-tables"
         # The cluster of another region may have the address already.
         case $ticket:$3:${table#*=} in yes:--transit-gateway-id:eni-*) continue ;; esac
         echo "$interfaces none $transit_gateway $transit_gateways" | grep -qw -- "${table#*=}" ||
             fail "${table%=*} leads $cidr to ${table#*=}, which is no node; choose another address, or delete that route"
+        # In a later run, the other routes show which node is active.
+        case $3:${table#*=} in --network-interface-id:eni-*) next_hop=${table#*=} ;; esac
     done
     for table in $found; do
-        [ "${table#*=}" != none ] || change ec2 create-route --route-table-id "${table%=*}" "$option" "$cidr" "$3" "$4"
+        [ "${table#*=}" != none ] || change ec2 create-route --route-table-id "${table%=*}" "$option" "$cidr" "$3" "$next_hop"
         tables="$tables $(arn "route-table/${table%=*}")"
     done
 }

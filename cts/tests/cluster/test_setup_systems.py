@@ -7,12 +7,13 @@ import shlex
 import pytest
 from harness import owners, pcsd, services, setup, setup_job_server, status, vpn
 from harness.clusters import logged_lab
+from harness.ec2 import Ec2
 from harness.lab_names import lab_name
 from harness.manual import commands, instance, run
 from harness.setup import Operator, draw, formed
 from lab import peered_vpcs
 from lab.state import until
-from lab.topology import CITIES, OSAKA, PUBLIC_IP, REGION, SCENARIOS, SECONDARY, WEB_PORT, ZONE
+from lab.topology import CITIES, OSAKA, PUBLIC_IP, REGION, SCENARIOS, SECONDARY, VIP, WEB_PORT, ZONE
 
 pytestmark = pytest.mark.long
 
@@ -216,6 +217,20 @@ def test_second_service_and_second_runs_leave_the_first_service_alone(agents, tm
         assert set(status.ask(lab, first).services) == {drawn.name, "second"}
         operator.accept(tmp_path, "client", "--resource=second")
         assert served_by(lab, "client-c", f"http://{drawn.ip}:8100/") in drawn.node_names
+
+
+def test_second_run_points_a_missing_route_to_the_active_node(agents):
+    """A route to the standby would fail the monitor of a healthy service."""
+    with logged_lab(lab_name("setuproute"), agents=agents, with_cluster=False) as lab:
+        operator, cloud = Operator(lab), Ec2(lab)
+        nodes = ",".join(f"{name}={one.enis[0].ip}" for name, one in lab.topology.nodes.items())
+        facts = ["--nodes", nodes, "--region", REGION, "--clients", "10.0.0.0/16"]
+        operator.write_files("web", *job_server(8100), "--ip", VIP, *facts)
+        cloud.move_routes("n2")
+        cloud.change_route("Delete", "private-a")
+        operator.run_aws("web")
+        assert "private-a" in cloud.targets()
+        assert cloud.owners() == {"n2"}
 
 
 def check_policy(operator, name):
