@@ -98,6 +98,13 @@ revoke() {
 # The XPath of the resources that lead clients here, and that stop when AWS leads to the other region.
 redirected="//primitive[.//op/@on-fail='stop'][@id=//rsc_colocation[@with-rsc='db-clone']/@rsc]"
 
+# Their failures never expire. Only without the ticket can they be forgotten without taking the clients back.
+forget_redirection() {
+    for resource in $(cibadmin --query --xpath "$redirected" 2>/dev/null | sed -n 's/.*<primitive.* id="\([^"]*\)".*/\1/p'); do
+        crm_resource --resource "$resource" --cleanup >/dev/null
+    done
+}
+
 # Takes the lock of watch(), with options of flock. A database must not inherit the descriptor 7.
 hold_watch() {
     exec 7>/run/ocf-aws-postgresql-watch.lock

@@ -79,9 +79,7 @@ grant() {
     for node in $nodes; do
         withdraw db-member "${node%%=*}"
     done
-    for resource in $(cibadmin --query --xpath "$redirected" 2>/dev/null | sed -n 's/.*<primitive.* id="\([^"]*\)".*/\1/p'); do
-        crm_resource --resource "$resource" --cleanup >/dev/null
-    done
+    forget_redirection
     crm_ticket --ticket "$ticket" --set-attr lineage --attr-value "$(lineage_digest)" >/dev/null
     crm_ticket --ticket "$ticket" --grant --force >/dev/null
 }

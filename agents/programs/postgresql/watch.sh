@@ -124,6 +124,7 @@ retire() {
     for attribute in db-position db-complete db-waiting; do
         withdraw "$attribute" "$name"
     done
+    [ -n "$ticket_state" ] || forget_redirection
 }
 
 watch_passive() {
