@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* Show an overview to programs. docs/operate/monitoring.md describes both forms: add to them, but change
- * nothing. */
+/* Show an overview to programs. docs/operate/monitoring.md describes both forms: add to them, but
+ * change nothing. */
 #include "cluster/resources.h"
 #include "views.h"
 
