@@ -81,7 +81,7 @@ check_node(struct overview *o, const struct xml_node *resource, const char *node
     const struct copy c = read_copy(o, resource_id(resource), node);
     const char *mirror = resource_parameter(o->cib, resource, "mirror", "");
     const time_t complete = (time_t)c.complete_s;
-    struct finding *f;
+    struct finding *f = NULL;
     OCF_BUF struct buf program = BUF_INIT(CIB_OUTPUT_MAX);
     struct tm local = {0};
     char until[64] = "?";
