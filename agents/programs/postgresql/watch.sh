@@ -121,13 +121,15 @@ retire() {
     if is_running || echo "$located" | grep -qxF "$name"; then return 1; fi
     withdraw db-member "$name"
     create_durably "$passive" || return 1
-    for attribute in db-position db-complete db-waiting; do
-        withdraw "$attribute" "$name"
-    done
+    withdraw db-complete "$name"
+    # If this fails, `ocf-aws status` shows the failed resource, and take-over tries again.
     [ -n "$ticket_state" ] || forget_redirection
 }
 
 watch_passive() {
+    # The alert about the stop of db may set these after the node has become passive.
+    withdraw db-position "$name"
+    withdraw db-waiting "$name"
     is_running || start_passive ''
     # When the other node of this region has taken over, this one must not connect to the old region again.
     for address in ${ticket_state:+$remote}; do

@@ -10,7 +10,7 @@ from harness import remote_database, status
 from harness.lab_names import lab_name
 from harness.manual import commands
 from harness.remote_database import HOST, WAIT_S
-from harness.replicated_postgresql import SCRIPT, sql, stalled, until_it_boots
+from harness.replicated_postgresql import ALERT, SCRIPT, sql, stalled, until_it_boots
 from harness.setup import HOME
 from harness.workstation import connected
 from lab.state import until
@@ -87,6 +87,20 @@ def test_commands_in_the_wrong_place_change_nothing(scene):
         until(
             lambda s=site: status.ask(scene.lab, s.nodes[0], "check").code == 0, WAIT_S, "a check"
         )
+
+
+def test_alert_that_ends_after_the_node_has_become_passive_leaves_no_warning(scene):
+    lab, node = scene.lab, scene.far.nodes[0]
+    # Without this line the alert agent is one that has passed it just in time.
+    late = f'sh -c "$(grep -vF state/passive {ALERT})" {ALERT}'
+    event = ["CRM_alert_kind=resource", "CRM_alert_rsc=db", f"CRM_alert_node={node}"]
+    shown = "until attrd_updater --query --name db-waiting | grep -q promoted; do sleep 0.1; done"
+    between_monitors = ["flock", "/run/ocf-aws-postgresql-watch.lock"]
+    lab.exec(node, *between_monitors, "env", *event, "sh", "-ec", f"{late}; {shown}")
+    query = ["attrd_updater", "--query", "--name", "db-waiting"]
+    until(
+        lambda: "promoted" not in lab.exec(node, *query, check=False).stdout, WAIT_S, "a monitor", 2
+    )
 
 
 def test_active_node_is_lost_while_the_other_region_is_ahead_of_its_standby(scene):
