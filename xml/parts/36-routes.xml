@@ -26,15 +26,16 @@ route_in_vpc() {
     next_hop=$4
     for table in $found; do
         [ -n "${table#*=}" ] || fail "${table%=*} is no route table of $1; correct --route-tables"
+        # In a later run, the other routes show which node or which region is active.
+        case ${table#*=} in eni-* | tgw-*) next_hop=${table#*=} ;; esac
         # The cluster of another region may have the address already.
         case $ticket:$3:${table#*=} in yes:--transit-gateway-id:eni-*) continue ;; esac
         echo "$interfaces none $transit_gateway $transit_gateways" | grep -qw -- "${table#*=}" ||
             fail "${table%=*} leads $cidr to ${table#*=}, which is no node; choose another address, or delete that route"
-        # In a later run, the other routes show which node is active.
-        case $3:${table#*=} in --network-interface-id:eni-*) next_hop=${table#*=} ;; esac
     done
+    case $next_hop in eni-*) via=--network-interface-id ;; *) via=--transit-gateway-id ;; esac
     for table in $found; do
-        [ "${table#*=}" != none ] || change ec2 create-route --route-table-id "${table%=*}" "$option" "$cidr" "$3" "$next_hop"
+        [ "${table#*=}" != none ] || change ec2 create-route --route-table-id "${table%=*}" "$option" "$cidr" "$via" "$next_hop"
         tables="$tables $(arn "route-table/${table%=*}")"
     done
 }

@@ -246,26 +246,41 @@ def check_policy(operator, name):
         assert answer in lab.exec(first, *stop, instance(lab, victim), check=False).stderr
 
 
+def across_regions(lab, address):
+    nodes = lab.topology.nodes
+    lists = {
+        "--regions": {name: node.region for name, node in nodes.items()},
+        "--instances": {name: node.instance for name, node in nodes.items()},
+        "--transit-gateways": {one.region: one.id for one in lab.topology.transit_gateways},
+    }
+    options = [
+        f"{option}={','.join(f'{key}={value}' for key, value in items.items())}"
+        for option, items in lists.items()
+    ]
+    return [*job_server(8100), "--transit-gateway-ip", address, "--clients", "10.0.0.0/8", *options]
+
+
 def test_one_address_in_two_regions(agents, tmp_path):
     drawn = draw()
     with formed(lab_name("setuptgw"), SCENARIOS["regions"](2), drawn, agents=agents) as lab:
-        operator, nodes = Operator(lab, desk="tokyo"), lab.topology.nodes
-        hubs = {
-            region: content["transit_gateways"]["hub"]["id"]
-            for region, content in lab.control.topology()["regions"].items()
-        }
-        lists = {
-            "--regions": {name: node.region for name, node in nodes.items()},
-            "--instances": {name: node.instance for name, node in nodes.items()},
-            "--transit-gateways": hubs,
-        }
-        options = [
-            f"{option}={','.join(f'{key}={value}' for key, value in items.items())}"
-            for option, items in lists.items()
-        ]
-        way = ["--transit-gateway-ip", drawn.ip, "--clients", "10.0.0.0/8"]
-        operator.protect(drawn.name, "crm", *job_server(8100), *way, *options)
+        operator = Operator(lab, desk="tokyo")
+        operator.protect(drawn.name, "crm", *across_regions(lab, drawn.ip))
         operator.accept(tmp_path, "singapore")
+
+
+def test_second_run_points_missing_routes_to_the_active_region(agents):
+    options = {"scenario": "regions", "agents": agents, "with_cluster": False}
+    with logged_lab(lab_name("setuproutes"), **options) as lab:
+        operator, clouds = Operator(lab, desk="tokyo"), [Ec2(lab, REGION), Ec2(lab, OSAKA)]
+        passive_first = reversed(lab.topology.nodes.items())
+        nodes = ",".join(f"{name}={one.enis[0].ip}" for name, one in passive_first)
+        operator.write_files("web", *across_regions(lab, VIP), "--nodes", nodes, "--region", OSAKA)
+        before = [cloud.targets() for cloud in clouds]
+        for cloud in clouds:
+            cloud.change_route("Delete", "private-a")
+        operator.run_aws("web")
+        for cloud, targets in zip(clouds, before, strict=True):
+            assert cloud.targets().items() >= targets.items()
 
 
 def test_nat_gateway(agents):
