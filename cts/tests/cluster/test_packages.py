@@ -3,17 +3,19 @@
 
 import os
 import re
+import shutil
 import subprocess
 from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from harness import ready_configurations, release, web_group
+from harness import ready_configurations, release, services, setup, web_group
 from harness.lab_names import lab_name
 from harness.service_watch import PATIENT_S, SETTLE_S, Watch
 from harness.web_group import ADDRESS, MONITOR_S
 from lab.handle import Lab
 from lab.state import REPOSITORY, until
+from lab.topology import SCENARIOS, WEB_PORT
 
 PACKAGES = REPOSITORY / "build" / "packages"
 INSTALLED = "usr/lib/ocf/resource.d/aws"
@@ -92,6 +94,32 @@ def test_agents_of_the_rpm_fail_over(rpm_root: Path, tmp_path: Path) -> None:
             lab.exec(first, "pcs", "node", "standby", first)
             watch.wait_served_by(watch.other(first))
             assert watch.fail_count(ADDRESS) == 0
+
+
+@pytest.fixture
+def git_root(tmp_path):
+    """What `make install` leaves of a clone that is then deleted."""
+    clone, root = tmp_path / "clone", tmp_path / "root"
+    run("git", "clone", "--depth=1", REPOSITORY.as_uri(), clone)
+    run("make", "-C", clone, "install", f"DESTDIR={root}")
+    shutil.rmtree(clone)
+    return root
+
+
+@pytest.mark.parametrize("source", ["root", "git_root"])
+def test_installed_programs_set_up_a_cluster_that_fails_over(source, request, tmp_path):
+    root, drawn = request.getfixturevalue(source), setup.draw()
+    # The nodes see these directories at the same places again.
+    places = {"agents": INSTALLED, "provider": "usr/lib/ocf/resource.d/ocf-aws", "bin": "usr/bin"}
+    for name, place in (places | {"fence": "usr/sbin", "libexec": "usr/libexec/ocf-aws"}).items():
+        (root / place).rename(root / name)
+    scenario = SCENARIOS["textbook"](2)
+    with setup.formed(lab_name("installed"), scenario, drawn, agents=root / "agents") as lab:
+        services.nginx(lab)
+        operator = setup.Operator(lab)
+        service = f"--service nginx --nginx-config /srv/nginx.conf --port {WEB_PORT}"
+        operator.protect(drawn.name, "pcs", *service.split(), "--ip", drawn.ip)
+        operator.accept(tmp_path, "client")
 
 
 def test_all_examples_and_pages_are_installed(root: Path) -> None:
