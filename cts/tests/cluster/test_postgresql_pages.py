@@ -55,18 +55,7 @@ n1# /usr/libexec/ocf-aws/postgresql hand-over
 LOAD_THREE = "pcs cluster cib-push postgresql.xml scope=configuration\n"
 VALIDATE = "OCF_CHECK_LEVEL=10 crm_resource -r vip --validate\n"
 CHECK_THREE = "runuser -u postgres -- psql -h /tmp -c 'SELECT application_name, state FROM pg_stat_replication'\n"
-FILES_OF_TWO = """\
-cp /usr/share/ocf-aws/scenarios/postgresql* .
-install -d /etc/ocf-aws
-cat >/etc/ocf-aws/postgresql.conf <<'EOF'
-agent=pgsql
-nodes="n1=10.0.2.10 n2=10.0.4.10"
-network=10.0.0.0/16
-active=10.1.0.10
-programs=/usr/lib/postgresql/15/bin
-EOF
-(umask 077; echo 'your own password' >/etc/ocf-aws/postgresql.password)
-"""
+FILES_OF_TWO = FILES_OF_THREE.replace("pgsqlms", "pgsql").replace(" n3=10.0.6.10", "")
 CREATE_TWO = """\
 n1# /usr/libexec/ocf-aws/postgresql prepare
 n2# /usr/libexec/ocf-aws/postgresql prepare
@@ -92,6 +81,15 @@ def new_account(nodes):
     return scenario
 
 
+def edit_policies(lab, ids):
+    for name in ("route-table-vip.json", "fence_ec2_instance.json"):
+        text = (REPOSITORY / "xml/iam" / name).read_text()
+        for kind, own in ids.items():
+            arn = f"arn:*:ec2:*:*:{kind}/"
+            text = text.replace(f'"{arn}*"', json.dumps([arn + each for each in own]))
+        lab.exec("client", "sh", "-c", f'printf %s "$0" >/root/{name}', text)
+
+
 def set_up_aws(lab: Lab) -> None:
     blocks = [
         *commands("docs/set-up/aws.md", "VPC, subnets and instances"),
@@ -99,12 +97,14 @@ def set_up_aws(lab: Lab) -> None:
         *commands("docs/set-up/aws.md", "Source/destination check"),
         *commands("docs/set-up/aws.md", "Role"),
         *commands("docs/set-up/aws.md", "Security group"),
-        *commands("docs/set-up/aws.md", "Way to the API"),
+        *commands("docs/set-up/aws.md", "Connectivity to the API"),
         *commands("docs/set-up/aws.md", "Instance metadata, time and names"),
     ]
     nodes = [instance(lab, node) for node in lab.topology.nodes]
     tables = list(map(Ec2(lab, FRANKFURT).table, TABLES))
-    script = "".join([f"cd {REPOSITORY}/xml/iam\n", *blocks])
+    interfaces = [node.enis[0].id for node in lab.topology.nodes.values()]
+    edit_policies(lab, {"instance": nodes, "route-table": tables, "network-interface": interfaces})
+    script = "".join(["cd /root\n", *blocks])
     script = script.replace("i-... i-...", " ".join(nodes))
     script = script.replace("rtb-... rtb-...", " ".join(tables))
     bash = ["env", *administrator(lab, FRANKFURT), "bash", "-euo", "pipefail", "-c", script]
