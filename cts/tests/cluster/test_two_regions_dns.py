@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from harness import multi_region, ready_configurations, services
+from harness import multi_region, ready_configurations, services, status
 from harness.lab_names import lab_name
 from harness.multi_region import ADDRESS, GROUP, PROGRAM, AllClientsWatch
 from harness.service_watch import WatchedGroup
@@ -63,8 +63,14 @@ def test_pcs_commands_create_the_ready_configuration(unconfigured: Lab) -> None:
 
 
 def test_validation_finds_nothing(loaded: Lab) -> None:
-    """The check that the manual ends a set-up with is content on each node."""
-    assert ready_configurations.findings(loaded) == []
+    """crm_resource ignores the rule that gives Osaka its address, but `ocf-aws check` does not."""
+
+    def needs_no_rule(resource, node):
+        return resource != ADDRESS or loaded.topology.member(node).region == REGION
+
+    assert ready_configurations.findings(loaded, may_run=needs_no_rule) == []
+    status.wait_for(loaded, "n1", None)
+    assert status.ask(loaded, "n1", "check").problems == set()
 
 
 def test_planned_move_to_the_other_region(watch: AllClientsWatch) -> None:
