@@ -186,6 +186,9 @@ def test_announced_event(lab: Lab) -> None:
     lab.control.announce_event("n2", "spot", 240)
     try:
         wait_for(lab, r"n2: spot.*\[aws-event]$")
+        # A resource that is leaving the node is stopped for a moment.
+        wait_for(lab, r"n2.*\[node-unhealthy]$")
+        lab.exec("n1", "crm_resource", "--wait")
         check_alerts(lab, {"ClusterProblem", "ClusterFailoverAtRisk"})
     finally:
         lab.control.withdraw_event("n2")

@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 from harness import pcsd, status, web_group
+from harness.audit import switched
 from harness.clusters import on_standby
 from harness.ec2 import Ec2
 from harness.lab_names import lab_name
@@ -76,9 +77,9 @@ def test_stopping_and_starting_everything(watch: Watch) -> None:
     assert watch.fenced == []
 
 
-def test_removal_leaves_the_routes_to_the_administrator(watch: Watch) -> None:
+def test_removal_leaves_the_routes_to_the_administrator(lab: Lab) -> None:
     """This is the last test, because it destroys the cluster."""
-    lab = watch.lab
+    active = status.wait_for(lab, "n1", None).services[web_group.GROUP]["active"]
     stop, _start = commands("docs/operate/operations.md", "Stopping and starting everything")
     (destroy,) = commands("docs/operate/operations.md", "Removing ocf-aws")
     run(lab, "n1", stop)
@@ -87,5 +88,5 @@ def test_removal_leaves_the_routes_to_the_administrator(watch: Watch) -> None:
         run(lab, node, destroy)
         assert lab.exec(node, "ls", *CONFIGURATION, check=False).stdout == ""
     check_nothing_runs(lab)
-    assert Ec2(lab).owners() == {"n1"}
-    assert watch.fenced == []
+    assert Ec2(lab).owners() == {active}
+    assert switched(lab, "StopInstances", 0) == []
