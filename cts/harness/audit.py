@@ -115,6 +115,8 @@ class Audit:
         for ip, nodes in holders.items():
             if ip and len(nodes) > 1:
                 users = [each for each in resources() if ip in each.networks("ip")]
+                # With this setting the operating system may have the address on all nodes.
+                users = [each for each in users if each.values("assign_address") != ["false"]]
                 if users and not any(each.is_clone for each in users):
                     yield f"the address {ip.network_address} is on {' and '.join(nodes)}"
 
