@@ -29,6 +29,7 @@ from harness.replicated_postgresql import (
 )
 
 PAGE = "docs/operate/postgresql.md"
+RESUME = manual.commands(PAGE, "No database is promoted")[0].split()
 # How long EC2 refuses to fence a node that is cut off. It is longer than all timeouts of replication.
 REFUSAL_S = 45
 # How long the operator lets the cluster try before promoting a database.
@@ -85,7 +86,7 @@ def attend(lab: Lab) -> None:
                 since = time.monotonic()
         elif is_overdue:
             for node in lab.topology.nodes:
-                if lab.exec(node, SCRIPT, "resume", check=False).returncode == 0:
+                if lab.exec(node, *RESUME, check=False).returncode == 0:
                     break
             since = time.monotonic()
         time.sleep(2)
@@ -331,7 +332,7 @@ def _give_quorum_to_old_standby(lab: Lab, active: str, others: list[str]) -> Non
     wait_offered(lab, standby)
     if active_node(lab):
         raise LabError(f"{standby} was promoted without the commits of {active}")
-    if lab.exec(standby, SCRIPT, "resume", check=False).returncode == 0:
+    if lab.exec(standby, *RESUME, check=False).returncode == 0:
         raise LabError(f"resume has accepted {standby} without the commits of {active}")
     switch(lab, active, "on")
 

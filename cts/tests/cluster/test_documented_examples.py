@@ -268,7 +268,7 @@ def test_planned_move_of_a_service_on_all_nodes(balanced: Lab, tmp_path: Path) -
 def test_agent_is_tried_as_the_readme_says(agents: Path) -> None:
     (block,) = commands("README.md", "Agents")
     create, check = block.splitlines()
-    with clusters.logged_lab(LAB_NAME, "readme", agents=agents) as lab:
+    with clusters.logged_lab(lab_name("readme"), agents=agents) as lab:
         run(lab, "n1", create)
         active = clusters.started_on(lab, "vip")
         for node in lab.topology.nodes:

@@ -12,7 +12,7 @@ import pytest
 from harness import pcsd
 from harness.clusters import logged_lab, started_on
 from harness.lab_names import lab_name
-from harness.manual import instance, run
+from harness.manual import commands, instance, run
 from harness.pages import english_pages, section, without_blocks
 from harness.service_watch import SETTLE_S
 from lab.handle import SERVICE, SERVICE_PORT, Lab
@@ -24,7 +24,7 @@ pytestmark = [pytest.mark.long, pytest.mark.manual]
 PROGRAMS = r"""
 attrd_updater aws booth chronyc corosync-\w+ crm crm_\w+ curl df dig drbdadm fence_\w+ findmnt free
 grep hostnamectl ip ipsec journalctl ls man nft passwd pcs ping ps sbd ss ssh-keygen stonith_admin
-swanctl systemctl OCF_CHECK_LEVEL=10
+ocf-aws swanctl systemctl OCF_CHECK_LEVEL=10
 """
 COMMAND = re.compile(rf"(?:{'|'.join(PROGRAMS.split())}) .*")
 
@@ -44,6 +44,7 @@ NOT_RUN = {
     "needs the installed package": ("man",),
     "needs the bucket of the stack": ("aws s3",),
     "has a test of its own here": (UNBLOCK,),
+    "is run by test_setup_pages.py": ("ocf-aws setup --name",),
     "is a message": ("crm_resource returned",),
     "is run by test_crmsh_pages.py or test_documented_commands.py, for one of the nodes": (
         "crm node clearstate",
@@ -56,6 +57,8 @@ NOT_RUN = {
 # The text names these commands without their arguments.
 NAMES = {
     "crm resource trace",
+    "crm_resource --validate",
+    "ocf-aws setup",
     "pcs host auth",
     "pcs resource move",
     "pcs resource update",
@@ -66,6 +69,8 @@ crm_standby --node n2 --delete && crm_resource --wait
 """
 # Commands that make the situation which a command is for.
 BEFORE = {
+    "crm resource move web n2": ALL_ON_N1,
+    "ocf-aws status --from=FILE": "ocf-aws report >/tmp/report",
     "crm_resource -r vip --force-check": ALL_ON_N1 + "crm_resource -r vip --force-start",
     "pcs resource move db-drbd-clone n2 --promoted": ALL_ON_N1,
     "swanctl --list-sas": "systemctl start strongswan",
@@ -110,6 +115,7 @@ IN_TABLES = {
 }
 BEGINNINGS = tuple(beginning for beginnings in NOT_RUN.values() for beginning in beginnings)
 TO_RUN = sorted(one for one in IN_MANUAL - IN_TABLES - NAMES if not one.startswith(BEGINNINGS))
+TO_RUN += commands("docs/set-up/sap-hana.md", "Corosync's token")
 
 
 def test_each_exception_is_in_the_manual() -> None:
@@ -137,6 +143,8 @@ def values(lab: Lab) -> dict[str, str]:
         "i-UNCHANGED": instance(lab, "n2"),
         "REGION": REGION,
         " ...": "",
+        "=FILE": "=/tmp/report",
+        " ID": " commits-wait",
     }
 
 
@@ -147,6 +155,8 @@ def test_command(lab: Lab, values: dict[str, str], command: str) -> None:
     preparation = BEFORE.get(command, "")
     for placeholder, value in values.items():
         command = command.replace(placeholder, value)
+    if command.startswith(("ocf-aws status", "ocf-aws check")):
+        command += " || [ $? = 1 ]"  # This cluster deserves warnings.
     try:
         run(lab, "n1", f"{preparation}\n{command}")
     finally:

@@ -170,7 +170,7 @@ def test_standby_without_a_permission_is_shown(patient_watch: Watch) -> None:
 
 
 def test_standby_that_cannot_reach_ec2_is_not_ready(quiet_lab: Lab) -> None:
-    """A location rule may prefer a node while it is ready, see docs/set-up/cluster.md."""
+    """A location rule may prefer a node while it is ready, see docs/reference/instance-health.md."""
     lab, ready = quiet_lab, f"ready-{web_group.ADDRESS}"
     until(lambda: attribute(lab, "n2", ready) == "1", SETTLE_S, "the node to be ready")
     lab.fault("ec2", "refuse", node="n2")

@@ -205,7 +205,7 @@ def test_samba_by_name(tmp_path):
 
 
 def test_replaced_node_can_take_over():
-    """As docs/set-up/service.md says. The package has started Debian's own database on the new instance."""
+    """As the manual says. The package has started Debian's own database on the new instance."""
     drawn = draw()
     with two_machines("setupnew", drawn) as (operator, disk):
         lab, vip = operator.lab, f"{drawn.name}-vip"

@@ -12,6 +12,7 @@ from pathlib import Path
 import pytest
 from harness import multi_region, ready_configurations
 from harness.lab_names import lab_name
+from harness.manual import commands, run
 from harness.multi_region import ADDRESS, GROUP, MONITOR_S, STALE_S, URL, AllClientsWatch
 from harness.service_watch import PATIENT_S, SETTLE_S
 from lab.handle import Lab
@@ -110,7 +111,9 @@ def test_region_lost_with_its_api_waits_for_the_operator(watch: AllClientsWatch)
     began = time.monotonic()
     multi_region.wait_fencing_pending(watch.lab, [victim])
     assert watch.operations == []
-    multi_region.confirm_lost(watch.lab, heir, [victim])
+    confirm = commands("docs/set-up/regions.md", "When a region is lost")[0].replace("n1", victim)
+    # pcs asks for a confirmation if it has a terminal.
+    run(watch.lab, heir, f"script -qec '{confirm}' /dev/null", answers="yes\n")
     times = {"confirmed_s": time.monotonic() - began}
     watch.wait_everywhere(heir, but=region)
     reason = until(watch.degraded, SETTLE_S, "a monitor to miss the region")

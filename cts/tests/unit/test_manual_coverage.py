@@ -35,7 +35,6 @@ NOT_READ = {
     ("docs/set-up/install.md", "RHEL 9 and 10"): "needs that system",
     ("docs/set-up/install.md", "SLES 15 SP6"): "needs that system",
     ("docs/set-up/install.md", "Ubuntu 24.04 and Debian"): "changes this machine",
-    ("docs/set-up/regions.md", "When a region is lost"): "test_two_regions.py runs it with --force",
 }
 # These pages have tests of their own, which run other files or whole pages.
 OTHER_PAGES = {
