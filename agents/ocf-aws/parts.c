@@ -148,6 +148,15 @@ find_directory(const char *patterns)
     return path;
 }
 
+static const char *
+with_dashes(const char *text)
+{
+    for (const char *at = NULL; (at = strchr(text, '_')) != NULL;) {
+        text = pool_format("%.*s-%s", (int)(at - text), text, at + 1);
+    }
+    return text;
+}
+
 static void
 define(struct parts *p, const struct xml_node *n, void *context)
 {
@@ -155,10 +164,12 @@ define(struct parts *p, const struct xml_node *n, void *context)
     const char *command = xml_attribute(n, "run");
     const char *path = xml_attribute(n, "cib");
     const char *patterns = xml_attribute(n, "directory-of");
+    const char *word = xml_attribute(n, "with-dashes");
     const char *separator = xml_attribute(n, "join");
     const char *value = command != NULL    ? run(p, parts_fill(p, command))
                         : path != NULL     ? query(p, parts_fill(p, path))
                         : patterns != NULL ? find_directory(patterns)
+                        : word != NULL     ? with_dashes(parts_fill(p, word))
                                            : parts_fill(p, cib_attribute(n, "value"));
 
     if (strcmp(xml_name(n), "set") == 0 || (*so_far)[0] == '\0') {

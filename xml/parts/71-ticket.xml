@@ -2,7 +2,9 @@
 <part if="ticket" en="A cluster in each region" ja="リージョンごとのクラスター">
   <option name="ticket" kind="flag" en="The service runs only where the operator grants the ticket NAME." ja="オペレーターがチケット NAME を付与したリージョンでだけサービスを動かす。"/>
   <option name="booth_ip" kind="address" argument="ADDRESS" en="The address of this region's booth site, if booth keeps the ticket." ja="booth でチケットを管理する場合の、このリージョンのサイトのアドレス。"/>
-  <notice if="!remote_nodes" en="The service starts when the ticket {name} is granted; see docs/set-up/regions.md." ja="サービスは、チケット {name} を付与すると起動します。docs/ja/set-up/regions.md を参照してください。"/>
+  <!-- pcs and booth allow no underscore in the name of a ticket. -->
+  <set name="ticket_name" with-dashes="{name}"/>
+  <notice if="!remote_nodes" en="The service starts when the ticket {ticket_name} is granted; see docs/set-up/regions.md." ja="サービスは、チケット {ticket_name} を付与すると起動します。docs/ja/set-up/regions.md を参照してください。"/>
   <set name="has_sites" value="yes"/>
   <set name="interval" value="5"/>
   <add name="routed" value="{booth_ip}"/>
@@ -14,7 +16,7 @@
       en="The resource is tried again soon after an outage of the AWS API."
       ja="AWS の API の障害が終わると、間もなく自動で再試行する。"/>
   </resource>
-  <ticket id="{name}-needs-ticket" resource="{anchor}" ticket="{name}" loss-policy="stop"
+  <ticket id="{name}-needs-ticket" resource="{anchor}" ticket="{ticket_name}" loss-policy="stop"
     en="The service runs only in the region with the ticket. Only the operator revokes a ticket, so its loss stops the service in good order and fences nobody."
     ja="サービスは、チケットのあるリージョンだけで動かす。チケットを取り消すのはオペレーターだけなので、その際はフェンシングせず、正常に停止する。"/>
   <resource id="{global_vip}" if="transit_gateway_ip">

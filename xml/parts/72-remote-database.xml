@@ -36,7 +36,7 @@
   <file name="postgresql.conf">
     <line text='remote="{remote_nodes}"' en="The nodes of the other region." ja="もう一方のリージョンのノード。"/>
     <line text="replica={replica}"/>
-    <line text="ticket={name}"/>
+    <line text="ticket={ticket_name}"/>
   </file>
   <step of="node" rank="4" if="replica"><![CDATA[
 [ -s password ] || fail "copy the file password from the directory of the other region to $PWD"

@@ -342,3 +342,10 @@ def test_terminal_is_asked_until_its_answers_are_valid(tmp_path):
     assert '--name "my shop" is not valid' in done.stderr
     answers = "--name shop --service systemd:shop --ip 10.1.0.10 --check-port 8080"
     assert answers in (tmp_path / "sheet.md").read_text()
+
+
+def test_ticket_has_a_name_that_pcs_accepts(tmp_path):
+    options = f"{REMOTE} {FAR}".replace("--name db ", "--name Erp_prod_1 ")
+    assert setup(tmp_path / "out", options).returncode == 0
+    text = "".join(file.read_text() for file in (tmp_path / "out").iterdir())
+    assert set(re.findall(r'ticket(?:="?| add )(Erp[\w-]+)', text)) == {"Erp-prod-1"}
