@@ -163,6 +163,10 @@ def test_node_whose_root_volume_hangs_is_reset(agents: Path) -> None:
         with until_it_boots(lab, victim):
             hang_after_check(lab, victim, "root", "/var/log")
             began = time.monotonic()
+        # The watchdog may be first. Until the fencing, the other node still shows the old state.
+        (other,) = set(lab.topology.nodes) - {victim}
+        fenced = ["stonith_admin", "--history", victim, "--output-as=xml"]
+        until(lambda: 'status="success"' in lab.exec(other, *fenced).stdout, SETTLE_S, "fencing", 1)
         wait_checked(lab, "root-volume")
         print(f"power off: {powered_off(lab, began)}; by the watchdog: {lab.resets()}")
         assert list(powered_off(lab, began)) == [victim]
