@@ -460,7 +460,8 @@ ROWS = [
         "typing error while it runs",
         misconfigured=True,
         parameters=_TYPING_ERROR,
-        says=('endpoint_url="https//vpce.example.com": allowed is ',),
+        # A full exit reason has the value shortened, in favour of what is allowed.
+        says=('endpoint_url="https//vpce.', '": allowed is '),
         never={VALIDATE: "a wrong value is refused before the first call"},
         start=WRONG,
     ),
