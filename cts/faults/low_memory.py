@@ -7,8 +7,9 @@ never "running", nothing crashes or is left behind, and the owner at AWS matches
 """
 
 from collections.abc import Iterator
+from dataclasses import replace
 
-from harness.agent_runner import TIMEOUT_MS, Outcome, contains_secret
+from harness.agent_runner import REASON, TIMEOUT_MS, Outcome, contains_secret
 from harness.ocf import DEGRADED, FAILED, OK, SHORT_MS
 
 from faults.agents import ACTIONS, ACTIVE, DEEP, REPAIR, REPAIRS, START, STOP, VALIDATE, Agent
@@ -23,11 +24,20 @@ LIMITS_KIB = (*range(1600, 2800, 75), 3000, 4500, 8000, 32768)
 FEW_LIMITS_KIB = (1600, 2050, 32768)
 # Exit code of the dynamic linker when the program cannot be loaded.
 NOT_BEGUN = 127
+OUT_OF_MEMORY = f"{REASON}unknown if clients served: out of memory; check this node with free -m\n"
 
 
 def _allowed(action: str) -> set[int]:
     codes = {ACTIONS[action].healthy, FAILED, NOT_BEGUN}
     return codes if action in (START, STOP, VALIDATE) else codes | {DEGRADED}
+
+
+def _before_memory_ran_out(outcome: Outcome) -> Outcome:
+    """Memory can run out after an action has printed its exit reason. The action then ends with a
+    second reason, which is the one that Pacemaker keeps.
+    """
+    before = replace(outcome, stderr=outcome.stderr.removesuffix(OUT_OF_MEMORY))
+    return before if before.reasons else outcome
 
 
 def _possible_owners(agent: Agent, action: str, outcome: Outcome) -> list[set[str | None]]:
@@ -96,7 +106,7 @@ class LimitedMemory:
         if outcome.code not in _allowed(self.action):
             yield f"exit code {outcome.code}: {outcome.stderr}"
         if outcome.code != NOT_BEGUN:
-            yield from unreadable(outcome)
+            yield from unreadable(_before_memory_ran_out(outcome))
         owners = self.agent.owners(self.lab)
         allowed = _possible_owners(self.agent, self.action, outcome)
         if owners not in allowed:

@@ -5,7 +5,7 @@ from types import SimpleNamespace
 
 import pytest
 from faults.agents import AGENTS, MONITOR, REPAIR, START, STOP, VALIDATE, Agent
-from faults.low_memory import NOT_BEGUN, LimitedMemory
+from faults.low_memory import NOT_BEGUN, OUT_OF_MEMORY, LimitedMemory
 from harness.agent_runner import REASON, Outcome
 from harness.ocf import DEGRADED, FAILED, NOT_RUNNING, OK
 
@@ -36,6 +36,8 @@ def problems_of(agent: Agent, action: str, outcome: Outcome, owners: set[str]) -
     [
         (ROUTE, MONITOR, NOT_BEGUN, "cannot allocate memory", {"n1"}),
         (ROUTE, MONITOR, DEGRADED, WHY, {"n1"}),
+        (ROUTE, MONITOR, DEGRADED, OUT_OF_MEMORY, {"n1"}),
+        (ROUTE, MONITOR, DEGRADED, WHY + OUT_OF_MEMORY, {"n1"}),
         (ROUTE, START, OK, "", {"n3"}),
         (ROUTE, START, FAILED, WHY, {"n1", "n3"}),
         (ROUTE, STOP, OK, "", {"n1"}),
@@ -56,6 +58,7 @@ def test_allowed_result_without_memory(
         (MONITOR, NOT_RUNNING, WHY, {"n1"}, "exit code 7"),
         (MONITOR, DEGRADED, "", {"n1"}, "0 exit reasons"),
         (MONITOR, DEGRADED, WHY * 2, {"n1"}, "2 exit reasons"),
+        (MONITOR, DEGRADED, WHY * 2 + OUT_OF_MEMORY, {"n1"}, "2 exit reasons"),
         (MONITOR, DEGRADED, f"{HEAD}{'x' * 102}\n", {"n1"}, "cannot be shown"),
         (MONITOR, OK, "", {"n3"}, "the resource is on ['n3'], not on one of [{'n1'}]"),
         (VALIDATE, DEGRADED, WHY, {"n1"}, "exit code 190"),
