@@ -106,8 +106,8 @@
   <finding id="waits-for-other-node" scope="cluster" severity="warning">
     <cause>this node has not seen the other one since it started, and runs nothing before that</cause>
     <cause-ja>このノードは起動後にもう一方のノードを認識しておらず、それまでは何も起動しません</cause-ja>
-    <remedy>start the other node; if it is off for good, run pcs quorum unblock</remedy>
-    <remedy-ja>もう一方のノードを起動する。起動できない場合は pcs quorum unblock を実行する</remedy-ja>
+    <remedy>start the other node; only if EC2 shows it as stopped, run pcs quorum unblock</remedy>
+    <remedy-ja>もう一方のノードを起動する。起動できない場合は、EC2 で停止済みであることを確認してから pcs quorum unblock を実行する</remedy-ja>
     <page>set-up/cluster.md#quorum</page>
   </finding>
 </findings>
