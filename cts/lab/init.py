@@ -190,7 +190,6 @@ def _make_writable(directory: Path) -> None:
         # With an index the kernel refuses a layer until the mount of the last boot is gone.
         options = f"lowerdir={target},upperdir={upper},workdir={work},index=off"
         _mount("overlay", target, "overlay", data=options)
-    _mount(stack.IMAGE / "apt-get", "/usr/bin/apt-get", flags=MS_BIND)
 
 
 def _combine_agents(directory: Path, agents: str | None) -> Path | None:
@@ -307,6 +306,7 @@ def _enter(state: State, node: str, options: dict[str, Any]) -> None:
         kept[booth.SHOWN_AT] = _Source(state.booth_dir)
     if "stack" in options:
         kept[IMAGE] = _Source(stack.IMAGE)
+        own_files[COMMANDS / "apt-get"] = _Source(stack.IMAGE / "apt-get")
     if state.clock(node).exists():
         kept[clock.SHOWN_AT] = _Source(state.clock(node))
     if has_watchdog:
