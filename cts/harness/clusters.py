@@ -33,10 +33,16 @@ BY_NAME = Access("route53-record", "dns", owners.RECORD.rstrip("."), owners.of_r
 
 @contextmanager
 def logged_lab(name: str, suffix: str = "", **options: Any) -> Iterator[Lab]:
-    """Run a lab with the options of Lab.up(), and keep its logs in build/check/NAME[-SUFFIX]."""
+    """Run a lab with the options of Lab.up(), and keep its logs in build/check/NAME[-SUFFIX].
+
+    After a failure they are also in NAME-failed, where the next test does not overwrite them.
+    """
     with Lab.running(name, **options) as lab:
         try:
             yield lab
+        except Exception:
+            lab.collect(BUILD / "check" / f"{name}-failed")
+            raise
         finally:
             lab.collect(BUILD / "check" / (f"{name}-{suffix}" if suffix else name))
 

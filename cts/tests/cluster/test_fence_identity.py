@@ -65,6 +65,9 @@ def power_requests(lab: Lab) -> set[tuple[str, str]]:
 
 def assert_hanging_node_is_fenced(lab: Lab) -> None:
     until(lambda: started_on(lab, "service") == "n2", SETTLE_S, "the service on n2")
+    # Otherwise the service would run on n1 only for the moment until n2 is back.
+    stay = ["--meta", "--set-parameter=resource-stickiness", "--parameter-value=1000"]
+    lab.exec("n1", "crm_resource", "--resource=service", *stay)
     lab.clear_requests()
     lab.freeze("n2")
     until(lambda: "Started n1" in service_line(lab), SETTLE_S, "the service on n1")
