@@ -69,6 +69,19 @@ list_silent(const struct overview *o, const char *own, const struct snapshot *no
     }
 }
 
+/* List the nodes that have a report, and nobody who would renew it. */
+static void
+list_unasked(const struct overview *o, const char *own, struct findings *ret)
+{
+    for (size_t i = 0; i < o->snapshot->n_reports; i++) {
+        const char *node = o->snapshot->reports[i].node;
+
+        if (strcmp(node, own) != 0 && !overview_has_reporter(o, node)) {
+            FINDING(ret, "check-not-asked", "node", node);
+        }
+    }
+}
+
 static bool
 is_any_at_work(const struct findings *silent)
 {
@@ -107,5 +120,6 @@ request_checks(bool is_repaired, struct deadline d, struct snapshot *ret, struct
         list_silent(&o, own, ret, number, silent);
     } while (silent->n > 0 && deadline_left_ms(d) > 2 * CIB_LIMIT_MS &&
              deadline_sleep(is_any_at_work(silent) ? d : first_answer, POLL_MS) == 0);
+    list_unasked(&o, own, silent);
     return 0;
 }

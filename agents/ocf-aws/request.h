@@ -11,7 +11,7 @@
  *
  * \param[in]  is_repaired  the nodes shall forget their failed starts
  * \param[out] ret          as for snapshot_take()
- * \param[out] silent       receives a finding for each node that has not answered in time
+ * \param[out] silent       receives a finding for each node that has not renewed its report
  */
 int request_checks(bool is_repaired, struct deadline d, struct snapshot *ret,
                    struct findings *silent, struct err *e) OCF_MUST_CHECK;

@@ -17,7 +17,8 @@ from acceptance.services import Service
 ALLOWED = "DryRunOperation"
 _VERDICTS = {"note": Verdict.PASSED, "warning": Verdict.WARNING, "error": Verdict.FAILED}
 # With these findings, a check on one node does not speak for the others.
-_UNASKED = {"no-instance-health", "no-report"}
+_EARLIER_RESULTS = "check-not-asked"
+_UNASKED = {"no-instance-health", "no-report", _EARLIER_RESULTS}
 
 
 def dry_run(caller: Node, region: str, action: str, parameters: dict[str, str]) -> str:
@@ -47,8 +48,9 @@ def _ask(cluster: Cluster) -> list[dict[str, Any]] | None:
     for one in cluster.nodes.values():
         answer = one.machine.call(node.check, language.current, timeout_s=commands.TIMEOUT_S)
         if answer is not None:
-            found = answer["findings"]
-            if not _UNASKED & {finding["id"] for finding in found}:
+            # On the last node, the earlier results are those that this loop has asked for.
+            found = [each for each in answer["findings"] if each["id"] != _EARLIER_RESULTS]
+            if not _UNASKED & {each["id"] for each in answer["findings"]}:
                 break
     return found
 

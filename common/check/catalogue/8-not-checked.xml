@@ -55,6 +55,13 @@
     <remedy-ja>再実行する。instance-health には、10 秒間隔の監視と同じバージョンの ocf-aws が必要</remedy-ja>
     <page>reference/instance-health.md#is-the-standby-ready</page>
   </finding>
+  <finding id="check-not-asked" scope="node" severity="note">
+    <cause>instance-health does not run on {node}, so its results are those of an earlier check</cause>
+    <cause-ja>{node} では instance-health が稼働していないため、以前の確認結果を表示しています</cause-ja>
+    <remedy>run ocf-aws check on that node too</remedy>
+    <remedy-ja>そのノードでも ocf-aws check を実行する</remedy-ja>
+    <page>reference/instance-health.md#is-the-standby-ready</page>
+  </finding>
   <finding id="validation-not-run" scope="resource" severity="unknown">
     <cause>{resource} was not checked: {error}</cause>
     <cause-ja>{resource} を確認できませんでした: {error}</cause-ja>

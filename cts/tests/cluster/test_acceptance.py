@@ -169,7 +169,9 @@ class TestRefusals:
         assert run.verdicts() == {}
 
     def test_with_a_wrong_policy(self, workstation):
+        """The cluster has no instance-health, and n2 has a good report from before the fault."""
         lab = workstation.lab
+        lab.exec("n2", "ocf-aws", "check", check=False)
         for action in ("ReplaceRoute", "StartInstances"):
             lab.fault("ec2", "denied", action=action, node="n2")
         run = workstation.start(*DISRUPT)

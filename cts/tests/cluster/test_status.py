@@ -86,6 +86,7 @@ def test_cluster_without_instance_health_says_what_it_cannot_know(
         "unknown",
     )
     assert [each.code for each in checks] == [UNKNOWN, OK]
+    assert "on n1" in checks[1].finding("check-not-asked")["cause"]
 
 
 def test_sample_of_the_manual(lab: Lab) -> None:
