@@ -64,7 +64,9 @@ def _attributes(cluster: AllAgentsCluster) -> dict[str, str]:
 def _failed(cluster: AllAgentsCluster, attributes: dict[str, str]) -> set[str]:
     """Return the attributes for failures of the groups' resources."""
     resources = [name for group in cluster.groups.values() for name in group.resources]
-    return {name for name in attributes for resource in resources if f"-{resource}#" in name}
+    kinds = ("fail-count", "last-failure")
+    beginnings = tuple(f"{kind}-{resource}#" for kind in kinds for resource in resources)
+    return {name for name in attributes if name.startswith(beginnings)}
 
 
 class _FenceDevices:

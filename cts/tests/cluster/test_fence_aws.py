@@ -115,7 +115,11 @@ def test_node_killed(watch: Watch, stopping_s: int) -> None:
     victim = watch.active
     heir = watch.other(victim)
     watch.lab.kill(victim)
+    # fence_aws returns only when the instance runs again, and a node of the lab boots at once. On
+    # a busy machine it would rejoin before the service has started, and might get it back.
+    watch.lab.cut(victim, heir)
     watch.wait_served_by(heir, SETTLE_S + stopping_s)
+    watch.lab.heal()
     watch.wait_online()
     assert watch.answered_by == [victim, heir]
     assert watch.fenced == [victim]

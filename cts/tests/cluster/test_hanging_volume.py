@@ -239,12 +239,12 @@ def test_volume_at_its_limit_is_left_alone(agents: Path, tmp_path: Path) -> None
 
 
 def lasting_files(lab: Lab) -> set[tuple[str, str]]:
-    """Return the files of the databases by node, except two that PostgreSQL never syncs."""
+    """Return the files of the databases by node, except those that PostgreSQL never syncs."""
     return {
         (name, file)
         for name in lab.topology.nodes
         for file in contents(lab, name, "/srv", "/etc/systemd/system/corosync.service.d")
-        if not file.endswith(("/postmaster.pid", "/pgstat.stat"))
+        if not file.endswith(("/postmaster.pid", "/pgstat.stat", "/pg_internal.init", "/start.log"))
     }
 
 
