@@ -5,6 +5,7 @@
 #include "base/log.h"
 #include "check/finding_text.h"
 #include "cluster/node_attribute.h"
+#include "cluster/rules.h"
 
 #include <stdio.h>
 
@@ -94,7 +95,8 @@ readiness_show(const struct cib *c, const char *node, const struct report *r, st
         char reason[EXIT_REASON_MAX + 1];
         char value[EXIT_REASON_MAX + 8] = "1";
 
-        if (p->kind != PART_RESOURCE || p->at_s == 0 ||
+        /* A good result that waits for its renewal must not make the node ready. */
+        if (p->kind != PART_RESOURCE || p->at_s == 0 || (p->is_due && f == NULL) ||
             (p->findings.n == 1 && finding_is(&p->findings.items[0], "validation-not-run"))) {
             continue;
         }
@@ -105,7 +107,7 @@ readiness_show(const struct cib *c, const char *node, const struct report *r, st
         if (own != NULL && !readiness_is_refused(c, node, p->resource)) {
             log_warning("this node could not take over %s: %s", p->resource, reason);
         }
-        if (f != NULL && is_ready) {
+        if (f != NULL && is_ready && !rules_exclude(c, p->resource, node)) {
             explain(p->resource, f, why);
             is_ready = false;
         }

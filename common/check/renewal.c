@@ -204,6 +204,28 @@ next_due(const struct report *r, uint64_t now_s)
     return oldest;
 }
 
+static bool
+is_unanswered_trial(const struct report_part *p)
+{
+    for (size_t i = 0; p->kind == PART_FENCING && i < p->findings.n; i++) {
+        if (finding_is(&p->findings.items[i], "fencing-not-checked")) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* When EC2 stops answering the trial of fencing, the resources may have lost the API too. */
+static void
+doubt_resources(struct report *r)
+{
+    for (struct report_part *p = r->parts; p < r->parts + r->n; p++) {
+        if (p->kind == PART_RESOURCE && findings_worst_exit(&p->findings) == NULL) {
+            p->is_due = true;
+        }
+    }
+}
+
 bool
 renewal_run(const struct renewal *n, struct report *r)
 {
@@ -227,7 +249,12 @@ renewal_run(const struct renewal *n, struct report *r)
     }
     for (struct report_part *p = NULL;
          deadline_left_ms(n->deadline) >= CHECK_MS && (p = next_due(r, now_s)) != NULL;) {
+        bool was_unanswered = is_unanswered_trial(p);
+
         has_news = renew(n, p, false) || has_news;
+        if (!was_unanswered && is_unanswered_trial(p)) {
+            doubt_resources(r);
+        }
         now_s = MIN(now_s, p->at_s); /* each part has one turn, whatever the clock does */
     }
     return has_news;

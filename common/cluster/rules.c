@@ -31,11 +31,10 @@ expression_holds(const struct cib *c, const struct xml_node *expression, const c
     return TRUTH_UNKNOWN;
 }
 
-/* A set without a rule always applies. */
+/* A missing rule always holds. */
 static enum truth
-set_applies(const struct cib *c, const struct xml_node *set, const char *node)
+rule_holds(const struct cib *c, const struct xml_node *rule, const char *node)
 {
-    const struct xml_node *rule = xml_find(set, "rule");
     bool is_or = cib_is(rule, "boolean-op", "or");
     enum truth all = is_or ? TRUTH_NO : TRUTH_YES;
 
@@ -69,7 +68,7 @@ rules_parameter(const struct cib *c, const struct xml_node *resource, const char
     /* The set with the highest score counts, and of equal ones the first. */
     for (size_t i = 0; pairs[i] != NULL; i++) {
         const struct xml_node *set = xml_parent(pairs[i]);
-        enum truth applies = set_applies(c, set, node);
+        enum truth applies = rule_holds(c, xml_find(set, "rule"), node);
         int score = cib_score(cib_attribute(set, "score"));
 
         if (applies != TRUTH_NO && score > best) {
@@ -82,4 +81,23 @@ rules_parameter(const struct cib *c, const struct xml_node *resource, const char
     }
     return cib_setting(cib_template(c, resource), "instance_attributes", name,
                        resource_parameter(c, xml_parent(resource), name, ""));
+}
+
+bool
+rules_exclude(const struct cib *c, const char *resource, const char *node)
+{
+    OCF_FREE const struct xml_node **rules =
+        xml_select_all(c->root,
+                       "constraints/rsc_location[not(@role)]"
+                       "[@rsc = //resources//primitive[@id='%s']/ancestor-or-self::*/@id]"
+                       "/rule[@score='-INFINITY'][not(@role)]"
+                       "[not(*[not(@attribute = //nodes/node/instance_attributes/nvpair/@name)])]",
+                       resource);
+
+    for (size_t i = 0; rules[i] != NULL; i++) {
+        if (rule_holds(c, rules[i], node) == TRUTH_YES) {
+            return true;
+        }
+    }
+    return false;
 }

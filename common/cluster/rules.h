@@ -5,13 +5,13 @@
 #include "cluster/cib.h"
 
 /*
- * Parameters that depend on the node, because their set has a rule on node attributes. Pacemaker's
+ * Rules on node attributes, in sets of parameters and in location constraints. Pacemaker's
  * tools evaluate such rules only for an action of the cluster, not for --validate.
  *
  * Source: Pacemaker Explained, "Rules".
  */
 
-/*! \brief Return the <nvpair> elements in such sets; NULL-terminated, free with free(). */
+/*! \brief Return the <nvpair> elements in sets with a rule; NULL-terminated, free with free(). */
 const struct xml_node **rules_ruled_parameters(const struct xml_node *resource);
 
 /*!
@@ -21,5 +21,12 @@ const struct xml_node **rules_ruled_parameters(const struct xml_node *resource);
  */
 const char *rules_parameter(const struct cib *c, const struct xml_node *resource, const char *node,
                             const char *name);
+
+/*!
+ * \brief Return whether a rule on permanent node attributes keeps a primitive off a node
+ *
+ * Such a rule gives nodes their jobs. Other bans do not count, because they come and go.
+ */
+bool rules_exclude(const struct cib *c, const char *resource, const char *node);
 
 #endif

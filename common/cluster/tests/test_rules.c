@@ -12,6 +12,9 @@
 #define OSAKA  IS("region", "eq", "Osaka")
 #define UNSURE IS("size", "gt", "1")
 #define PLAIN  SET("", "", "plain")
+#define NODES                                                                                      \
+    "<nodes><node uname='n1'/><node uname='n2'><instance_attributes>"                              \
+    "<nvpair name='region' value='osaka'/></instance_attributes></node></nodes>"
 
 static void
 parameter_is_that_of_the_node(void **state)
@@ -38,10 +41,7 @@ parameter_is_that_of_the_node(void **state)
         OCF_CLEANUP(cib_done) struct cib c = {0};
         struct err e = {0};
 
-        BUF_CAT(&text,
-                "<cib><configuration><nodes><node uname='n1'/><node uname='n2'>"
-                "<instance_attributes><nvpair name='region' value='osaka'/></instance_attributes>"
-                "</node></nodes><resources><primitive id='vip'>",
+        BUF_CAT(&text, "<cib><configuration>" NODES "<resources><primitive id='vip'>",
                 cases[i].sets, "</primitive></resources></configuration><status/></cib>");
         assert_int_equal(cib_parse(buf_str(&text), text.len, &c, &e), 0);
         for (int n = 0; n < 2; n++) {
@@ -53,10 +53,50 @@ parameter_is_that_of_the_node(void **state)
     }
 }
 
+#define BAN(rsc, more, parts)                                                                      \
+    "<rsc_location rsc='" rsc "'><rule " more ">" parts "</rule></rsc_location>"
+#define NEVER "score='-INFINITY'"
+
+static void
+only_a_rule_on_permanent_attributes_excludes(void **state)
+{
+    static const struct {
+        const char *constraint;
+        bool n1, n2;
+    } cases[] = {
+        {BAN("vip", NEVER, OSAKA), false, true},
+        {BAN("web", NEVER, IS("region", "ne", "osaka")), true, false},
+        {BAN("other", NEVER, OSAKA), false, false},
+        {BAN("vip", "score='-100'", OSAKA), false, false},
+        {BAN("vip", NEVER " role='Promoted'", OSAKA), false, false},
+        {BAN("vip", NEVER, IS("ready-vip", "ne", "1")), false, false},
+        {BAN("vip", NEVER, OSAKA "<date_expression/>"), false, false},
+        {"<rsc_location rsc='vip' node='n1' " NEVER "/>", false, false},
+    };
+
+    (void)state;
+    for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+        OCF_BUF struct buf text = BUF_INIT(CIB_OUTPUT_MAX);
+        OCF_CLEANUP(cib_done) struct cib c = {0};
+        struct err e = {0};
+
+        BUF_CAT(&text,
+                "<cib><configuration>" NODES "<resources><group id='web'><primitive id='vip'/>"
+                "</group><primitive id='other'/></resources><constraints>",
+                cases[i].constraint, "</constraints></configuration><status/></cib>");
+        assert_int_equal(cib_parse(buf_str(&text), text.len, &c, &e), 0);
+        assert_int_equal(rules_exclude(&c, "vip", "n1"), cases[i].n1);
+        assert_int_equal(rules_exclude(&c, "vip", "n2"), cases[i].n2);
+    }
+}
+
 int
 main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(parameter_is_that_of_the_node)};
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(parameter_is_that_of_the_node),
+        cmocka_unit_test(only_a_rule_on_permanent_attributes_excludes),
+    };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
