@@ -19,7 +19,9 @@
 #define REASON "ocf-exit-reason:"
 
 /* A node that gets no answer from AWS in this time is not ready. */
-#define TIMEOUT "--timeout=10s"
+#define TIMEOUT_MS 10000
+#define TIMEOUT    "--timeout=10s"
+#define TIMED_OUT  "the agent did not finish within 10 s"
 
 /* crm_resource uses exit codes from 64 up for its own errors. Lower codes come from the agent. */
 #define OWN_EXIT_CODES 64
@@ -122,11 +124,13 @@ read_findings(const char *output, struct findings *ret)
     return true;
 }
 
+/* crm_resource returns 1 for an agent that it has killed, so only the time tells of a timeout. */
 static void
-add_exit_code(int exit_code, const char *output, struct findings *ret)
+add_exit_code(int exit_code, const char *output, struct deadline limit, struct findings *ret)
 {
     const char *line = strstr(output, REASON);
-    const char *start = line == NULL ? "no exit reason" : line + strlen(REASON);
+    const char *otherwise = deadline_left_ms(limit) == 0 ? TIMED_OUT : "no exit reason";
+    const char *start = line == NULL ? otherwise : line + strlen(REASON);
     OCF_FREE char *reason = must_have(strndup(start, strcspn(start, "\n")));
 
     if (exit_code == 0 || exit_code == UNIMPLEMENTED) {
@@ -146,6 +150,7 @@ validation_run(const struct cib *c, const struct xml_node *primitive, const char
     OCF_BUF struct buf ruled = BUF_INIT_SECRET(CIB_OUTPUT_MAX);
     OCF_BUF struct buf output = BUF_INIT(CIB_OUTPUT_MAX);
     struct err e = {0};
+    struct deadline limit = deadline_in(&clock_system, NULL, TIMEOUT_MS, -1);
     size_t first = ret->n;
     int exit_code = is_own ? list_ruled(c, primitive, node, &ruled, &e) : 0;
 
@@ -155,7 +160,7 @@ validation_run(const struct cib *c, const struct xml_node *primitive, const char
     if (exit_code < 0) {
         FINDING(ret, "validation-not-run", "resource", resource, "error", e.text);
     } else if (!is_own || !read_findings(buf_str(&output), ret)) {
-        add_exit_code(exit_code, buf_str(&output), ret);
+        add_exit_code(exit_code, buf_str(&output), limit, ret);
     }
     for (size_t i = first; i < ret->n; i++) {
         finding_set(&ret->items[i], "resource", resource);

@@ -164,3 +164,19 @@ def test_maintenance_that_aws_announces(lab: Lab) -> None:
         assert named(lab, "aws-event").services[GROUP]["failover"] == "no"
     finally:
         lab.control.withdraw_event(standby)
+
+
+def test_validation_that_hangs(lab: Lab) -> None:
+    """For example, the agent's file is on a disk that does not answer."""
+    _active, standby = roles(lab)
+    agent = "/usr/lib/ocf/resource.d/aws/route-table-vip"
+    hanging = f"""cp {agent} /tmp/agent; cp {agent} /tmp/hanging
+printf '#!/bin/sh\\n[ $1 != validate-all ] || exec sleep infinity\\nexec /tmp/agent $1' >/tmp/hanging
+mount --bind /tmp/hanging {agent}"""
+    shell(lab, hanging, standby)
+    try:
+        now = named(lab, "validation-failed")
+    finally:
+        lab.exec(standby, "umount", "--lazy", agent)
+    assert "did not finish within 10 s" in now.finding("validation-failed")["cause"]
+    assert now.services[GROUP]["failover"] == "no"
