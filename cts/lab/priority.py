@@ -8,6 +8,7 @@ the lab they share the processors with each other, with other labs and with the 
 import contextlib
 import os
 from collections.abc import Iterator
+from pathlib import Path
 
 # A thread with this niceness gets nine times the share of one with 0.
 URGENT = -10
@@ -24,6 +25,17 @@ def niceness(value: int) -> Iterator[None]:
         yield
     finally:
         _set(before)
+
+
+def prefer_own_session() -> None:
+    """Make the session urgent that this process leads, if it has the permission.
+
+    A kernel with autogroups shares the processors equally between sessions, and the niceness of a
+    thread counts only within its session. Source: sched(7).
+    """
+    if os.getsid(0) == os.getpid():
+        with contextlib.suppress(FileNotFoundError, PermissionError):
+            Path("/proc/self/autogroup").write_text(str(URGENT))
 
 
 def current() -> int:

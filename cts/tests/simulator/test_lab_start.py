@@ -46,6 +46,14 @@ def test_parallel_labs_leave_nothing_behind() -> None:
         assert aws_lab("--lab", OTHER, "down").returncode == 0
 
 
+@pytest.mark.skipif(not Path("/proc/self/autogroup").exists(), reason="a kernel without autogroups")
+def test_simulator_is_preferred_to_the_nodes() -> None:
+    with Lab.running(NAME, nodes=1, with_cluster=False) as lab:
+        group = Path("/proc", lab.files.daemon_pid.read_text().strip(), "autogroup")
+        assert group.read_text().endswith(" nice -10\n")
+        assert lab.exec("n1", "cat", "/proc/1/autogroup").stdout.endswith(" nice 0\n")
+
+
 def test_down_after_daemon_was_killed() -> None:
     """`down` removes a lab with a dead daemon, a frozen node and a running command."""
     lab = Lab.up(OTHER, with_cluster=False)
