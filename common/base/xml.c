@@ -50,6 +50,28 @@ say_nothing(void *unused, const char *format, ...)
     (void)format;
 }
 
+/*
+ * If an allocation fails, libxml2 may return the beginning of a document as if it were the whole.
+ * With these functions the program ends instead.
+ */
+static void *
+allocate(size_t size)
+{
+    return must_have(malloc(size));
+}
+
+static void *
+reallocate(void *old, size_t size)
+{
+    return must_have(realloc(old, size == 0 ? 1 : size));
+}
+
+static char *
+duplicate(const char *text)
+{
+    return must_have(strdup(text));
+}
+
 int
 xml_parse(const char *text, size_t len, struct xml_document **ret, struct err *e)
 {
@@ -62,6 +84,7 @@ xml_parse(const char *text, size_t len, struct xml_document **ret, struct err *e
         return err_set(e, ERR_TOO_BIG, "answer too large to be valid (over %d XML elements)",
                        XML_NODES_MAX);
     }
+    (void)xmlMemSetup(free, allocate, reallocate, duplicate);
     /* libxml2's character decoders print errors despite XML_PARSE_NOERROR, so silence them too. */
     xmlSetGenericErrorFunc(NULL, say_nothing);
     doc = xmlReadMemory(text, (int)len, NULL, NULL, PARSE_OPTIONS);

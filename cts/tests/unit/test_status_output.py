@@ -245,3 +245,17 @@ def test_wrong_argument_is_named(arguments: str, named: str) -> None:
 
 def test_id_may_be_copied_with_its_brackets() -> None:
     assert run("explain", "[ban-left]").stdout == run("explain", "ban-left").stdout != ""
+
+
+@pytest.mark.long
+def test_lack_of_memory_gives_no_wrong_answer() -> None:
+    text = recorded("stop-protected")
+    not_loaded, answers = 127, set()
+    for kib in (*range(1408, 4096, 16), 65536):
+        limited = ["prlimit", f"--data={kib << 10}", PROGRAM, "status", "--from=/dev/stdin"]
+        done = subprocess.run(
+            limited, input=text, env=ENVIRONMENT, capture_output=True, text=True, check=False
+        )
+        if done.returncode != not_loaded:
+            answers.add((done.returncode, None if done.returncode == UNKNOWN else done.stdout))
+    assert answers == {(UNKNOWN, None), (CRITICAL, status(text).stdout)}
