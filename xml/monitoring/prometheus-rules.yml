@@ -31,10 +31,12 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations: {summary: "{{ $labels.node }} is lost and not fenced; its services do not move"}
+      # A stopped fence device can still fence. ClusterProblem reports one that cannot.
+      # フェンスデバイスは停止中でも使用できます。使用できない場合は ClusterProblem が通知します。
       - alert: ClusterResourceStopped
         expr: >-
           count without (instance)
-          (ha_cluster_pacemaker_resources{role="stopped", status="active", clone=""})
+          (ha_cluster_pacemaker_resources{role="stopped", status="active", clone="", agent!~"stonith:.*"})
         for: 3m
         labels: {severity: critical}
         annotations: {summary: "{{ $labels.resource }} runs on no node"}

@@ -186,7 +186,7 @@ def test_announced_event(lab: Lab) -> None:
     lab.control.announce_event("n2", "spot", 240)
     try:
         wait_for(lab, r"n2: spot.*\[aws-event]$")
-        # A resource that is leaving the node is stopped for a moment.
+        # This stops the fence device of n1, which may only run on n2.
         wait_for(lab, r"n2.*\[node-unhealthy]$")
         lab.exec("n1", "crm_resource", "--wait")
         check_alerts(lab, {"ClusterProblem", "ClusterFailoverAtRisk"})
