@@ -223,16 +223,18 @@ def test_mail_and_snmp_report_a_degraded_resource(lab: Lab, tool: str) -> None:
     def sent(program: str) -> str:
         return lab.exec("n1", "cat", f"/tmp/{program}", check=False).stdout
 
+    # instance-health is degraded too, and may be the first.
+    degraded = "for 'vip' on 'n1': (?:OCF_DEGRADED|.*might fail)"
     try:
         lab.fault("ec2", "denied", action="DescribeRouteTables", node="n1")
-        until(lambda: "CRM_alert_rc=190" in sent("sendmail"), SETTLE_S, "the mail", 0.5)
+        until(lambda: re.search(degraded, sent("sendmail")), SETTLE_S, "the mail", 0.5)
         until(lambda: "ReturnCode i 190" in sent("snmptrap"), SETTLE_S, "the trap", 0.5)
         lab.clear_faults()
         wait_for_silence(lab)
     finally:
         lab.exec("n1", "pcs", "alert", "delete", "mail", "snmp")
+    assert "CRM_alert_rc=190" in sent("sendmail")
     assert "To: ops@corp.example" in sent("sendmail")
-    degraded = "for 'vip' on 'n1': (?:OCF_DEGRADED|.*might fail)"
     assert len(re.findall(degraded, sent("sendmail"))) == 1
     assert "IAM denies" not in sent("sendmail")
     assert "-c public 10.0.2.100" in sent("snmptrap")
