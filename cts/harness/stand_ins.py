@@ -5,6 +5,7 @@ Example agents of Pacemaker act in their place, under the same names, so that th
 loaded unchanged.
 """
 
+import xml.etree.ElementTree as ET
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -18,7 +19,12 @@ from harness import multi_region, owners
 from harness.multi_region import ADDRESS, SCENARIOS, SCRIPT_S
 
 SETTLE_S = 180
-EMPTY = "<configuration><crm_config/><nodes>{}</nodes><resources/><constraints/></configuration>"
+EMPTY = """<configuration>
+<crm_config><cluster_property_set id="cib-bootstrap-options">{}</cluster_property_set></crm_config>
+<nodes>{}</nodes><resources/><constraints/>
+</configuration>"""
+# A new cluster has these properties. If they were removed, the DC would add them at some later time.
+OF_PACEMAKER = ("have-watchdog", "dc-version", "cluster-infrastructure", "cluster-name")
 
 # --- the agents that cannot run in the lab -------------------------------------------------------
 
@@ -119,12 +125,14 @@ def install(lab: Lab, agents: tuple[Agent, ...]) -> None:
 def remove_configuration(lab: Lab) -> None:
     """Make the cluster as new: without resources and settings."""
     nodes = [f'<node id="{n}" uname="{node}"/>' for n, node in enumerate(lab.topology.nodes, 1)]
-    empty = EMPTY.format("".join(nodes))
     # A node that a test has killed may still be booting.
     until(lambda: lab.online() == set(lab.topology.nodes), SETTLE_S, "all nodes to be online")
     # Without its configuration, a promoted resource would be stopped before it is demoted.
     lab.exec("n1", "pcs", "property", "set", "stop-all-resources=true")
     lab.exec("n1", "crm_resource", "--wait")
+    properties = lab.exec("n1", "cibadmin", "--query", "--scope", "crm_config").stdout
+    kept = [one for one in ET.fromstring(properties).iter() if one.get("name") in OF_PACEMAKER]
+    empty = EMPTY.format("".join(ET.tostring(one, "unicode") for one in kept), "".join(nodes))
     lab.exec("n1", "cibadmin", "--replace", "--scope", "configuration", "--xml-text", empty)
 
 
