@@ -202,6 +202,8 @@ def test_two_nodes(agents: Path, tmp_path: Path) -> None:
             assert "HS:sync" in run(lab, "n1", CHECK_TWO)
             check_commits_survive_the_active_node(lab, writer)
             assert writer.observe("planned move", CASES["planned move"].fault).lost == []
+            # The notification of the standby's start withdraws HS:sync until the next monitor.
+            lab.exec("n1", "crm_resource", "--wait", timeout_s=SETTLE_S)
             until(lambda: attribute(lab, "n2", "db-status") == "HS:sync", SETTLE_S, "HS:sync", 1)
             (switchover,) = commands("docs/operate/postgresql.md", "Switchover")
             assert "n2 is the active node" in run(lab, "n1", switchover)
