@@ -165,6 +165,17 @@ run_with_wrong_params(struct ocf_ctx *ctx, const struct err *wrong)
     return monitor_with_wrong_params(ctx, wrong);
 }
 
+static bool
+has_params(const struct ocf_ctx *ctx)
+{
+    for (struct param_walk w = {.table = ctx->agent->metadata.tables}; param_next(&w);) {
+        if (getenv(w.variable) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static int
 load_and_run(struct ocf_ctx *ctx)
 {
@@ -276,6 +287,13 @@ run_action(const struct ocf_agent *agent, enum ocf_operation operation, struct d
     }
     cache_open(&ctx.cache, getenv("HA_RSCTMP"));
     ctx.client = (struct aws_client){.options = &ctx.aws_params->client, .cache = &ctx.cache};
+    /*
+     * A refresh makes Pacemaker forget the parameters of the start. If the resource is then deleted
+     * from the configuration, its stop gets none.
+     */
+    if (operation == OCF_OP_STOP && !has_params(&ctx)) {
+        (void)ocf_restore_params(&ctx);
+    }
     ocf_hold_repeated_warning(&ctx);
     code = load_and_run(&ctx);
     no_memory_exits_with(code);

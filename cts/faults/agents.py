@@ -10,7 +10,7 @@ from harness import owners
 from harness.agent_runner import INTERVAL_MS, Runner
 from harness.ocf import DEGRADED, FAILED, NOT_RUNNING, OK
 from harness.transit_gateways import Transit
-from lab.aws.cloud import is_read
+from lab.aws.request_log import is_read
 from lab.handle import Lab
 from lab.topology import PUBLIC_IP, REGION, SECONDARY, VIP, ZONE
 

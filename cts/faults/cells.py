@@ -24,7 +24,7 @@ from harness.agent_runner import (
 from harness.ocf import NOT_RUNNING, OK
 from harness.resource_usage import MEASURING_PROGRAM
 from lab import node
-from lab.aws.cloud import is_read
+from lab.aws.request_log import is_read
 from lab.handle import Lab
 from lab.process import PROC
 from lab.state import REPOSITORY

@@ -15,7 +15,7 @@ from harness.agent_runner import (
     Outcome,
 )
 from harness.ocf import NOT_RUNNING, OK
-from lab.aws.cloud import is_read
+from lab.aws.request_log import is_read
 
 from faults import manual
 from faults.agents import STANDBY, STOP, VALIDATE

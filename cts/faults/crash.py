@@ -26,7 +26,7 @@ from harness.agent_runner import (
     Running,
 )
 from harness.ocf import DEGRADED, FAILED, NOT_RUNNING, OK
-from lab.aws.cloud import is_read
+from lab.aws.request_log import is_read
 from lab.state import until
 
 from faults.agents import ACTIVE, REMOTE

@@ -6,7 +6,7 @@ from collections.abc import Iterable
 from collections.abc import Set as AbstractSet
 from typing import Any
 
-from lab.aws.cloud import is_read
+from lab.aws.request_log import is_read
 from lab.handle import Lab
 from lab.topology import REGION, VIP, VIP6
 

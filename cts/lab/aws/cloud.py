@@ -37,15 +37,9 @@ from lab.aws.endpoints import SERVICES
 log = logging.getLogger(__name__)
 
 ACCOUNT = "123456789012"
-_READS = ("Describe", "Get", "List", "Search", "Lookup")
 _MAX_VERSIONS = 256
 Answer = tuple[int, list[tuple[str, str]], bytes]
 Listener = Callable[[dict[str, Any], dict[str, Any], dict[str, Any]], None]
-
-
-def is_read(action: str) -> bool:
-    """Return whether an action does not change AWS's state."""
-    return action.startswith(_READS)
 
 
 def partition_of(region: str) -> str:

@@ -17,7 +17,7 @@ from botocore.exceptions import BotoCoreError, ClientError
 
 from lab.aws import dns, instances, policy, purchase, seed, transit_gateways
 from lab.aws.client import PREDECESSORS
-from lab.aws.cloud import ACCOUNT, is_read
+from lab.aws.cloud import ACCOUNT
 from lab.aws.endpoints import SERVICES
 from lab.aws.errors import AwsError
 from lab.aws.faults import ROLE_LIFETIME_S, FaultError
@@ -26,6 +26,7 @@ from lab.aws.imds import Validity, in_namespace
 from lab.aws.instance_events import KINDS
 from lab.aws.policy import PolicyError
 from lab.aws.power import START_FAILURES
+from lab.aws.request_log import is_read
 from lab.aws.settings import Settings
 from lab.aws.sts import credential_document
 

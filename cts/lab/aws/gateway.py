@@ -36,7 +36,7 @@ from lab.aws import (
     records,
     route53,
 )
-from lab.aws.cloud import ACCOUNT, is_read
+from lab.aws.cloud import ACCOUNT
 from lab.aws.cloudformation import services
 from lab.aws.context import Context
 from lab.aws.endpoints import SERVICES, Endpoint
@@ -45,7 +45,7 @@ from lab.aws.faults import Effect
 from lab.aws.httpd import Reply, Request
 from lab.aws.power import Power
 from lab.aws.quotas import Quotas, group_of
-from lab.aws.request_log import loggable
+from lab.aws.request_log import is_read, loggable
 from lab.aws.sts import Sts
 
 log = logging.getLogger(__name__)

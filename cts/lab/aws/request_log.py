@@ -22,6 +22,11 @@ _SECRET = re.compile(
 )
 
 
+def is_read(action: str) -> bool:
+    """Return whether an action does not change AWS's state."""
+    return action.startswith(("Describe", "Get", "List", "Search", "Lookup"))
+
+
 def loggable(params: dict[str, str]) -> dict[str, str]:
     """Return the parameters of a request for its entry, without the values of secrets."""
     return {

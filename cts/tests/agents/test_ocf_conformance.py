@@ -20,7 +20,7 @@ from harness.agent_runner import (
     agents,
 )
 from harness.lab_names import lab_name
-from lab.aws.cloud import is_read
+from lab.aws.request_log import is_read
 from lab.handle import Lab
 from lab.state import REPOSITORY
 
@@ -303,6 +303,13 @@ def test_wrong_value_never_stops_a_running_resource(runner: Runner, agent: str) 
     assert runner.probe("n1").code == NOT_RUNNING
 
 
+def test_stop_without_parameters_releases_what_was_started(runner: Runner) -> None:
+    """Pacemaker passes none if the resource is deleted after a refresh."""
+    assert runner.start("n1").code == OK
+    assert runner.stop("n1", **dict.fromkeys(runner.parameters)).code == OK
+    assert runner.probe("n1").code == NOT_RUNNING
+
+
 def test_start_uses_the_default_of_what_only_tunes(runner: Runner, agent: str) -> None:
     """After a failure, a spelling error in such a parameter must not keep the service down."""
     wrong = {each.name: str(each.wrong) for each in parameters(agent) if each.only_tunes}
@@ -362,7 +369,7 @@ def resource(lab: Lab, agent: str) -> Iterator[str]:
     lab.exec("n1", "pcs", "resource", "create", name, f"ocf:aws:{agent}", *options, "--disabled")
     yield name
     lab.exec("n1", "crm_resource", "-r", name, "--force-stop")
-    lab.exec("n1", "pcs", "resource", "delete", name)
+    lab.exec("n1", "crm_resource", "-r", name, "--delete", "--resource-type=primitive")
 
 
 def test_crm_resource_can_force_every_action(lab: Lab, resource: str) -> None:

@@ -12,7 +12,7 @@ from harness.agent_runner import agents
 from harness.audit import ONE_OWNER
 from harness.ec2 import Ec2
 from harness.ocf import DEGRADED, NOT_RUNNING, OK
-from lab.aws.cloud import is_read
+from lab.aws.request_log import is_read
 from lab.handle import Lab
 from lab.state import until
 from lab.topology import VIP
@@ -37,6 +37,12 @@ def idle(lab: Lab) -> None:
     `crm_resource --wait` of Pacemaker 3.0 takes a monitor that has failed for one that runs.
     """
     until(lambda: _is_idle(lab), IDLE_S, "the cluster to have nothing left to do", 0.5)
+
+
+def delete(lab: Lab, xpath: str) -> None:
+    """Delete parts of the configuration in one step, and wait for the consequences."""
+    lab.exec("n1", "cibadmin", "--delete-all", "--force", "--xpath", xpath)
+    idle(lab)
 
 
 def results(lab: Lab, resource: str, operation: str) -> dict[str, int]:
@@ -74,9 +80,12 @@ def vip(lab: Lab) -> Iterator[str]:
     idle(lab)
     yield "vip"
     lab.clear_faults()
-    lab.exec("n1", "pcs", "resource", "meta", "vip", "maintenance=")
+    lab.exec("n1", "crm_resource", "-r", "vip", "--meta", "--delete-parameter=maintenance")
     lab.exec("n2", "ip", "address", "del", f"{VIP}/32", "dev", "eth0", check=False)
-    lab.exec("n1", "pcs", "resource", "delete", "vip")
+    delete(lab, "//primitive[@id='vip'] | //rsc_location[@rsc='vip']")
+    # After a refresh, Pacemaker has passed no parameters to this stop.
+    for node in lab.topology.nodes:
+        assert lab.exec(node, "ip", "address", "show", "to", VIP).stdout == ""
 
 
 def test_probe_goes_by_local_evidence_while_ec2_fails(lab: Lab, vip: str) -> None:
@@ -216,6 +225,4 @@ def test_refused_values_of_any_script_leave_the_cluster_quiet(lab: Lab) -> None:
             assert done[name].keys() >= {"probe on n1", "probe on n2"}, name
             assert set(done[name].values()) == {1}, f"{name}: again and again"
     finally:
-        for name in resources:
-            lab.exec("n1", "cibadmin", "--delete", "--xpath", f"//primitive[@id='{name}']")
-        idle(lab)
+        delete(lab, "//primitive[@provider='aws']")
