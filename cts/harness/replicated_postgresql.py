@@ -334,20 +334,41 @@ def until_it_boots(lab: Lab, node: str, timeout_s: float = SETTLE_S) -> Iterator
 
 
 def _cut(lab: Lab, active: str, others: list[str]) -> None:
-    """Cut the network between a node and the others, until it has been fenced and boots."""
-    with until_it_boots(lab, active):
-        for other in others:
-            lab.cut(active, other)
-    lab.heal()
+    for other in others:
+        lab.cut(active, other)
+
+
+def _until_another_is_promoted(fault: Fault) -> Fault:
+    """Keep the fenced node away until the standbys have found out which of them has the newer data.
+
+    A node of the lab boots within seconds. If it returns earlier, it is rightly promoted again,
+    because its data is the newest, and there is no failover to observe.
+    """
+
+    def apply(lab: Lab, active: str, others: list[str]) -> None:
+        def has_heir() -> bool:
+            status = cluster.status(lab.files, others[0])
+            return status is not None and promoted(status) in others
+
+        if len(others) == 1:  # there is nothing to compare
+            fault(lab, active, others)
+            return
+        with until_it_boots(lab, active):
+            fault(lab, active, others)
+        _cut(lab, active, others)
+        until(has_heir, SETTLE_S, "a standby to be promoted", 1)
+        lab.heal()
+
+    return apply
 
 
 # The faults of three nodes. Another node takes over in each of them.
 FAULTS: dict[str, Fault] = {
     "planned move": _move,
-    "active node killed": _kill,
-    "active node frozen": _freeze,
-    "active node frozen until it is off": _freeze_until_off,
-    "active node cut off": _cut,
+    "active node killed": _until_another_is_promoted(_kill),
+    "active node frozen": _until_another_is_promoted(_freeze),
+    "active node frozen until it is off": _until_another_is_promoted(_freeze_until_off),
+    "active node cut off": _until_another_is_promoted(_cut),
 }
 
 
