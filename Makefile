@@ -468,9 +468,10 @@ CHECK = OCF_AWS_BUILD=$(abspath $(B)) $(PYTHON_RUN) -m tools.check --report $(B)
 QUICK = cts/tests/cluster/test_pacemaker_scenarios.py::test_node_killed cts/tests/unit
 
 # deps first, in a make of its own: what follows looks at what it installs.
+# Most of these tests have no cluster, so more of them can run at once.
 check: deps
 	$(SUBMAKE) tests all man
-	$(CHECK) --mark "not long" $(PYTEST) $(TESTS)
+	$(CHECK) --mark "not long" --at-once $$((4 * $$(nproc))) $(PYTEST) $(TESTS)
 
 check-quick: deps
 	$(SUBMAKE) tests all

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Audits all labs of a test, whether a fixture or the test itself has started them."""
 
-from collections.abc import Collection, Iterable
+from collections.abc import Collection
 from typing import Any
 
 import pytest
@@ -24,7 +24,7 @@ class AuditedLabs:
 
         def audited_up(*arguments: Any, **options: Any) -> Lab:
             lab = up(*arguments, **options)
-            self.add([lab])
+            self._audits[lab] = Audit(lab)
             return lab
 
         def audited_down(lab: Lab) -> None:
@@ -36,11 +36,6 @@ class AuditedLabs:
 
         patch.setattr(Lab, "up", staticmethod(audited_up))
         patch.setattr(Lab, "down", audited_down)
-
-    def add(self, labs: Iterable[Lab]) -> None:
-        """Audit labs from now on, unless they have an audit."""
-        for lab in labs:
-            self._audits.setdefault(lab, Audit(lab))
 
     def begin(self, waived: Collection[str]) -> None:
         """Begin a test, which breaks the promises `waived` on purpose."""

@@ -51,7 +51,7 @@ class Watch:
         self.wait_online()
         # A cleanup removes results and starts new probes; it must be over before the test begins.
         node = next(iter(self.lab.topology.cluster(self.cluster)))
-        self.lab.exec(node, "pcs", "resource", "cleanup")
+        self.lab.exec(node, "crm_resource", "--cleanup")
         self.lab.exec(node, "crm_resource", "--wait")
         active = until(lambda: self.active, SETTLE_S, "the cluster to run the service")
         self.wait_served_by(active)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Fixtures of all tests: one lab with a running cluster for the whole session."""
+"""Fixtures of all tests: the programs to be tested, and labs that end with the module."""
 
 import contextlib
 import fcntl
@@ -38,7 +38,7 @@ def pytest_sessionstart(session: pytest.Session) -> None:
 
 @pytest.hookimpl(wrapper=True)
 def pytest_collection() -> Generator[None, object, object]:
-    """Each process imports all tests, and with them moto. Their objects stay until the end, so the
+    """Each process imports all tests, and with some of them moto. Their objects stay until the end, so the
     garbage collector need not search them.
     """
     economy.share_models()
@@ -59,7 +59,7 @@ def agents(tmp_path_factory: pytest.TempPathFactory) -> Path:
     return with_resource_usage(BUILD / "agents", place / "agents")
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="module")
 def lab(agents: Path) -> Iterator[Lab]:
     """Two nodes and a client in each private subnet, with an address or record for every agent."""
     with logged_lab(LAB_NAME, scenario="complete", agents=agents) as running:

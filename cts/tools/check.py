@@ -21,6 +21,9 @@ TESTS = REPOSITORY / "cts" / "tests"
 SECONDS = TESTS / "seconds.json"
 # Tests mostly wait, so five for two processors run at the same time.
 AT_ONCE = 5 * (os.cpu_count() or 1) // 2
+PYTEST = [sys.executable, "-m", "pytest"]
+# The first process compiles the tests for all others.
+WITH_BYTECODE = os.environ | {"PYTHONDONTWRITEBYTECODE": ""}
 UNIT_TEST_TIMEOUT_S = 300
 # cmocka prints the name of a failed test twice: at once and at the end.
 _FAILED = re.compile(r"^\[  (?:FAILED|ERROR)  ?\] ([A-Za-z]\w*)$", re.MULTILINE)
@@ -77,29 +80,42 @@ def measured(report: ElementTree.Element) -> dict[str, float]:
     """Return the duration of each file's tests from pytest's report."""
     seconds: defaultdict[str, float] = defaultdict(float)
     for case in report.iter("testcase"):
-        # "tests.unit.test_check" is relative to the folder of pytest.ini.
-        _, *folders = case.attrib["classname"].split(".")
-        seconds["/".join(folders) + ".py"] += float(case.attrib["time"])
+        # "tests.unit.test_check" is relative to the folder of pytest.ini. A class may follow.
+        _, folder, file, *_ = case.attrib["classname"].split(".")
+        seconds[f"{folder}/{file}.py"] += float(case.attrib["time"])
     return {file: round(total) for file, total in seconds.items()}
 
 
-def run_pytest(
-    report: Path, mark: str, tests: list[str], arguments: list[str], remember: bool, at_once: int
-) -> Count:
-    """Run pytest for some tests or all, and read its report."""
+def files_with(mark: str, folder: Path) -> list[Path]:
+    """Return the files that have tests with a marker, so that no process imports the others.
+
+    If one cannot be imported, the result is the folder, and the run reports the error.
+    """
+    command = [*PYTEST, "--collect-only", "-qq", "-m", mark, f"--rootdir={folder}", str(folder)]
+    done = subprocess.run(command, env=WITH_BYTECODE, capture_output=True, text=True, check=False)
+    if done.returncode != 0:
+        return [folder]
+    names = re.findall(r"^(.+\.py): \d+$", done.stdout, re.MULTILINE)
+    return [folder / name for name in names]
+
+
+def run_pytest(options: argparse.Namespace) -> Count:
+    """Run pytest as the command line says, and read its report."""
+    report, mark = options.report, options.mark
+    report.parent.mkdir(parents=True, exist_ok=True)
     report.unlink(missing_ok=True)
     known = json.loads(SECONDS.read_text())
     seconds = known.setdefault(mark, {})
-    tests = tests or list(map(str, longest_first(sorted(TESTS.glob("*/test_*.py")), seconds)))
+    tests = options.only.split() or longest_first(files_with(mark, TESTS), seconds)
     # The tests of a file share labs, so one process runs them all.
-    split = ["-n", str(at_once), "--dist", "loadfile", "--no-loadscope-reorder"]
-    command = [sys.executable, "-m", "pytest", f"--junit-xml={report}", "-m", mark, *split]
-    command += [*tests, *arguments]
+    split = ["-n", str(options.at_once), "--dist", "loadfile", "--no-loadscope-reorder"]
+    command = [*PYTEST, f"--junit-xml={report}", "-m", mark, *split]
+    command += [*tests, *options.pytest.split()]
     done = subprocess.run(command, check=False)
     if not report.exists():
         return Count(failed=1)
     found = ElementTree.fromstring(report.read_bytes())
-    if remember:
+    if options.remember:
         seconds |= measured(found)
         SECONDS.write_text(json.dumps(known, indent=1, sort_keys=True) + "\n")
     count = Count()
@@ -133,12 +149,7 @@ def main() -> int:
     with ThreadPoolExecutor(os.cpu_count()) as pool:
         unit_tests = pool.map(lambda program: run_unit(program, wrapper), arguments.tests)
         if not arguments.only_unit:
-            arguments.report.parent.mkdir(parents=True, exist_ok=True)
-            only, more = arguments.only.split(), arguments.pytest.split()
-            mark, remember = arguments.mark, arguments.remember
-            total.update(
-                run_pytest(arguments.report, mark, only, more, remember, arguments.at_once)
-            )
+            total.update(run_pytest(arguments))
         for count, report in unit_tests:
             total.update(count)
             print(report)

@@ -30,10 +30,8 @@ def pytest_runtest_setup(item: pytest.Item) -> None:
 
 
 @pytest.hookimpl(wrapper=True)
-def pytest_runtest_call(item: pytest.Function) -> Generator[None, None, None]:
+def pytest_runtest_call() -> Generator[None, None, None]:
     """Fail a test that has passed if the audit finds a violation."""
-    # A test of another folder may have started the session's lab.
-    AUDITED.add(value for value in item.funcargs.values() if isinstance(value, Lab))
     yield
     if found := AUDITED.violations():
         pytest.fail("\n".join(["the audit has failed", *found]), pytrace=False)

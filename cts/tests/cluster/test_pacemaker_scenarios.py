@@ -23,11 +23,9 @@ from lab.topology import VIP
 
 
 @pytest.fixture(scope="module")
-def group(lab: Lab) -> Iterator[None]:
+def group(lab: Lab) -> None:
     """The address and a service behind it."""
     web_group.create(lab)
-    yield
-    lab.exec("n1", "pcs", "resource", "delete", GROUP)
 
 
 @pytest.fixture
