@@ -29,6 +29,13 @@ BuildRequires:  /usr/bin/xsltproc
 %if %{with check}
 BuildRequires:  pkgconfig(cmocka)
 BuildRequires:  pkgconfig(libssl)
+# The unit tests run crm_simulate and ss.
+BuildRequires:  pacemaker-cli
+%if 0%{?suse_version}
+BuildRequires:  iproute2
+%else
+BuildRequires:  iproute
+%endif
 %endif
 Requires:       pacemaker >= 2.1
 %if 0%{?suse_version}

@@ -15,7 +15,6 @@ HEADING_OR_BLOCK = re.compile(r"^#+ ([^\n]+)$|^ *```\n.*?^ *```$", re.DOTALL | r
 NOT_READ = {
     ("docs/set-up/install.md", "Keep the address"): "harness/machines.py runs it",
     ("README.md", "ocf-aws"): "the demo and the tests themselves",
-    ("README.md", "Install"): "changes this machine; test_packages.py unpacks the packages",
     ("README.md", "Protect a service"): "test_setup_pages.py runs setup, but not its scripts",
     (
         "docs/set-up/cloudformation.md",
@@ -34,7 +33,6 @@ NOT_READ = {
     ("docs/operate/monitoring.md", "The agent"): "needs the CloudWatch agent",
     ("docs/set-up/install.md", "RHEL 9 and 10"): "needs that system",
     ("docs/set-up/install.md", "SLES 15 SP6"): "needs that system",
-    ("docs/set-up/install.md", "Ubuntu 24.04 and Debian"): "changes this machine",
 }
 # These pages have tests of their own, which run other files or whole pages.
 OTHER_PAGES = {
