@@ -511,6 +511,12 @@ check-machines: machines
 check-setup: machines
 	$(CHECK) --mark setup --at-once $$(nproc) --pytest=--dist=worksteal $(PYTEST)
 
+# Any target, on Debian 13. It gets the variables of this make's command line.
+.PHONY: debian13
+debian13: TARGET ?= check
+debian13: deps
+	cts/in-debian13 make $(TARGET)
+
 .PHONY: check-platforms check-arm64
 check-platforms: deps
 	$(PYTHON_RUN) -m tools.platforms $(if $(NO_LAB),--no-lab) $(PLATFORM)
