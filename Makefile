@@ -545,7 +545,7 @@ valgrind: deps
 
 C_FILES := $(wildcard common/*/*.[ch] common/*/tests/*.[ch] agents/*/*.[ch] agents/*/tests/*.[ch])
 LINTS   := lint-format lint-rules lint-tidy lint-analyzer lint-cppcheck lint-shell lint-python \
-           lint-types lint-cloudformation
+           lint-types lint-cloudformation lint-workflow
 
 .PHONY: $(LINTS)
 
@@ -593,6 +593,9 @@ lint-types:
 
 lint-cloudformation:
 	.venv/bin/cfn-lint --include-checks I -- xml/cloudformation/cluster.yaml
+
+lint-workflow:
+	.venv/bin/check-jsonschema --quiet --builtin-schema vendor.github-workflows .github/workflows/*.yml
 
 demo: deps
 	$(SUBMAKE) all
