@@ -10,7 +10,7 @@ from lab.handle import Lab
 from lab.state import REPOSITORY
 from lab.topology import REGION
 
-from harness import services
+from harness import postgresql_version, services
 from harness.aws_daemon import allow
 from harness.pages import blocks, section
 
@@ -42,7 +42,7 @@ def run(lab: Lab, where: str, block: str, *ids: str, answers: str = "") -> str:
     types.
     """
     given = iter(ids)
-    text = _PLACEHOLDER.sub(lambda _placeholder: next(given), block)
+    text = _PLACEHOLDER.sub(lambda _placeholder: next(given), postgresql_version.adapted(block))
     done = subprocess.run(
         lab.command(where, "sh", "-ec", text),
         input=answers,

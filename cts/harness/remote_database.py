@@ -15,7 +15,7 @@ from lab.handle import Lab
 from lab.state import until
 from lab.topology import CITIES, OSAKA, OWN_ADDRESSES, REGION, SCENARIOS, ZONE
 
-from harness import audit, replicated_postgresql, setup, status, vpn
+from harness import audit, postgresql_version, replicated_postgresql, setup, status, vpn
 from harness.clusters import logged_lab
 from harness.replicated_postgresql import SCRIPT, Writer
 from harness.setup import Operator
@@ -24,9 +24,9 @@ HOST = f"db.{ZONE}".rstrip(".")
 WAIT_S = 300
 ROUND_TRIP_MS = 10
 # The lab's IPsec carries only about 1 MB/s, and copies fetch whole segments of WAL.
-_EXISTING = """
+_EXISTING = f"""
 install -d -o postgres -g postgres -m 700 /srv/old
-runuser -u postgres -- /usr/lib/postgresql/15/bin/initdb -D /srv/old --wal-segsize=1
+runuser -u postgres -- {postgresql_version.programs()}/initdb -D /srv/old --wal-segsize=1
 """
 
 

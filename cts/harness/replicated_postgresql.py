@@ -28,6 +28,7 @@ from lab.handle import Lab
 from lab.state import CLEAN_ENV, LabError, until
 from lab.topology import VIP
 
+from harness import postgresql_version
 from harness.clusters import logged_lab
 from harness.multi_region import SCENARIOS
 
@@ -121,7 +122,7 @@ def prepare(lab: Lab, password: str = "password-of-the-lab", **settings: str) ->
 
 def configure(lab: Lab, node: str, password: str = "password-of-the-lab", **settings: str) -> None:
     """Write the settings and the password of a node. Arguments replace the lab's settings."""
-    usual = {"network": "10.0.0.0/16", "active": VIP, "programs": "/usr/lib/postgresql/15/bin"}
+    usual = {"network": "10.0.0.0/16", "active": VIP, "programs": postgresql_version.programs()}
     pairs = (usual | _settings_for_nodes(lab) | settings).items()
     text = "".join(f"{name}={shlex.quote(value)}\n" for name, value in pairs)
     _write(lab, node, SETTINGS, "644", text)
@@ -154,13 +155,17 @@ def prepare_with_copies(lab: Lab, files: Path = SCENARIOS) -> None:
 def install_copies(lab: Lab, node: str, files: Path = SCENARIOS) -> None:
     """Copy the scripts of a directory to /srv of a node, with the settings for the lab's nodes."""
     for target in _HELPER_COPIES if len(lab.topology.nodes) == 2 else ():
-        _write(lab, node, target, "755", (files / Path(target).name).read_text())
-    lines = (files / Path(COPY).name).read_text().splitlines()
+        _write(lab, node, target, "755", _template(files / Path(target).name))
+    lines = _template(files / Path(COPY).name).splitlines()
     for name, value in _settings_for_nodes(lab).items():
         (index,) = (index for index, line in enumerate(lines) if line.startswith(f"{name}="))
         lines[index] = f"{name}={shlex.quote(value)}"
     _write(lab, node, COPY, "700", "\n".join(lines) + "\n")
     _write(lab, node, _DROP_IN, "644", (files / "postgresql-rejoin.conf").read_text())
+
+
+def _template(file: Path) -> str:
+    return postgresql_version.adapted(file.read_text())
 
 
 def script_of(lab: Lab, node: str) -> str:
@@ -188,7 +193,7 @@ def create_table(lab: Lab, node: str) -> None:
 
 def load(lab: Lab, files: Path = SCENARIOS) -> None:
     """Load the ready configuration for the lab's nodes, and wait until all databases replicate."""
-    text = (files / f"{scenario(lab)}.xml").read_text()
+    text = _template(files / f"{scenario(lab)}.xml")
     own: dict[str, str] = {}
     for number, (name, node) in enumerate(lab.topology.nodes.items(), 1):
         own |= {f"n{number}": name, f"10.0.{2 * number}.10": node.enis[0].ip}

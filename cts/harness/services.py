@@ -5,10 +5,10 @@ Each node has its own data in /srv, and the service returns the name of its node
 """
 
 from dataclasses import dataclass
-from pathlib import Path
 
 from lab.handle import SERVICE, Lab
-from lab.state import LabError
+
+from harness import postgresql_version
 
 DATABASE_PORT, MARIADB_PORT, WEB_PORT = 5432, 3306, 8080
 
@@ -69,14 +69,11 @@ def _write(lab: Lab, node: str, file: str, text: str) -> None:
 
 def postgresql(lab: Lab) -> Service:
     """Create an empty database on each node. Raises LabError if PostgreSQL is not installed."""
-    programs = sorted(Path("/usr/lib/postgresql").glob("*/bin"))
-    if not programs:
-        raise LabError("PostgreSQL is not installed; run 'make deps'")
-    directory = programs[-1]
+    directory = postgresql_version.programs()
     for node in lab.topology.nodes:
         data = _POSTGRESQL_DATA
         lab.exec(node, "install", "-d", "-o", "postgres", "-m", "700", data)
-        initdb = [str(directory / "initdb"), "-D", data, "-A", "trust", "-E", "UTF8", "-N"]
+        initdb = [f"{directory}/initdb", "-D", data, "-A", "trust", "-E", "UTF8", "-N"]
         lab.exec(node, "runuser", "-u", "postgres", "--", *initdb, "--locale=C")
         settings = _POSTGRESQL_SETTINGS.format(
             node=node, port=DATABASE_PORT, sockets=_POSTGRESQL_SOCKETS

@@ -8,6 +8,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
+from harness import postgresql_version
 from harness.lab_names import lab_name
 from harness.postgresql_two_nodes import switch_over
 from harness.replicated_postgresql import (
@@ -24,20 +25,20 @@ from harness.replicated_postgresql import (
 )
 from lab.handle import Lab
 
-PROGRAMS = "/usr/lib/postgresql/15/bin"
-SOURCE, ETC = "/srv/old/main", "/etc/postgresql/15/main"
+VERSION, PROGRAMS = postgresql_version.installed(), postgresql_version.programs()
+SOURCE, ETC = "/srv/old/main", f"/etc/postgresql/{VERSION}/main"
 # A database of Debian with one row, whose WAL is elsewhere and whose settings do not suit a cluster.
 DEBIAN = f"""
 mount -t tmpfs tmpfs /etc/postgresql
 install -d -o postgres -g postgres /srv/old /run/postgresql /var/log/postgresql
-pg_createcluster -d {SOURCE} -p 5433 15 main -- --waldir=/srv/old/wal
+pg_createcluster -d {SOURCE} -p 5433 {VERSION} main -- --waldir=/srv/old/wal
 printf '%s\\n' "work_mem = 7MB" "INCLUDE = '../more.conf' # a comment" >{ETC}/conf.d/own.conf
 printf '%s\\n' "wal_level minimal" "max_wal_senders=0" "password_encryption = md5" >{ETC}/more.conf
 echo "host all shop 192.0.2.0/24 reject" >>{ETC}/pg_hba.conf
-pg_ctlcluster 15 main start
+pg_ctlcluster {VERSION} main start
 runuser -u postgres -- psql -p 5433 -c "CREATE TABLE orders AS SELECT 42 AS id" \\
     -c "ALTER SYSTEM SET synchronous_commit = off" -c "ALTER SYSTEM SET synchronous_standby_names = 'x'"
-pg_ctlcluster 15 main stop
+pg_ctlcluster {VERSION} main stop
 """
 DIGEST = f"find /srv/old {ETC} -type f -exec sha256sum {{}} + | sort | sha256sum"
 
@@ -126,11 +127,11 @@ class TestCopyData:
         assert message in refusal(lab, "n1", "copy-data", SOURCE, target)
 
     def test_running_and_crashed_sources_are_refused(self, lab: Lab) -> None:
-        shell(lab, "n1", "pg_ctlcluster 15 main start")
+        shell(lab, "n1", f"pg_ctlcluster {VERSION} main start")
         assert "is running" in refusal(lab, "n1", "copy-data", SOURCE, "/srv/target")
-        shell(lab, "n1", "pg_ctlcluster 15 main stop -m immediate")
+        shell(lab, "n1", f"pg_ctlcluster {VERSION} main stop -m immediate")
         assert "not shut down cleanly" in refusal(lab, "n1", "copy-data", SOURCE, "/srv/target")
-        shell(lab, "n1", "pg_ctlcluster 15 main start; pg_ctlcluster 15 main stop")
+        shell(lab, "n1", f"pg_ctlcluster {VERSION} main start; pg_ctlcluster {VERSION} main stop")
 
 
 def test_prepare_shows_why_it_fails(agents: Path) -> None:
