@@ -67,9 +67,23 @@ after(const char *text, const char *prefix)
     return strncmp(text, prefix, strlen(prefix)) == 0 ? text + strlen(prefix) : NULL;
 }
 
+/* Add the finding in the value of an attribute, or else the finding that the value is damaged. */
+static struct finding *
+read_finding(struct overview *o, const char *node, const struct xml_node *pair,
+             struct findings *ret)
+{
+    struct finding *f = faults_parse(ret, cib_attribute(pair, "value"));
+
+    if (f == NULL) {
+        FINDING(&o->findings, "attribute-damaged", "attribute", cib_attribute(pair, "name"), "node",
+                node);
+    }
+    return f;
+}
+
 /* The attribute of a monitor that no longer runs is left over. `monitor` is "RESOURCE#INTERVAL". */
 static void
-take_fault(struct overview *o, const char *node, const char *monitor, const char *value)
+take_fault(struct overview *o, const char *node, const char *monitor, const struct xml_node *pair)
 {
     OCF_FREE char *resource = must_have(strndup(monitor, strcspn(monitor, "#")));
     OCF_FREE const struct xml_node **ops =
@@ -77,9 +91,10 @@ take_fault(struct overview *o, const char *node, const char *monitor, const char
     const char *interval = monitor[strlen(resource)] == '\0' ? "" : monitor + strlen(resource) + 1;
     struct finding *f = NULL;
 
-    for (size_t i = 0; f == NULL && ops[i] != NULL && placement_is_on(o, resource, node); i++) {
+    for (size_t i = 0; ops[i] != NULL && placement_is_on(o, resource, node); i++) {
         if (strcmp(NUMBER(resource_op_interval_ms(o->cib, ops[i])), interval) == 0) {
-            f = faults_parse(&o->findings, value);
+            f = read_finding(o, node, pair, &o->findings);
+            break;
         }
     }
     if (f != NULL) {
@@ -89,10 +104,10 @@ take_fault(struct overview *o, const char *node, const char *monitor, const char
 }
 
 static void
-take_repair(struct overview *o, const char *node, const char *resource, const char *value)
+take_repair(struct overview *o, const char *node, const char *resource, const struct xml_node *pair)
 {
     OCF_FINDINGS struct findings list = {0};
-    struct finding *f = faults_parse(&list, value);
+    struct finding *f = read_finding(o, node, pair, &list);
 
     if (f != NULL && finding_get_number(f, "at") + REPAIR_SHOWN_S > o->snapshot->at_s) {
         finding_set(f, "resource", resource);
@@ -142,11 +157,14 @@ check_attributes(struct overview *o, const char *node)
         const char *monitor = after(name, FAULT_ATTRIBUTE_PREFIX);
         const char *repaired = after(name, REPAIRED_ATTRIBUTE_PREFIX);
 
+        if (value[0] == '\0') {
+            continue;
+        }
         if (monitor != NULL) {
-            take_fault(o, node, monitor, value);
+            take_fault(o, node, monitor, pairs[i]);
         } else if (repaired != NULL) {
-            take_repair(o, node, repaired, value);
-        } else if (value[0] != '\0') {
+            take_repair(o, node, repaired, pairs[i]);
+        } else {
             take_text(o, node, name, value);
         }
     }

@@ -99,6 +99,7 @@ overview_make(const struct snapshot *s, struct deadline d, struct overview *ret)
         FINDING(&ret->findings, "scheduler-not-asked", "error", e.text);
         return;
     }
+    findings_merge(&ret->findings, &s->unread);
     services_find(&s->cib, &ret->services, &ret->findings);
     cluster_state_check(ret);
     for (size_t i = 0; i < ret->services.n; i++) {

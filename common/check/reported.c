@@ -126,11 +126,15 @@ reported_check_age(struct overview *o, const struct service *s, const char *node
                    uint64_t *ret_checked_s)
 {
     const struct report *r = snapshot_report(o->snapshot, node);
+    const struct finding *unread = snapshot_unread(o->snapshot, REPORT_ATTRIBUTE, node);
     OCF_FINDINGS struct findings more = {0};
 
     *ret_checked_s = checked_s(o, s, r);
     if (*ret_checked_s > 0 && *ret_checked_s >= oldest_allowed_s(o)) {
         return NULL;
+    }
+    if (unread != NULL) {
+        return unread->kind;
     }
     if (xml_select(o->cib->resources, ".//*[@type='instance-health']") == NULL) {
         FINDING(&more, "no-instance-health");

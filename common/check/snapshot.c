@@ -42,10 +42,13 @@ snapshot_set_report(struct snapshot *s, const char *node, struct report *r)
 static void
 take_report(void *arg, const char *node, const char *value)
 {
+    struct snapshot *s = arg;
     struct report r = {0};
 
     if (report_parse(value, &r)) {
-        snapshot_set_report(arg, node, &r);
+        snapshot_set_report(s, node, &r);
+    } else {
+        FINDING(&s->unread, "attribute-damaged", "attribute", REPORT_ATTRIBUTE, "node", node);
     }
 }
 
@@ -75,17 +78,27 @@ add_to_cib(void *arg, const char *node, const char *value)
     xml_set_attribute(pair, "value", value);
 }
 
-/* A missing state is a finding of its own. */
 static void
-take_remote_copies(const struct cib *c, struct deadline d)
+take_attribute(struct snapshot *s, const char *name, struct deadline d,
+               void (*take)(void *arg, const char *node, const char *value), void *arg)
 {
-    OCF_FREE const struct xml_node **all = xml_select_all(c->resources, REMOTE_COPIES);
-    struct private_attribute a = {.cib = c};
+    struct err e = {0};
+
+    if (node_attribute_each(name, d, take, arg, &e) < 0) {
+        FINDING(&s->unread, "attribute-unreadable", "attribute", name, "error", e.text);
+    }
+}
+
+static void
+take_remote_copies(struct snapshot *s, struct deadline d)
+{
+    OCF_FREE const struct xml_node **all = xml_select_all(s->cib.resources, REMOTE_COPIES);
+    struct private_attribute a = {.cib = &s->cib};
 
     for (size_t i = 0; all[i] != NULL; i++) {
         (void)snprintf(a.name, sizeof(a.name), REMOTE_COPY_PREFIX "%s",
                        cib_attribute(all[i], "id"));
-        (void)!node_attribute_each(a.name, d, add_to_cib, &a, NULL);
+        take_attribute(s, a.name, d, add_to_cib, &a);
     }
 }
 
@@ -95,11 +108,24 @@ snapshot_take(struct deadline d, struct snapshot *ret, struct err *e)
     *ret = (struct snapshot){0};
     TRY(cib_read_all(d, &ret->cib, e));
     ret->quorum = quorum_read(d);
-    /* A missing report is a finding of its own, and the CIB still tells the rest. */
-    (void)!node_attribute_each(REPORT_ATTRIBUTE, d, take_report, ret, NULL);
-    take_remote_copies(&ret->cib, d);
+    take_attribute(ret, REPORT_ATTRIBUTE, d, take_report, ret);
+    take_remote_copies(ret, d);
     ret->at_s = (uint64_t)deadline_wall_s(d);
     return 0;
+}
+
+const struct finding *
+snapshot_unread(const struct snapshot *s, const char *attribute, const char *node)
+{
+    for (const struct finding *f = s->unread.items; f < s->unread.items + s->unread.n; f++) {
+        const char *owner = finding_get(f, "node");
+
+        if (strcmp(finding_get(f, "attribute"), attribute) == 0 &&
+            (owner[0] == '\0' || strcmp(owner, node) == 0)) {
+            return f;
+        }
+    }
+    return NULL;
 }
 
 void
@@ -109,6 +135,7 @@ snapshot_done(struct snapshot *s)
         report_done(&s->reports[i]);
     }
     free(s->reports);
+    findings_done(&s->unread);
     cib_done(&s->cib);
     *s = (struct snapshot){0};
 }
@@ -201,6 +228,10 @@ snapshot_write(const struct snapshot *s, struct buf *ret)
              "blocked=\"%d\" votes=\"%s\" needed=\"%s\"/>\n",
              q->is_known, q->has_two_nodes, q->has_device, q->has_tie_breaker, q->is_blocked,
              NUMBER(q->votes), NUMBER(q->needed));
+    for (size_t i = 0; i < s->unread.n; i++) {
+        finding_write(&s->unread.items[i], ret);
+        buf_adds(ret, "\n");
+    }
     for (size_t i = 0; i < s->n_reports; i++) {
         write_masked_report(&s->reports[i], ret);
     }
@@ -233,12 +264,15 @@ snapshot_parse(const char *text, struct snapshot *ret, struct err *e)
                                   .is_blocked = cib_is(q, "blocked", "1"),
                                   .votes = cib_number(q, "votes"),
                                   .needed = cib_number(q, "needed")};
-    for (const struct xml_node *n = xml_find(root, "report");
-         n != NULL && strcmp(xml_name(n), "report") == 0; n = xml_next(n)) {
+    for (const struct xml_node *n = xml_first(root); n != NULL; n = xml_next(n)) {
         struct report r = {0};
 
-        report_read(n, &r);
-        snapshot_set_report(ret, cib_attribute(n, "node"), &r);
+        if (strcmp(xml_name(n), "finding") == 0) {
+            (void)findings_read(&ret->unread, n);
+        } else if (strcmp(xml_name(n), "report") == 0) {
+            report_read(n, &r);
+            snapshot_set_report(ret, cib_attribute(n, "node"), &r);
+        }
     }
     return 0;
 }

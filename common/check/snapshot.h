@@ -19,7 +19,8 @@ struct snapshot {
     struct quorum quorum;
     struct report *reports;
     size_t n_reports;
-    bool is_masked; /* it was saved without secrets, so no digest can be compared */
+    struct findings unread; /* the attributes that could not be read */
+    bool is_masked;         /* it was saved without secrets, so no digest can be compared */
 };
 
 /*!
@@ -35,6 +36,10 @@ void snapshot_done(struct snapshot *s);
 
 /*! \brief Return the report of a node, or NULL if it has none. */
 struct report *snapshot_report(const struct snapshot *s, const char *node);
+
+/*! \brief Return why an attribute of a node could not be read; NULL if it was read or is absent. */
+const struct finding *snapshot_unread(const struct snapshot *s, const char *attribute,
+                                      const char *node);
 
 /*! \brief Take over \p r as the report of a node, and empty \p r. */
 void snapshot_set_report(struct snapshot *s, const char *node, struct report *r);

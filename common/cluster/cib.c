@@ -26,12 +26,27 @@ cib_ask(const char *const argv[], struct deadline d, struct buf *output, struct 
 }
 
 int
+cib_parse_output(const char *program, const struct buf *output, struct xml_document **ret,
+                 struct err *e)
+{
+    const char *text = buf_str(output);
+    const char *last = strrchr(text, '>');
+    const char *line = text[0] == '<' ? text : strstr(text, "\n<");
+    const char *first = line == NULL ? NULL : strchr(line, '<');
+
+    if (first == NULL || last == NULL || last < first) {
+        return err_set(e, ERR_MALFORMED, "%s prints no XML", program);
+    }
+    return xml_parse(first, (size_t)(last - first) + 1, ret, e);
+}
+
+int
 cib_ask_xml(const char *const argv[], struct deadline d, struct xml_document **ret, struct err *e)
 {
     OCF_BUF struct buf output = BUF_INIT(CIB_OUTPUT_MAX);
 
     TRY(cib_ask(argv, d, &output, e));
-    return xml_parse(output.data, output.len, ret, e);
+    return cib_parse_output(argv[0], &output, ret, e);
 }
 
 static int

@@ -30,6 +30,14 @@ struct deadline cib_deadline(struct deadline action);
 int cib_ask(const char *const argv[], struct deadline d, struct buf *output,
             struct err *e) OCF_MUST_CHECK;
 
+/*!
+ * \brief Parse the XML in the output of a program, without the lines of standard error around it
+ *
+ * \param[out] ret  free with xml_done()
+ */
+int cib_parse_output(const char *program, const struct buf *output, struct xml_document **ret,
+                     struct err *e) OCF_MUST_CHECK;
+
 /*! \brief Like cib_ask(), but parse the output as XML. Free \p ret with xml_done(). */
 int cib_ask_xml(const char *const argv[], struct deadline d, struct xml_document **ret,
                 struct err *e) OCF_MUST_CHECK;

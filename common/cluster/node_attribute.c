@@ -169,35 +169,97 @@ node_attribute_set_private(const char *node, const char *name, const char *value
     return cib_ask(argv, d, NULL, e);
 }
 
-int
-node_attribute_each(const char *name, struct deadline d,
-                    void (*take)(void *arg, const char *node, const char *value), void *arg,
-                    struct err *e)
+/* --- the values of all nodes --- */
+
+struct query {
+    const char *name;
+    struct deadline deadline;
+    void (*take)(void *arg, const char *node, const char *value);
+    void *arg;
+};
+
+/* `format` is an option, or NULL. Returns the same as program_run(). */
+static int
+run_query(const struct query *q, const char *format, struct buf *output, struct err *e)
+{
+    /* With this variable, attrd_updater of Pacemaker 2.1.5 ignores --all. */
+    const char *const argv[] = {"env",
+                                "-u",
+                                "OCF_RESKEY_CRM_meta_on_node",
+                                "attrd_updater",
+                                "--query",
+                                "--all",
+                                "--name",
+                                q->name,
+                                format,
+                                NULL};
+
+    return program_run(argv, NULL, q->deadline, output, e);
+}
+
+static int
+take_xml(const struct query *q, const struct buf *output, struct err *e)
+{
+    OCF_XML struct xml_document *x = NULL;
+    OCF_FREE const struct xml_node **all = NULL;
+
+    TRY(cib_parse_output("attrd_updater", output, &x, e));
+    all = xml_select_all(xml_root(x, NULL), "attribute[@host][@value]");
+    if (all[0] == NULL) {
+        return err_set(e, ERR_MALFORMED, "attrd_updater shows no value of %s", q->name);
+    }
+    for (size_t i = 0; all[i] != NULL; i++) {
+        if (!cib_is(all[i], "value", "")) {
+            q->take(q->arg, cib_attribute(all[i], "host"), cib_attribute(all[i], "value"));
+        }
+    }
+    return 0;
+}
+
+/* Each line of Pacemaker 2.1.2 is name="NAME" host="NODE" value="VALUE", with nothing escaped. */
+static int
+take_text(const struct query *q, struct buf *output, struct err *e)
 {
     static const char host[] = "\" host=\"";
     static const char value[] = "\" value=\"";
-    /* With this variable, attrd_updater of Pacemaker 2.1.5 ignores --all. */
-    const char *const argv[] = {"env",           "-u",      "OCF_RESKEY_CRM_meta_on_node",
-                                "attrd_updater", "--query", "--all",
-                                "--name",        name,      NULL};
-    OCF_BUF struct buf output = BUF_INIT(CIB_OUTPUT_MAX);
-    int rc = program_run(argv, NULL, cib_deadline(d), &output, e);
-    char *lines = rc == 0 ? output.data : NULL;
+    char *lines = output->overflowed ? NULL : output->data;
+    bool has_line = false;
 
-    /* The exit code for an attribute that no node has differs between versions. */
-    if (rc == CRM_EX_DISCONNECT || rc == CRM_EX_UNAVAILABLE || rc >= CRM_EX_TIMEOUT) {
-        return err_set(e, ERR_SYSTEM, "attrd_updater cannot read %s (exit code %d)", name, rc);
-    }
-    /* Each line is: name="NAME" host="NODE" value="VALUE" */
     for (char *line = NULL; (line = strsep(&lines, "\n")) != NULL;) {
         char *node = strstr(line, host);
         char *text = node == NULL ? NULL : strstr(node, value);
         char *end = strrchr(line, '"');
 
+        has_line = has_line || text != NULL;
         if (text != NULL && end > text + strlen(value)) {
             *text = *end = '\0';
-            take(arg, node + strlen(host), text + strlen(value));
+            q->take(q->arg, node + strlen(host), text + strlen(value));
         }
     }
-    return rc < 0 ? rc : 0;
+    return has_line ? 0 : err_set(e, ERR_MALFORMED, "attrd_updater shows no value of %s", q->name);
+}
+
+int
+node_attribute_each(const char *name, struct deadline d,
+                    void (*take)(void *arg, const char *node, const char *value), void *arg,
+                    struct err *e)
+{
+    const struct query q = {.name = name, .deadline = cib_deadline(d), .take = take, .arg = arg};
+    OCF_BUF struct buf output = BUF_INIT(CIB_OUTPUT_MAX);
+    int rc = run_query(&q, "--output-as=xml", &output, e);
+    const bool has_xml = rc != CRM_EX_USAGE; /* the option is new in Pacemaker 2.1.3 */
+
+    if (!has_xml) {
+        buf_done(&output);
+        rc = run_query(&q, NULL, &output, e);
+    }
+    /* If no node has the attribute, Pacemaker 2.1.4 returns the first code and 2.1.5 the second. */
+    if (rc == CRM_EX_NOSUCH || rc == CRM_EX_CONFIG) {
+        return 0;
+    }
+    if (rc > 0) {
+        return err_set(e, ERR_SYSTEM, "attrd_updater cannot read %s (exit code %d)", name, rc);
+    }
+    TRY(rc);
+    return has_xml ? take_xml(&q, &output, e) : take_text(&q, &output, e);
 }

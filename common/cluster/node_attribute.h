@@ -38,7 +38,7 @@ int node_attribute_set_private(const char *node, const char *name, const char *v
 /*!
  * \brief Call \p take for each node that has an attribute, even a private one
  *
- * \return 0, also if no node has it; a negative code if pacemaker-attrd does not answer
+ * \return 0, also if no node has it; a negative code if the values cannot be read
  */
 int node_attribute_each(const char *name, struct deadline d,
                         void (*take)(void *arg, const char *node, const char *value), void *arg,

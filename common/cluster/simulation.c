@@ -39,7 +39,6 @@ simulation_run(const struct cib *c, struct deadline d, struct simulation *ret, s
     OCF_BUF struct buf output = BUF_INIT(CIB_OUTPUT_MAX);
     char file[64];
     const char *const argv[] = {"crm_simulate", file, "--simulate", "--output-as=xml", NULL};
-    const char *text = NULL;
     int rc = 0;
 
     *ret = (struct simulation){0};
@@ -52,11 +51,7 @@ simulation_run(const struct cib *c, struct deadline d, struct simulation *ret, s
     if (rc != 0) {
         return rc < 0 ? rc : err_set(e, ERR_SYSTEM, "crm_simulate returned %d", rc);
     }
-    text = strstr(buf_str(&output), "<pacemaker-result"); /* skip any warnings before the XML */
-    if (text == NULL) {
-        return err_set(e, ERR_MALFORMED, "crm_simulate prints no result");
-    }
-    TRY(xml_parse(text, strlen(text), &ret->document, e));
+    TRY(cib_parse_output(argv[0], &output, &ret->document, e));
     ret->before = xml_find(xml_root(ret->document, NULL), "cluster_status");
     ret->after = xml_find(xml_root(ret->document, NULL), "revised_cluster_status");
     if (xml_find(ret->after, "resources") == NULL) {

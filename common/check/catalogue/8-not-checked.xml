@@ -15,6 +15,20 @@
     <remedy-ja>設定を検証する。Pacemaker 2.1 以降が必要</remedy-ja>
     <command>crm_verify --live-check --verbose</command>
   </finding>
+  <finding id="attribute-unreadable" scope="cluster" severity="unknown">
+    <cause>this node cannot read the node attribute {attribute}: {error}</cause>
+    <cause-ja>このノードでノード属性 {attribute} を読み取れません: {error}</cause-ja>
+    <remedy>try again, or on another node; this command shows the error of Pacemaker</remedy>
+    <remedy-ja>再実行するか、他のノードで実行する。Pacemaker のエラーは次のコマンドで確認できる</remedy-ja>
+    <command>attrd_updater --query --all --name {attribute}</command>
+  </finding>
+  <finding id="attribute-damaged" scope="node" severity="unknown">
+    <cause>the node attribute {attribute} of {node} has a value that ocf-aws does not understand</cause>
+    <cause-ja>{node} のノード属性 {attribute} の値を解釈できません</cause-ja>
+    <remedy>look at the value, and make sure that only the agents set it</remedy>
+    <remedy-ja>値を確認し、エージェント以外がこの属性を設定していないか調べる</remedy-ja>
+    <command>attrd_updater --query --node {node} --name {attribute}</command>
+  </finding>
   <finding id="no-instance-health" scope="cluster" severity="unknown">
     <cause>no node checks its permissions, routes and fencing, because the cluster has no clone of instance-health</cause>
     <cause-ja>instance-health のクローンがないため、各ノードの権限、ルート、フェンシングが確認されていません</cause-ja>

@@ -116,6 +116,75 @@ node_attribute_set_gives_up_at_the_deadline_of_the_action(void **state)
     (void)fake_program_arguments();
 }
 
+/* --- the values of all nodes --- */
+
+#define VALUES "n1: <report a=\"\\\"/>\n"
+
+/* What the versions print for VALUES, and for n2, whose attribute was deleted. */
+#define TEXT_OF_2_1_2                                                                              \
+    "cat <<'END'\n"                                                                                \
+    "name=\"a\" host=\"n1\" value=\"<report a=\"\\\"/>\"\n"                                        \
+    "name=\"a\" host=\"n2\" value=\"\"\nEND\n"
+#define TEXT_OF_2_1_8                                                                              \
+    "cat <<'END'\n"                                                                                \
+    "name=\"a\" host=\"n1\" value=\"<report a=\\\"\\\\\"/>\"\n"                                    \
+    "name=\"a\" host=\"n2\" value=\"\"\nEND\n"
+#define XML                                                                                        \
+    "cat <<'END'\n"                                                                                \
+    "<pacemaker-result api-version=\"2.38\" request=\"attrd_updater\">\n"                          \
+    "  <attribute name=\"a\" value=\"&lt;report a=&quot;\\&quot;/&gt;\" host=\"n1\"/>\n"           \
+    "  <attribute name=\"a\" value=\"\" host=\"n2\"/>\n"                                           \
+    "  <status code=\"0\" message=\"OK\"/>\n"                                                      \
+    "</pacemaker-result>\nEND\n"
+#define BY_FORMAT(xml, text) "case $* in *--output-as=xml*) " xml ";; *) " text ";; esac"
+
+static void
+add_value(void *arg, const char *node, const char *value)
+{
+    buf_addf(arg, "%s: %s\n", node, value);
+}
+
+static void
+node_attribute_each_tells_values_from_absence_and_from_failure(void **state)
+{
+    static const struct {
+        const char *name;
+        const char *program;
+        int rc;
+        const char *values;
+    } cases[] = {
+        {"2.1.2", BY_FORMAT("echo Usage; exit 64", TEXT_OF_2_1_2), 0, VALUES},
+        {"2.1.8 and later", BY_FORMAT(XML, TEXT_OF_2_1_8), 0, VALUES},
+        {"with warnings", "echo 'warning: a' >&2\n" XML "echo 'warning: b' >&2", 0, VALUES},
+        {"absent in 2.1.2", BY_FORMAT("exit 64", "exit 105"), 0, ""},
+        {"absent in 2.1.4", "exit 105", 0, ""},
+        {"absent in 2.1.5 and later", "exit 78", 0, ""},
+        {"a general error", "exit 1", -ERR_SYSTEM, ""},
+        {"no permission", "exit 4", -ERR_SYSTEM, ""},
+        {"wrong usage", "exit 64", -ERR_SYSTEM, ""},
+        {"a protocol error", "exit 76", -ERR_SYSTEM, ""},
+        {"not connected", "exit 102", -ERR_SYSTEM, ""},
+        {"no output", "exit 0", -ERR_MALFORMED, ""},
+        {"no output in 2.1.2", BY_FORMAT("exit 64", "exit 0"), -ERR_MALFORMED, ""},
+        {"cut off", "{ " XML "} | head -n 2", -ERR_MALFORMED, ""},
+        {"other elements", "echo '<pacemaker-result><a/></pacemaker-result>'", -ERR_MALFORMED, ""},
+    };
+
+    (void)state;
+    for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+        OCF_BUF struct buf values = BUF_INIT(NODE_DATA_MAX);
+        struct err e = {0};
+        int rc = 0;
+
+        fake_program("attrd_updater", cases[i].program);
+        rc = node_attribute_each("a", in_ms(MINUTE_MS), add_value, &values, &e);
+        if (rc != cases[i].rc || strcmp(buf_str(&values), cases[i].values) != 0) {
+            fail_msg("%s: %d (%s), %s", cases[i].name, rc, e.text, buf_str(&values));
+        }
+    }
+    (void)fake_program_arguments();
+}
+
 int
 main(void)
 {
@@ -125,6 +194,7 @@ main(void)
         cmocka_unit_test(node_attribute_set_converts_the_value_to_ascii),
         cmocka_unit_test(node_attribute_set_permanent_names_the_node),
         cmocka_unit_test(node_attribute_set_gives_up_at_the_deadline_of_the_action),
+        cmocka_unit_test(node_attribute_each_tells_values_from_absence_and_from_failure),
         cmocka_unit_test(node_attribute_set_reports_what_failed),
     };
 

@@ -48,6 +48,12 @@ def recorded(name: str) -> str:
     return lzma.decompress((RECORDS / f"{name}.xz").read_bytes()).decode()
 
 
+def snapshot(name: str) -> ET.Element:
+    """Return the snapshot of a record, which may be a whole report."""
+    text = recorded(name)
+    return ET.fromstring(text[text.index("<snapshot ") :])
+
+
 def run(*arguments: str, text: str = "", **environment: str) -> subprocess.CompletedProcess[str]:
     return subprocess.run(
         [PROGRAM, *arguments],
@@ -178,6 +184,17 @@ CHANGES = {
         [add("report/part", '<finding id="of-next-year"/>')],
         {"newer-finding"},
     ),
+    "the fault of a monitor is damaged": (
+        "route-lost",
+        [
+            lambda root: [
+                pair.set("value", "<finding")
+                for pair in root.iter("nvpair")
+                if pair.attrib["name"].startswith("#aws-fault-vip#")
+            ]
+        ],
+        {"attribute-damaged", "route-lost"},
+    ),
     "a user has other ids": (
         "healthy",
         [
@@ -205,11 +222,52 @@ CHANGES = {
 @pytest.mark.parametrize("name", CHANGES)
 def test_change(name: str) -> None:
     record, changes, expected = CHANGES[name]
-    root = ET.fromstring(recorded(record))
+    root = snapshot(record)
     for change in changes:
         change(root)
     answer = json.loads(status(ET.tostring(root, encoding="unicode"), "--json").stdout)
     assert set(problems(answer)) == expected
+
+
+# --- a recorded cluster behind Pacemaker's programs --------------------------------------------
+
+
+def asked(record: str, folder: Path, attrd_updater: str) -> list[str]:
+    """Return the problems that `status` finds if attrd_updater runs these commands."""
+    (folder / "cib.xml").write_bytes(ET.tostring(snapshot(record).find("cib")))
+    programs = {
+        "cibadmin": f"cat {folder}/cib.xml",
+        "corosync-quorumtool": "printf 'Total votes: 2\\nQuorum: 1\\nFlags: 2Node Quorate\\n'",
+        "crm_mon": "exit 0",
+        "attrd_updater": attrd_updater,
+    }
+    for name, commands in programs.items():
+        (folder / name).write_text(f"#!/bin/sh\n{commands}\n")
+        (folder / name).chmod(0o755)
+    path = f"{folder}:{ENVIRONMENT['PATH']}"
+    found = problems(json.loads(run("status", "--json", PATH=path).stdout))
+    saved = run("report", PATH=path).stdout
+    assert problems(json.loads(status(saved, "--json").stdout)) == found
+    return found
+
+
+DAMAGED = """echo '<pacemaker-result><attribute name="aws-report" value="&lt;report" host="n1"/>
+<attribute name="aws-report" value="" host="n2"/></pacemaker-result>'"""
+
+
+@pytest.mark.parametrize(
+    ("attrd_updater", "expected"),
+    [
+        pytest.param("exit 78", ["no-report", "no-report"], id="absent"),
+        pytest.param("exit 102", ["attribute-unreadable"], id="not connected"),
+        pytest.param("exit 1", ["attribute-unreadable"], id="error"),
+        pytest.param(DAMAGED, ["attribute-damaged", "no-report"], id="damaged"),
+    ],
+)
+def test_unreadable_report_is_not_a_missing_one(
+    attrd_updater: str, expected: list[str], tmp_path: Path
+) -> None:
+    assert asked("healthy", tmp_path, attrd_updater) == expected
 
 
 # --- the command line -------------------------------------------------------------------------
