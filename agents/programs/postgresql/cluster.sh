@@ -7,14 +7,22 @@ has_promoted() {
     echo "$status" | grep -E '<resource id="db(:[0-9]+)?" .* role="(Promoted|Master)"' | grep -q ' failed="false"'
 }
 
-# Prints the nodes that have an attribute, each with the value. The query fails if no node has it.
+# Prints the elements of the CIB at an XPath. cibadmin returns 105 if there is none.
+find_in_cib() {
+    cibadmin --query --xpath "$1" 2>/dev/null || [ $? = 105 ] || fail "The cluster does not run on this node. Start it."
+}
+
+# Prints the nodes that have an attribute, each with the value. If no node has it, attrd_updater returns 78, or
+# 105 before Pacemaker 2.1.5. It has no XML in 2.1.2, and its text is alike in all versions for values without quotes.
 values() {
-    attrd_updater --query --all --name "$1" 2>/dev/null |
-        sed -n 's/^name="[^"]*" host="\([^"]*\)" value="\(..*\)"$/\1 \2/p'
+    _lines=$(attrd_updater --query --all --name "$1" 2>&1) ||
+        case $? in 78 | 105) ;; *) fail "The attribute $1 cannot be read: $_lines" ;; esac
+    printf '%s\n' "$_lines" | sed -n 's/^name="[^"]*" host="\([^"]*\)" value="\(..*\)"$/\1 \2/p'
 }
 
 value() {
-    values "$1" | awk -v node="$2" '$1 == node { sub(/^[^ ]* /, ""); print }'
+    _values=$(values "$1") || exit
+    printf '%s\n' "$_values" | awk -v node="$2" '$1 == node { sub(/^[^ ]* /, ""); print }'
 }
 
 # Sets an attribute of a node that stays out of the CIB, and waits until it has reached the cluster.
@@ -28,5 +36,6 @@ publish() {
 }
 
 withdraw() {
-    [ -z "$(value "$1" "$2")" ] || attrd_updater --name "$1" --node "$2" --delete
+    _value=$(value "$1" "$2") || exit
+    [ -z "$_value" ] || attrd_updater --name "$1" --node "$2" --delete
 }

@@ -10,7 +10,8 @@
 #   db-waiting    Why this database is not promoted, or not started.
 
 last_seen() {
-    values db-seen | cut -d ' ' -f 2- | LC_ALL=C sort | tail -n 1
+    copies=$(values db-seen) || exit
+    echo "$copies" | cut -d ' ' -f 2- | LC_ALL=C sort | tail -n 1
 }
 
 publish_seen() {
@@ -22,7 +23,8 @@ publish_seen() {
 
 # Reads lines "NODE POSITION", and prints why the database of a node may lack commits, if it may.
 doubt() {
-    LC_ALL=C awk -v self="$1" -v seen="$(last_seen)" -v nodes="$nodes" '
+    seen=$(last_seen) || exit
+    LC_ALL=C awk -v self="$1" -v seen="$seen" -v nodes="$nodes" '
         NF { end[$1] = $2 }
         END {
             fields = split(seen, field)
@@ -55,7 +57,7 @@ report_position() {
 # Compares this database with the others, and returns whether it may be promoted. Its promotion score and
 # db-waiting show the result.
 judge() {
-    positions=$(values db-position)
+    positions=$(values db-position) || exit
     reason=$(echo "$positions" | doubt "$name") || fail "The positions cannot be compared: $positions"
     if [ -z "$reason" ] || [ "$(value db-forced "$name")" = "$end" ]; then
         withdraw db-waiting "$name"

@@ -51,15 +51,12 @@ parameter() {
 
 uses_installed_programs() {
     if [ "$agent" = pgsql ]; then
-        [ "$(parameter psql)" = "$libexec/postgresql-psql" ] && [ -z "$(maintenance)" ]
+        # By this attribute, configure_pgsql() keeps the cluster from managing the database.
+        maintenance=$(find_in_cib "//*[@id='db-clone-migrate']") || exit
+        [ "$(parameter psql)" = "$libexec/postgresql-psql" ] && [ -z "$maintenance" ]
     else
         [ "$(parameter bindir)" = "$guarded" ]
     fi
-}
-
-# Prints the attribute by which this program keeps the cluster from managing the database, if it is set.
-maintenance() {
-    cibadmin --query --xpath "//*[@id='db-clone-migrate']" 2>/dev/null || true
 }
 
 # The agent reloads for this change, and the database goes on running.

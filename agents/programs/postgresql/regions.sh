@@ -76,10 +76,9 @@ find_source() {
 }
 
 # A cluster forgets its tickets when all its nodes are off. One that take-over has not granted lacks the
-# lineage, and does not count. cibadmin returns 105 if there is none.
+# lineage, and does not count.
 read_ticket() {
-    ticket_state=$(cibadmin --query --xpath "//ticket_state[@id='$ticket'][@granted='true'][@lineage]" 2>/dev/null) ||
-        [ $? = 105 ] || fail "The cluster does not run on this node. Start it."
+    ticket_state=$(find_in_cib "//ticket_state[@id='$ticket'][@granted='true'][@lineage]") || exit
 }
 
 of_ticket() {
@@ -100,7 +99,8 @@ redirected="//primitive[.//op/@on-fail='stop'][@id=//rsc_colocation[@with-rsc='d
 
 # Their failures never expire. Only without the ticket can they be forgotten without taking the clients back.
 forget_redirection() {
-    for resource in $(cibadmin --query --xpath "$redirected" 2>/dev/null | sed -n 's/.*<primitive.* id="\([^"]*\)".*/\1/p'); do
+    primitives=$(find_in_cib "$redirected") || exit
+    for resource in $(echo "$primitives" | sed -n 's/.*<primitive.* id="\([^"]*\)".*/\1/p'); do
         crm_resource --resource "$resource" --cleanup >/dev/null
     done
 }

@@ -17,7 +17,8 @@ resume_pgsqlms() {
 # See postgresql-alert for db-position.
 resume_pgsql() {
     record_end
-    other=$(values db-position | awk -v node="$name" 'tolower($1) != tolower(node) { print $2, $3 }')
+    positions=$(values db-position) || exit
+    other=$(echo "$positions" | awk -v node="$name" 'NF && tolower($1) != tolower(node) { print $2, $3 }')
     case $1:$other in
     --force:*) ;;
     *:) [ ! -e "$replicated" ] || [ -n "$(value db-complete "$name")" ] ||

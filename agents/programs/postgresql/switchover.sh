@@ -96,7 +96,8 @@ switchover() {
         return 0
     fi
     [ "$current" = "$name" ] || fail "Nothing was changed. Run switchover on the active node, $current."
-    ! cibadmin --query --scope constraints | grep -qE 'id="cli-(ban-db-clone-on-|prefer-db-clone")' ||
+    constraints=$(find_in_cib //constraints)
+    ! echo "$constraints" | grep -qE 'id="cli-(ban-db-clone-on-|prefer-db-clone")' ||
         fail "Nothing was changed. An earlier move has left a constraint; remove it: crm_resource --resource db-clone --clear"
     # shellcheck disable=SC2086 # names of nodes
     choose_target ${1:-$standbys}

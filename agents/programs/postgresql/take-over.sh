@@ -3,7 +3,8 @@
 
 # Returns whether a node of this region has one of some states of watch().
 any_state() {
-    values aws-copy-db-copy | grep -qE "^[^ ]+ ($1) "
+    states=$(values aws-copy-db-copy) || exit
+    echo "$states" | grep -qE "^[^ ]+ ($1) "
 }
 
 is_released() {

@@ -5,8 +5,8 @@
 # Returns whether the operator has made the other region the active one: AWS leads clients elsewhere, or
 # a database there says so. Ask this only while that region does not replicate.
 is_superseded() {
-    ! cibadmin --query --xpath "//lrm_resource[@id=$redirected/@id]/*[@interval!=0][@op-status=0][@rc-code=7]" \
-        >/dev/null 2>&1 || return 0
+    losses=$(find_in_cib "//lrm_resource[@id=$redirected/@id]/*[@interval!=0][@op-status=0][@rc-code=7]") || exit
+    [ -z "$losses" ] || return 0
     for candidate in $remote; do
         [ "$(ask "$candidate" "SELECT granted > $(of_ticket last-granted) AND NOT pg_is_in_recovery() AND
             system_identifier = $(head -n 1 "$data/$lineage") FROM ocf_aws.heartbeat, pg_control_system()" 2>/dev/null)" != t ] ||

@@ -1,0 +1,130 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""The shell programs do not take a failure of Pacemaker's tools for "there is none".
+
+Each case runs twice with stand-ins for the tools: with their answer for something that is absent,
+and with the answer of a tool that cannot reach its daemon.
+"""
+
+import subprocess
+from pathlib import Path
+
+import pytest
+from lab.state import REPOSITORY
+
+PROGRAMS = REPOSITORY / "agents" / "programs"
+# attrd_updater has the first code for an absent attribute since Pacemaker 2.1.5.
+CONFIG, NO_SUCH, NOT_CONNECTED = 78, 105, 102
+CHANGED = "changed"
+
+
+def run(folder: Path, script: str, **tools: str) -> subprocess.CompletedProcess[str]:
+    """Run a script with these commands as the only tools of the cluster."""
+    for name, commands in tools.items():
+        (folder / name).write_text(f"#!/bin/sh\n{commands}\n")
+        (folder / name).chmod(0o755)
+    environment = {"PATH": f"{folder}:/usr/bin:/bin"}
+    argv = ["sh", "-euc", script]
+    return subprocess.run(
+        argv, env=environment, cwd=folder, capture_output=True, text=True, timeout=60, check=False
+    )
+
+
+def attrd(attribute: str, code: int) -> str:
+    """Return an attrd_updater that ends the query of one attribute with a code."""
+    return f"""case $* in
+        *--query*" {attribute}") exit {code} ;;
+        *--query*" db-position") echo 'name="db-position" host="n1" value=""' ;;
+        *--query*) exit {CONFIG} ;;
+        *--private*) ;;
+        *) echo {CHANGED} ;;
+        esac"""
+
+
+def postgresql(commands: str) -> str:
+    """Return a script that runs commands with the functions of the program postgresql."""
+    parts = ("common", "cluster", "guard", "resume", "migrate", "regions", "watch", "take-over")
+    settings = "name=n1 nodes='n1=10.0.2.10' ticket=db remote='' agent=pgsql libexec=/programs"
+    files = [f". {PROGRAMS}/postgresql/{part}.sh" for part in parts]
+    return "\n".join([settings, *files, commands])
+
+
+@pytest.mark.parametrize("absent", [CONFIG, NO_SUCH])
+@pytest.mark.parametrize(
+    ("attribute", "commands"),
+    [
+        pytest.param("db-seen", "echo 'n1 00000001-0A' | doubt n1", id="promotion"),
+        pytest.param("db-seen", "last_seen", id="last position"),
+        pytest.param("db-position", "withdraw db-position n1", id="withdrawal"),
+        pytest.param("aws-copy-db-copy", "has_promoted() { false; }; is_released", id="release"),
+        pytest.param(
+            "db-position",
+            "record_end() { :; }; remove_durably() { :; }; replicated=none; resume_pgsql ''",
+            id="resume",
+        ),
+    ],
+)
+def test_postgresql_decides_nothing_without_an_attribute(
+    attribute: str, commands: str, absent: int, tmp_path: Path
+) -> None:
+    # The shell ignores -e in a condition, where some callers have these functions.
+    script = postgresql(f"if {{ {commands}; }}; then echo decided; fi")
+    tools = {"ip": "echo own", "crm_attribute": f"echo {CHANGED}", "crm_resource": ":"}
+    done = run(tmp_path, script, attrd_updater=attrd(attribute, absent), **tools)
+    assert ("decided" in done.stdout, done.stderr) == (True, "")
+    done = run(tmp_path, script, attrd_updater=attrd(attribute, NOT_CONNECTED), **tools)
+    assert done.stdout == ""
+    assert f"The attribute {attribute} cannot be read" in done.stderr
+
+
+@pytest.mark.parametrize(
+    "commands", ["read_ticket", "forget_redirection", "! is_superseded", "uses_installed_programs"]
+)
+def test_postgresql_decides_nothing_without_the_cib(commands: str, tmp_path: Path) -> None:
+    script = postgresql(f"if {commands}; then echo decided; fi")
+    psql = "echo /programs/postgresql-psql"
+    done = run(tmp_path, script, cibadmin=f"exit {NO_SUCH}", crm_resource=psql)
+    assert (done.stdout, done.stderr) == ("decided\n", "")
+    done = run(tmp_path, script, cibadmin=f"exit {NOT_CONNECTED}", crm_resource=psql)
+    assert (done.returncode, done.stdout) == (1, "")
+    assert "The cluster does not run" in done.stderr
+
+
+@pytest.mark.parametrize("attribute", ["db-status", "master-db", "db-waiting"])
+def test_alert_changes_nothing_without_an_attribute(attribute: str, tmp_path: Path) -> None:
+    text = (PROGRAMS / "postgresql-alert").read_text()
+    (tmp_path / "alert").write_text(text.replace("/srv/postgresql-state", str(tmp_path)))
+    script = "CRM_alert_kind=resource CRM_alert_rsc=db CRM_alert_node=n1 sh alert"
+    done = run(tmp_path, script, attrd_updater=attrd(attribute, CONFIG))
+    assert (done.returncode, done.stdout) == (0, f"{CHANGED}\n")
+    done = run(tmp_path, script, attrd_updater=attrd(attribute, NOT_CONNECTED))
+    assert (done.returncode, done.stdout) == (1, "")
+
+
+def test_mirror_does_not_take_over_without_the_mark_of_its_data(tmp_path: Path) -> None:
+    """The mark may say that this node has the outdated data from before a takeover."""
+    script = f"{PROGRAMS}/mirror db take-over --force"
+    tools = {
+        "id": "echo 0",
+        "uname": "echo n1",
+        "drbdadm": "case $1 in role) echo Primary ;; *) echo UpToDate/DUnknown ;; esac",
+        "cibadmin": """echo '<node id="2" uname="n2"/><rule id="db-only-confirmed"/>'""",
+        "crm_mon": ":",
+        "crm_resource": ":",
+    }
+    mark = f"case $* in *--query*) %s ;; *) echo {CHANGED} ;; esac"
+    done = run(tmp_path, script, crm_attribute=mark % "echo standby", **tools)
+    assert (done.returncode, CHANGED in done.stdout) == (0, True)
+    done = run(tmp_path, script, crm_attribute=mark % f"exit {NOT_CONNECTED}", **tools)
+    assert (done.returncode, done.stdout) == (1, "")
+
+
+def test_watchdog_does_not_take_an_unknown_node_for_idle(tmp_path: Path) -> None:
+    script = f"DESTDIR=$PWD; set -- values; . {PROGRAMS}/watchdog >/dev/null; require_idle_node"
+    idle = (
+        '<node name="n1" id="1" online="true" pending="false" shutdown="false" '
+        'resources_running="0" type="member"/>'
+    )
+    assert run(tmp_path, script, crm_node="echo n1", crm_mon=f"echo '{idle}'").returncode == 0
+    done = run(tmp_path, script, crm_node="echo n1", crm_mon=f"exit {NOT_CONNECTED}")
+    assert done.returncode != 0
+    assert "it is not known what runs on n1" in done.stderr
