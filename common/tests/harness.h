@@ -28,6 +28,13 @@
 #define assert_uint_in_range assert_in_range
 #endif
 
+/*! \brief Skip the test. `make check` shows the reason, which has the arguments of printf(). */
+#define skip_because(format, ...)                                                                  \
+    do {                                                                                           \
+        print_message("[  REASON  ] " format "\n", ##__VA_ARGS__);                                 \
+        skip();                                                                                    \
+    } while (0)
+
 /*! \brief Assert that a text begins with another one; a failure shows both. */
 static inline void
 assert_begins(const char *text, const char *beginning)

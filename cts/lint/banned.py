@@ -39,6 +39,8 @@ def _problem(call: Call, file_name: str) -> str | None:
         return BANNED[call.name]
     if call.name in PARSERS and file_name != PARSERS_FILE:
         return f"only {PARSERS_FILE} may parse numbers"
+    if call.name == "skip" and file_name != "harness.h":
+        return "give the reason with skip_because()"
     if call.name == "exit" and call.function != "main":
         return "only main() may end the program"
     if call.name in OPENERS and "CLOEXEC" not in call.arguments:
@@ -50,7 +52,7 @@ def check(files: dict[str, str]) -> Iterator[Finding]:
     """Yield every banned call in C source and in the scripts that users get."""
     for name, text in files.items():
         if is_c(name):
-            for call in calls(code_of(text), [*BANNED, *PARSERS, *OPENERS, "exit"]):
+            for call in calls(code_of(text), [*BANNED, *PARSERS, *OPENERS, "exit", "skip"]):
                 problem = _problem(call, PurePosixPath(name).name)
                 if problem is not None:
                     yield Finding(name, call.line, f"{call.name}(): {problem}")

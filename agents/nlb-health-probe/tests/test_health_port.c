@@ -165,7 +165,7 @@ health_port_preflight_keeps_the_advice_in_a_long_reason(void **state)
     assert_true(addr_parse("2001:db8:1111:2222:3333:4444:5555:6666", &p.bind.items[0]));
     health_port_preflight(&ctx);
     if (strstr(fake_instance_exit_reason(&ctx), "cannot listen") == NULL) {
-        skip(); /* this host has no IPv6, or allows foreign addresses */
+        skip_because("this host has no IPv6, or allows foreign addresses");
     }
     assert_non_null(
         strstr(fake_instance_exit_reason(&ctx), "; a virtual IP must start before this resource"));

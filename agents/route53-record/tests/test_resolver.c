@@ -59,7 +59,7 @@ isolate(void)
         (void)close(fd);
     }
     if (!isolated) {
-        skip();
+        skip_because("cannot create a network namespace");
     }
 }
 

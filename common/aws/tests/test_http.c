@@ -1067,7 +1067,7 @@ status_of_isolated(pid_t child)
     assert_int_equal(waitpid(child, &status, 0), child);
     assert_true(WIFEXITED(status));
     if (WEXITSTATUS(status) == ISOLATED_SKIP) {
-        skip();
+        skip_because("cannot create namespaces with their own /etc");
     }
     return WEXITSTATUS(status);
 }

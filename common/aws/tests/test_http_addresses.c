@@ -305,7 +305,7 @@ http_dead_address_costs_a_second(void **state)
         assert_int_equal(waitpid(child, &status, 0), child);
         assert_true(WIFEXITED(status));
         if (WEXITSTATUS(status) == ISOLATED_NOT) {
-            skip();
+            skip_because("cannot create namespaces with host names of their own");
         }
         assert_int_equal(WEXITSTATUS(status), 0);
     }

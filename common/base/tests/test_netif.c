@@ -144,7 +144,7 @@ static void
 need_net(void)
 {
     if (!have_net) {
-        skip(); /* the reason was printed by enter() */
+        skip_because("cannot create a network namespace with a veth pair");
     }
 }
 
@@ -273,8 +273,7 @@ netif_by_mac_vlans_on_it_finds_lower(void **state)
     need_net();
     error = add_link("vlan", "a0.7", NULL, 7);
     if (error != 0) {
-        print_message("no VLANs in this kernel: %s\n", strerror(error));
-        skip();
+        skip_because("no VLANs in this kernel: %s", strerror(error));
     }
     assert_int_equal(add_link("vlan", "a0.8", NULL, 8), 0);
     assert_int_equal(netif_by_mac(MAC_A, &link, NULL), 0);
@@ -294,8 +293,7 @@ netif_by_mac_bridge_over_it_finds_port(void **state)
     need_net();
     error = add_link("bridge", "br0", MAC_A, 0);
     if (error != 0) {
-        print_message("no bridges in this kernel: %s\n", strerror(error));
-        skip();
+        skip_because("no bridges in this kernel: %s", strerror(error));
     }
     bridge = (int)if_nametoindex("br0");
     assert_int_equal(change_link(RTM_SETLINK, a0, true, bridge), 0);
@@ -515,8 +513,7 @@ netif_add_addr_v6_switched_off_says_so(void **state)
     (void)state;
     need_net();
     if (!harness_write("/proc/sys/net/ipv6/conf/a0/disable_ipv6", "1")) {
-        print_message("cannot switch IPv6 off: %s\n", strerror(errno));
-        skip();
+        skip_because("cannot switch IPv6 off: %s", strerror(errno));
     }
     assert_int_equal(netif_add_addr(&a, a0, NULL, &e), -ERR_SYSTEM);
     assert_non_null(strstr(e.text, "disable_ipv6"));

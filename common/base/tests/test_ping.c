@@ -32,7 +32,7 @@ ping_to(const char *address, unsigned methods)
     struct ping p = {.methods = methods, .port = PORT};
 
     if (!have_net) {
-        skip(); /* the reason was printed by enter() */
+        skip_because("cannot create a network namespace");
     }
     assert_true(addr_parse(address, &p.to));
     return p;
@@ -86,7 +86,7 @@ tcp_replaces_icmp_with_and_without_a_server(void **state)
 
     (void)state;
     if (ignore < 0) {
-        skip(); /* /proc/sys is read-only in some containers */
+        skip_because("cannot write to /proc/sys: %s", strerror(errno));
     }
     assert_int_equal(write(ignore, "1", 1), 1);
     assert_int_equal(bind(server, (struct sockaddr *)&a, sizeof(a)), 0);

@@ -62,7 +62,7 @@ static struct cache *
 cache_of(void **state)
 {
     if (*state == NULL) {
-        skip(); /* state_dir_enter() has printed the reason */
+        skip_because("cannot mount a tmpfs for the state directory");
     }
     return *state;
 }
@@ -138,8 +138,7 @@ static void
 give_away(const char *path)
 {
     if (chown(path, 1, 1) < 0) {
-        print_message("cannot give a file away: %s\n", strerror(errno));
-        skip();
+        skip_because("cannot give a file away: %s", strerror(errno));
     }
 }
 

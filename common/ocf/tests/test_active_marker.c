@@ -175,7 +175,7 @@ active_marker_that_cannot_be_removed_proves_nothing(void **state)
     fake_instance_init(f, &ctx, NULL);
     assert_int_equal(active_marker_set(&ctx, &e), 0);
     if (!make_immutable(ctx.cache.dir_fd, true)) {
-        skip(); /* not root, or the file system lacks this flag */
+        skip_because("not root, or the file system has no immutable flag");
     }
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         ctx.operation = cases[i].operation;

@@ -82,7 +82,7 @@ vip_remove_takes_off_what_a_start_put_there(void **state)
     FAKE_INSTANCE ctx;
 
     if (!isolated) {
-        skip();
+        skip_because("cannot create a network namespace");
     }
     fake_instance_init(*state, &ctx, NULL);
     assert_int_equal(netif_by_name(FAKE_LINK, &lo, &e), 0);
@@ -104,7 +104,7 @@ vip_remove_leaves_an_address_of_the_node(void **state)
     struct err e = {0};
 
     if (!isolated) {
-        skip();
+        skip_because("cannot create a network namespace");
     }
     assert_int_equal(netif_by_name(FAKE_LINK, &lo, &e), 0);
     assert_int_equal(netif_add_addr(&vip, lo.index, NULL, &e), 0);
@@ -126,7 +126,7 @@ vip_remove_takes_off_what_a_start_has_taken_over(void **state)
     FAKE_INSTANCE ctx;
 
     if (!isolated) {
-        skip();
+        skip_because("cannot create a network namespace");
     }
     FAKE_SCRIPT(*state, IMDS_GIVES_TOKEN, IMDS_GIVES(FAKE_MACS "local-ipv4s", "10.0.2.10"));
     fake_instance_init(*state, &ctx, NULL);
@@ -148,7 +148,7 @@ vip_assign_refuses_the_address_of_the_node(void **state)
     FAKE_INSTANCE ctx;
 
     if (!isolated) {
-        skip();
+        skip_because("cannot create a network namespace");
     }
     FAKE_SCRIPT(*state, IMDS_GIVES_TOKEN, IMDS_GIVES(FAKE_MACS "local-ipv4s", OWN));
     fake_instance_init(*state, &ctx, NULL);

@@ -103,6 +103,7 @@ def test_banned_call_is_found(name: str) -> None:
         ("void\nf(void)\n{\n    exit(1);\n}\n", "4: exit(): only main() may end the program"),
         ("int fd = open(path, O_RDONLY);\n", "1: open(): add CLOEXEC"),
         ("int fd = openat(dir,\n    name(1), O_RDONLY);\n", "1: openat(): add CLOEXEC"),
+        ("void\nf(void)\n{\n    skip();\n}\n", "4: skip(): give the reason"),
         ("int fd = socket(AF_INET, SOCK_STREAM, 0); /* CLOEXEC */\n", "1: socket(): add"),
     ],
 )
