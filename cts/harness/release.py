@@ -15,6 +15,9 @@ FIRST = "a137a52a0bdd990e61116094af2d499558220f59"
 SECOND = "dec7c98dab209abade15889778afe678022b0e3b"
 # Version 0.2.0.
 THIRD = "58382189f4391e30b09949f195db1feefb8b30f6"
+# Version 0.3.0.
+FOURTH = "d93813be0cd1ae4ee078c893e91eea2ec4ee9750"
+ALL = (FIRST, SECOND, THIRD, FOURTH)
 
 
 def _git(*arguments: str) -> subprocess.CompletedProcess[str]:

@@ -13,7 +13,7 @@ from xml.etree import ElementTree
 import pytest
 from faults.agents import ACTIVE, AGENTS, Agent
 from harness import all_agents_cluster, release
-from harness.agent_metadata import HERE, REQUIRED, WITHOUT_POLICY
+from harness.agent_metadata import HERE, REQUIRED
 from harness.agent_runner import BUILD, INSTALLED, RSCTMP, Runner
 from harness.ec2 import Ec2
 from harness.lab_names import lab_name
@@ -23,7 +23,7 @@ from lab.handle import Lab
 from lab.state import until
 
 LAB_NAME, NODES = lab_name("upgrade"), 3
-RELEASES = [release.FIRST, release.SECOND, release.THIRD]
+RELEASES = release.ALL
 LINK_LOCAL = "169.254.10.10"
 FENCE_AGENT = "fence_ec2_instance"
 # In the agents' directory, which the nodes share with this host.
@@ -41,8 +41,12 @@ def local_agent(name: str) -> Agent:
     )
 
 
-# No release has generic-service.
-LOCAL_AGENTS = [local_agent(name) for name in sorted(WITHOUT_POLICY - {"generic-service"})]
+# The agents that each release has added.
+NEW_AGENTS = {
+    release.FIRST: list(AGENTS),
+    release.SECOND: [local_agent("instance-health"), local_agent("ipsec-tunnel")],
+    release.FOURTH: [local_agent("generic-service")],
+}
 
 
 def install(source: dict[str, Path], target: Path) -> None:
@@ -105,8 +109,10 @@ def agents(tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 @pytest.fixture(
     params=[
-        *((release.FIRST, agent) for agent in AGENTS),
-        *((commit, agent) for commit in RELEASES[1:] for agent in [*AGENTS, *LOCAL_AGENTS]),
+        (commit, agent)
+        for number, commit in enumerate(RELEASES, 1)
+        for earlier in RELEASES[:number]
+        for agent in NEW_AGENTS.get(earlier, [])
     ],
     ids=lambda param: f"{short(param[0])}-{param[1].name}",
 )
@@ -170,7 +176,7 @@ def test_listener_of_the_release_is_found_even_without_its_files(
     stopped = runner(ACTIVE, "stop", wrapper=wrapper)
     assert (stopped.code, runner.processes(ACTIVE)) == (OK, [])
     # Before 0.2.0 the socket was a file, without which the agent cannot drain the listener.
-    has_lost_socket = removed == "*" and commit != release.THIRD
+    has_lost_socket = removed == "*" and commit in (release.FIRST, release.SECOND)
     assert stopped.stderr.startswith("WARNING: not drained") == has_lost_socket
 
 
