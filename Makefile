@@ -96,7 +96,7 @@ make all          build the agents and ocf-aws; the default
 make demo         show a switchover and a failover in the lab (root)
 make check-unit   run the C unit tests, which need no network and no Python
 make check-quick  run all unit tests and one failover (root)
-make check        run all tests but the slow ones (root)
+make check        run all unit tests, each agent, and real failovers (root)
 make lint         check style, types and layers, and run the static analysers
 make generated    rewrite the generated pages, tables, pictures and expected outputs
 make install      install everything; DESTDIR, PREFIX and OCF_ROOT are honoured
@@ -104,7 +104,7 @@ make deb          build the Debian package in build/packages
 make rpm          build the RPM in build/packages
 make clean        remove build/
 
-Slow tests and benchmarks: docs/develop/testing.md. Releases: docs/develop/releases.md.
+Further tests and benchmarks: docs/develop/testing.md. Releases: docs/develop/releases.md.
 endef
 
 .PHONY: help
@@ -464,14 +464,24 @@ deps:
 	cts/deps
 
 CHECK = OCF_AWS_BUILD=$(abspath $(B)) $(PYTHON_RUN) -m tools.check --report $(B)/check/$@.xml
-# The longest first.
 QUICK = cts/tests/cluster/test_pacemaker_scenarios.py::test_node_killed cts/tests/unit
 
 # deps first, in a make of its own: what follows looks at what it installs.
-# Most of these tests have no cluster, so more of them can run at once.
 check: deps
 	$(SUBMAKE) tests all man
-	$(CHECK) --mark "not long" --at-once $$((4 * $$(nproc))) $(PYTEST) $(TESTS)
+	$(CHECK) --mark "basic and not long" $(PYTEST) $(TESTS)
+
+# Most of these tests have no cluster, so more of them can run at once.
+.PHONY: check-thorough
+check-thorough: deps
+	$(SUBMAKE) tests all man
+	$(CHECK) --mark "not basic and not long" --at-once $$((4 * $$(nproc))) $(PYTEST)
+
+# `make check-machines PYTEST=--promises` has the tests of the table that need machines.
+.PHONY: check-promises
+check-promises: deps
+	$(SUBMAKE) all
+	$(CHECK) --promises --mark "not machines" $(PYTEST)
 
 check-quick: deps
 	$(SUBMAKE) tests all
@@ -510,6 +520,21 @@ check-machines: machines
 # Each of these tests has its own lab.
 check-setup: machines
 	$(CHECK) --mark setup --at-once $$(nproc) --pytest=--dist=worksteal $(PYTEST)
+
+# All slow tests, in slices of about an hour on two cores. Without SLICE, each day has the next one.
+SLICES  := 1 2 3 4 5 6
+SLICE_1 := check-long PYTEST=--slice=1/3
+SLICE_2 := check-long PYTEST=--slice=2/3
+SLICE_3 := check-long PYTEST=--slice=3/3
+SLICE_4 := check-manual check-platforms
+SLICE_5 := check-machines
+SLICE_6 := check-setup
+
+.PHONY: check-slice
+check-slice: SLICE ?= $(shell echo $$(($$(date +%s) / 86400 % $(words $(SLICES)) + 1)))
+check-slice:
+	$(if $(SLICE_$(SLICE)),,$(error SLICE="$(SLICE)": allowed is one of $(SLICES)))
+	$(MAKE) --no-print-directory $(SLICE_$(SLICE))
 
 # Any target, on Debian 13. It gets the variables of this make's command line.
 .PHONY: debian13

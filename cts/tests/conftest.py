@@ -50,6 +50,11 @@ def pytest_collection() -> Generator[None, object, object]:
         gc.enable()
 
 
+def pytest_itemcollected(item: pytest.Item) -> None:
+    if item.path.parent.name == "unit":
+        item.add_marker(pytest.mark.basic)
+
+
 @pytest.fixture(scope="session")
 def agents(tmp_path_factory: pytest.TempPathFactory) -> Path:
     """Copy the agents to be tested, so that a build cannot replace them in the cluster."""

@@ -3,7 +3,6 @@
 
 import argparse
 import json
-import math
 import os
 import re
 import subprocess
@@ -13,12 +12,9 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from xml.etree import ElementTree
 
-from lab.state import REPOSITORY
+from tools import promises, work_units
+from tools.work_units import SECONDS, TESTS
 
-TESTS = REPOSITORY / "cts" / "tests"
-# The duration of each test file, measured with --remember. There is a list for each --mark, because
-# a file may have tests with and without it.
-SECONDS = TESTS / "seconds.json"
 # Tests mostly wait, so five for two processors run at the same time.
 AT_ONCE = 5 * (os.cpu_count() or 1) // 2
 PYTEST = [sys.executable, "-m", "pytest"]
@@ -27,6 +23,8 @@ WITH_BYTECODE = os.environ | {"PYTHONDONTWRITEBYTECODE": ""}
 UNIT_TEST_TIMEOUT_S = 300
 # cmocka prints the name of a failed test twice: at once and at the end.
 _FAILED = re.compile(r"^\[  (?:FAILED|ERROR)  ?\] ([A-Za-z]\w*)$", re.MULTILINE)
+# The line of skip_because() in common/tests/harness.h, and the next one of cmocka.
+_SKIPPED = re.compile(r"^\[  REASON  \] (.*)\n\[  SKIPPED \] (\w+)$", re.MULTILINE)
 
 
 # Numbers of tests that have "passed", "failed" or were "skipped".
@@ -56,10 +54,11 @@ def run_unit(program: Path, wrapper: list[str]) -> tuple[Count, str]:
         )
     except subprocess.TimeoutExpired:
         return Count(failed=1), f"{program.name}: timed out after {UNIT_TEST_TIMEOUT_S} s"
+    skipped = _SKIPPED.findall(done.stdout)
     count = Count(
         passed=len(re.findall(r"^\[       OK \]", done.stdout, re.MULTILINE)),
         failed=len(failed_tests(done.stdout)),
-        skipped=len(re.findall(r"^\[  SKIPPED \] [A-Za-z]\w*$", done.stdout, re.MULTILINE)),
+        skipped=len(skipped),
     )
     crashed = done.returncode != 0 and count["failed"] == 0
     silent = count.total() == 0
@@ -68,12 +67,8 @@ def run_unit(program: Path, wrapper: list[str]) -> tuple[Count, str]:
     report = f"{program.name}: {count['passed']} passed, {count['failed']} failed"
     if done.returncode != 0 or silent:
         report = f"--- {program.name}, exit code {done.returncode}\n{done.stdout}\n{report}"
-    return count, report
-
-
-def longest_first(files: list[Path], seconds: dict[str, float]) -> list[Path]:
-    """Sort files by duration, the longest first, after those without a measurement."""
-    return sorted(files, key=lambda file: -seconds.get(str(file.relative_to(TESTS)), math.inf))
+    reasons = [f"SKIPPED {program.name}: {test}: {reason}" for reason, test in skipped]
+    return count, "\n".join([report, *reasons])
 
 
 def measured(report: ElementTree.Element) -> dict[str, float]:
@@ -104,19 +99,21 @@ def run_pytest(options: argparse.Namespace) -> Count:
     report, mark = options.report, options.mark
     report.parent.mkdir(parents=True, exist_ok=True)
     report.unlink(missing_ok=True)
-    known = json.loads(SECONDS.read_text())
-    seconds = known.setdefault(mark, {})
-    tests = options.only.split() or longest_first(files_with(mark, TESTS), seconds)
-    # The tests of a file share labs, so one process runs them all.
-    split = ["-n", str(options.at_once), "--dist", "loadfile", "--no-loadscope-reorder"]
-    command = [*PYTEST, f"--junit-xml={report}", "-m", mark, *split]
+    tests = options.only.split() or (
+        promises.tests(options.on_debian13) if options.promises else files_with(mark, TESTS)
+    )
+    command = [*PYTEST, f"--junit-xml={report}", "-rfEs", "-m", mark]
+    command += ["-p", work_units.__name__, f"--units={report.with_suffix('.units')}"]
+    command += [f"--slice={options.slice}"]
+    command += ["-n", str(options.at_once), "--dist", "loadscope", "--no-loadscope-reorder"]
     command += [*tests, *options.pytest.split()]
     done = subprocess.run(command, check=False)
     if not report.exists():
         return Count(failed=1)
     found = ElementTree.fromstring(report.read_bytes())
     if options.remember:
-        seconds |= measured(found)
+        known = json.loads(SECONDS.read_text())
+        known.setdefault(report.stem, {}).update(measured(found))
         SECONDS.write_text(json.dumps(known, indent=1, sort_keys=True) + "\n")
     count = Count()
     for suite in found.iter("testsuite"):
@@ -124,6 +121,9 @@ def run_pytest(options: argparse.Namespace) -> Count:
         skipped = int(suite.get("skipped", 0))
         ran = int(suite.get("tests", 0))
         count.update(Count(passed=ran - bad - skipped, failed=bad, skipped=skipped))
+    if options.promises and count["skipped"]:
+        print("The test of a promise must not be skipped: it counts as failed.")
+        count["failed"] += count.pop("skipped")
     if done.returncode != 0 and count["failed"] == 0:
         count["failed"] = 1
     return count
@@ -133,11 +133,14 @@ def main() -> int:
     """Run the tests that the command line selects."""
     parser = argparse.ArgumentParser(description=__doc__)
     add = parser.add_argument
-    add("--report", type=Path, required=True, help="JUnit file of pytest")
+    add("--report", type=Path, required=True, help="JUnit file of pytest, named after the target")
     add("--wrapper", default="", help="run unit tests under this command, such as valgrind")
     add("--only-unit", action="store_true", help="do not run pytest")
     add("--mark", default="", help="select tests by marker, like pytest -m")
     add("--only", default="", help="files, folders or tests for pytest; all if none")
+    add("--promises", action="store_true", help=f"only the tests of {promises.TABLE.name}")
+    add("--on-debian13", action="store_true", help="of that table, the tests for Debian 13")
+    add("--slice", default="1/1", help="only slice K of N, such as 2/3")
     add("--pytest", default="", help="further arguments for pytest")
     add("--at-once", type=int, default=AT_ONCE, help="number of pytest's processes")
     add("--remember", action="store_true", help=f"store the files' durations in {SECONDS.name}")
@@ -150,12 +153,12 @@ def main() -> int:
         unit_tests = pool.map(lambda program: run_unit(program, wrapper), arguments.tests)
         if not arguments.only_unit:
             total.update(run_pytest(arguments))
-        for count, report in unit_tests:
+        # The reasons for skipped tests stand last.
+        for count, report in sorted(unit_tests, key=lambda result: result[0]["skipped"]):
             total.update(count)
             print(report)
-    if total["skipped"]:
-        print(f"{total['skipped']} skipped: the reasons are above")
-    print(f"{total['passed']} passed, {total['failed']} failed")
+    skipped = f", {total['skipped']} skipped" if total["skipped"] else ""
+    print(f"{total['passed']} passed, {total['failed']} failed{skipped}")
     return 1 if total["failed"] or not total["passed"] else 0
 
 

@@ -94,6 +94,7 @@ def at(cloud: Ec2, where: str) -> tuple[str, str]:
 
 
 @pytest.mark.parametrize("by", ["public_ip", "allocation_id"])
+@pytest.mark.basic
 def test_life_cycle_moves_between_nodes(eip: Runner, cloud: Ec2, by: str) -> None:
     named = {"public_ip": WEB}
     if by == "allocation_id":

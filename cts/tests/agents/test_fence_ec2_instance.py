@@ -47,6 +47,7 @@ def calls(machines: Lab, service: str = "ec2") -> list[str]:
     return [item["action"] for item in machines.requests() if item["service"] == service]
 
 
+@pytest.mark.basic
 def test_reboot_of_a_dead_node(machines: Lab) -> None:
     machines.kill(TARGET)
     assert fence(machines, "status").returncode == OK

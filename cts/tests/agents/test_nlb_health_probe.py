@@ -141,6 +141,7 @@ def running(lab: Lab, where: str, *argv: str, **options: Any) -> Iterator[subpro
 
 
 @pytest.mark.parametrize("protocol", ["tcp", "http"])
+@pytest.mark.basic
 def test_life_cycle(probe: Runner, machines: Lab, protocol: str) -> None:
     probe.parameters["protocol"] = protocol
     assert probe.probe("n1").code == NOT_RUNNING

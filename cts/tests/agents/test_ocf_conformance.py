@@ -252,6 +252,7 @@ def files(lab: Lab) -> set[str]:
     return {line for line in found if not line.startswith(LOG_FILE)}
 
 
+@pytest.mark.basic
 def test_actions_leave_no_process_and_no_file(machines: Lab, runner: Runner, agent: str) -> None:
     """The runner checks after each action that no process is left."""
     before = files(machines)

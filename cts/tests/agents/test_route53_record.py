@@ -181,6 +181,7 @@ def here(name: Runner) -> Runner:
 # --- start, monitor and stop ---------------------------------------------------------------
 
 
+@pytest.mark.basic
 def test_life_cycle_moves_between_nodes(name: Runner, cloud: HostedZones) -> None:
     for active, other in (("n2", "n1"), ("n1", "n2")):
         assert name.probe(active).code == NOT_RUNNING

@@ -108,6 +108,7 @@ def ten_tables(cloud: Ec2) -> Iterator[list[str]]:
 # --- start, monitor and stop ---------------------------------------------------------------
 
 
+@pytest.mark.basic
 def test_life_cycle_moves_between_nodes(vip: Runner, cloud: Ec2) -> None:
     for active, other in (("n2", "n1"), ("n1", "n2")):
         assert vip.probe(active).code == NOT_RUNNING

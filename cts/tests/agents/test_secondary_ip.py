@@ -103,6 +103,7 @@ def on(cloud: Ec2, where: str, ip: str = IP) -> list[int]:
 @pytest.mark.parametrize(
     "ip", [IP, IP6, f"{IP} {LONGER}", f"{IP},{IP6}", f"{LONGER6} {LONGER} {IP} {IP6}"]
 )
+@pytest.mark.basic
 def test_life_cycle_moves_between_nodes(second: Runner, cloud: Ec2, ip: str) -> None:
     prefixes = [128 if ":" in address else 32 for address in family(ip)]
     for active, other in (("n3", "n1"), ("n1", "n3")):

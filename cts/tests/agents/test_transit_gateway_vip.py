@@ -77,6 +77,7 @@ def looks(vip: Runner, where: str, **more: Any) -> list[Outcome]:
 # --- start, monitor and stop ---------------------------------------------------------------
 
 
+@pytest.mark.basic
 def test_life_cycle_moves_between_regions(vip: Runner, cloud: Transit) -> None:
     for active, other in (("n2", "n1"), ("n3", "n2"), ("n1", "n3")):
         assert vip.probe(active).code == NOT_RUNNING

@@ -28,7 +28,7 @@ from lab.topology import PUBLIC_IP, SECONDARY
 from tools.watchdog.cluster import Cluster as WatchdogCluster
 from tools.watchdog.setups import SETUPS
 
-pytestmark = pytest.mark.long
+pytestmark = [pytest.mark.long, pytest.mark.own_lab]
 
 # The times of EC2 do not depend on the configuration.
 CASES = [name for name in NAMES if name != "stop-times"]
@@ -208,23 +208,21 @@ def test_no_ready_configuration_is_left_out():
     }
 
 
-@pytest.mark.parametrize("name", [one for one in CONFIGURATIONS if not one.endswith("-ip")])
-def test_ocf_aws_finds_no_problem(name, agents):
-    with CONFIGURATIONS[name](lab_name(f"s{list(CONFIGURATIONS).index(name)}"), agents) as prepared:
-        lab = prepared.lab
-        for node in lab.topology.nodes:
-            status.wait_for(lab, node, None)
-        first = next(iter(lab.topology.cluster(prepared.cluster)))
-        # When all nodes check at once, the simulator of a busy machine may answer too late.
-        until(lambda: status.ask(lab, first, "check").code == status.OK, status.SETTLE_S, "a check")
-        status.record(lab, first, f"ready-{name}")
+def assert_no_problem(name, prepared):
+    lab = prepared.lab
+    for node in lab.topology.nodes:
+        status.wait_for(lab, node, None)
+    first = next(iter(lab.topology.cluster(prepared.cluster)))
+    # When all nodes check at once, the simulator of a busy machine may answer too late.
+    until(lambda: status.ask(lab, first, "check").code == status.OK, status.SETTLE_S, "a check")
+    status.record(lab, first, f"ready-{name}")
 
 
 @pytest.mark.parametrize("name", CONFIGURATIONS)
 def test_configuration(name, agents, tmp_path):
-    with (
-        CONFIGURATIONS[name](lab_name(f"a{list(CONFIGURATIONS).index(name)}"), agents) as prepared,
-        connected(prepared.lab, tmp_path, prepared.client, prepared.cluster) as workstation,
-    ):
-        wait_restored(prepared.lab, prepared.cluster)
-        assert len(workstation.play(prepared.cases, *prepared.options)) == prepared.played
+    with CONFIGURATIONS[name](lab_name(f"a{list(CONFIGURATIONS).index(name)}"), agents) as prepared:
+        if not name.endswith("-ip"):  # no ready configuration
+            assert_no_problem(name, prepared)
+        with connected(prepared.lab, tmp_path, prepared.client, prepared.cluster) as workstation:
+            wait_restored(prepared.lab, prepared.cluster)
+            assert len(workstation.play(prepared.cases, *prepared.options)) == prepared.played

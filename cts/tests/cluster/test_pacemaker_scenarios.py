@@ -130,6 +130,7 @@ def test_reattach(lab: Lab, watch: Watch, tmp_path: Path) -> None:
         cluster.wait_formed(lab.files, lab.topology)
 
 
+@pytest.mark.basic
 def test_node_killed(lab: Lab, watch: Watch) -> None:
     """The active node loses its power and is fenced."""
     victim = watch.active
@@ -142,3 +143,17 @@ def test_node_killed(lab: Lab, watch: Watch) -> None:
     assert watch.answered_by == [victim, heir]
     assert watch.fenced == [victim]
     assert lab.instance_state(victim) == "running"
+
+
+def test_split_brain(lab: Lab, watch: Watch) -> None:
+    """The active node reaches only its clients. The other one starts when that node is off."""
+    victim = watch.active
+    heir = watch.other(victim)
+    lab.cut(victim, "aws")
+    lab.cut(victim, heir)
+    until(lambda: ("start", ADDRESS, heir) in watch.operations, SETTLE_S, "the takeover")
+    lab.heal()
+    watch.wait_served_by(heir)
+    watch.wait_online()
+    assert watch.answered_by == [victim, heir]
+    assert watch.fenced == [victim]

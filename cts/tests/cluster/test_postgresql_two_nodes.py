@@ -13,6 +13,7 @@ import pytest
 from harness import postgresql_two_nodes as two_nodes
 from harness.lab_names import lab_name
 from harness.postgresql_two_nodes import CASES
+from harness.postgresql_version import programs
 from harness.replicated_postgresql import (
     SCRIPT,
     SETTLE_S,
@@ -41,6 +42,7 @@ def cluster(agents: Path, tmp_path_factory: pytest.TempPathFactory) -> Iterator[
         yield running
 
 
+@pytest.mark.basic
 def test_standby_takes_over_from_a_killed_node(agents: Path, tmp_path: Path) -> None:
     """This is the short run, without volumes. The killed node comes back as the standby."""
     record = tmp_path / "client.jsonl"
@@ -54,7 +56,7 @@ def test_standby_takes_over_from_a_killed_node(agents: Path, tmp_path: Path) -> 
 def test_database_starts_although_its_old_process_id_is_in_use(agents: Path) -> None:
     """A power loss leaves the lock file of the socket, and many systems keep /tmp at boot."""
     as_postgres = "setpriv --reuid=postgres --regid=postgres --clear-groups"
-    start = f"cd /; {as_postgres} /usr/lib/postgresql/15/bin/pg_ctl -D /srv/postgresql -l /dev/null start"
+    start = f"cd /; {as_postgres} {programs()}/pg_ctl -D /srv/postgresql -l /dev/null start"
     reuse = f"{as_postgres} sleep 600 >/dev/null 2>&1 & echo $! >/tmp/.s.PGSQL.5432.lock"
     with Lab.running(lab_name("pgpid"), agents=agents) as lab:
         prepare(lab)

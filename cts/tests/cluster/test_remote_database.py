@@ -18,7 +18,10 @@ from lab.state import until
 pytestmark = pytest.mark.long
 
 
-@pytest.fixture(scope="module", params=["vpn", "tgw"])
+@pytest.fixture(
+    scope="module",
+    params=[pytest.param(way, marks=pytest.mark.own_lab(way)) for way in ("vpn", "tgw")],
+)
 def system(request, agents, tmp_path_factory):
     name, forms = lab_name(f"dr{request.param}"), random.sample(["pcs", "crm", "xml"], 2)
     over_vpn, directory = request.param == "vpn", tmp_path_factory.mktemp("written")

@@ -15,7 +15,7 @@ from lab import peered_vpcs
 from lab.state import until
 from lab.topology import CITIES, OSAKA, PUBLIC_IP, REGION, SCENARIOS, SECONDARY, VIP, WEB_PORT, ZONE
 
-pytestmark = pytest.mark.long
+pytestmark = [pytest.mark.long, pytest.mark.own_lab]
 
 FORMS = pytest.mark.parametrize("form", ["pcs", "crm"])
 

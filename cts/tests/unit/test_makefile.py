@@ -47,3 +47,10 @@ def test_pages_name_targets_that_exist(targets: set[str]) -> None:
 def test_all_pages_are_installed() -> None:
     installed = {REPOSITORY / name for name in value("$(DOCS) $(EXAMPLES)").split()}
     assert {page for page in all_pages() if page.parent.name != ".github"} - installed == set()
+
+
+def test_slices_have_all_slow_targets_whole() -> None:
+    words = value("$(foreach each,$(SLICES),$(SLICE_$(each)))").split()
+    assert {"check-long", "check-manual", "check-machines", "check-setup"} <= set(words)
+    parts = [word.removeprefix("PYTEST=--slice=") for word in words if "=" in word]
+    assert parts == [f"{number}/{len(parts)}" for number in range(1, len(parts) + 1)]
