@@ -23,8 +23,6 @@
  *   address-started ADDRESS        empty: a start or monitor has run with this address here
  *   source-dest-check ENI          "on", "off" or "unknown", and monotonic time in ms of the read
  *   active AGENT RESOURCE          empty: started here, for agents that add no address to the host
- *   degraded AGENT RESOURCE        empty: a monitor had a degraded result
- *   degradedMS AGENT RESOURCE      empty: likewise, for the monitor whose interval is MS
  *   faultMS AGENT RESOURCE         see ocf/open_fault.c
  *   connections-shared AGENT RESOURCE
  *                                  see vip/tickler.h

@@ -207,7 +207,11 @@ check_failures(struct overview *o, const char *node)
     }
 }
 
-/* Agents of other providers and of older versions have only their exit reason. */
+/*
+ * Agents of other providers and of older versions have only their exit reason. Pacemaker keeps it
+ * after the fault, so it counts until the resource has a later result. Versions up to 0.3.0 mark
+ * the end of a fault with the digest 0.
+ */
 static void
 check_degraded(struct overview *o, const char *node)
 {

@@ -5,8 +5,8 @@
 #include "check/finding.h"
 
 /*
- * Pacemaker keeps only the first exit reason of a degraded monitor, and forgets it after
- * failure-timeout. So each monitor also keeps its fault, as the XML of a finding, in a transient
+ * Pacemaker keeps only the first exit reason of a degraded monitor, and keeps it after the fault
+ * has ended. So each monitor also keeps its fault, as the XML of a finding, in a transient
  * attribute for as long as the fault lasts. crm_mon does not show these attributes.
  */
 

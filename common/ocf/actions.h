@@ -57,17 +57,11 @@ void ocf_hold_repeated_warning(const struct ocf_ctx *ctx);
 void ocf_end_repeated_warning(const struct ocf_ctx *ctx, int exit_code);
 
 /*!
- * \brief Remove an old degraded result from Pacemaker's failed actions once the fault is over
+ * \brief Publish the fault of a recurring monitor that is degraded, or withdraw it after a success
  *
  * \param[in] exit_code  the exit code of the action that has just run
  */
-void ocf_end_past_warning(const struct ocf_ctx *ctx, int exit_code);
-
-/*! \brief Publish the fault that this monitor has reported, unless it is published already. */
-void ocf_show_fault(const struct ocf_ctx *ctx);
-
-/*! \brief Withdraw the fault of this monitor. Returns false if that must be tried again. */
-bool ocf_hide_fault(const struct ocf_ctx *ctx);
+void ocf_update_fault(const struct ocf_ctx *ctx, int exit_code);
 
 /*! \brief Publish that this monitor has repaired the fault \p why. */
 void ocf_show_repair(const struct ocf_ctx *ctx, const struct err *why);

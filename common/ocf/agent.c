@@ -299,7 +299,7 @@ run_action(const struct ocf_agent *agent, enum ocf_operation operation, struct d
     no_memory_exits_with(code);
     ocf_print_findings(&ctx);
     ocf_end_repeated_warning(&ctx, code);
-    ocf_end_past_warning(&ctx, code);
+    ocf_update_fault(&ctx, code);
     if (agent->done != NULL) {
         agent->done(&ctx);
     }

@@ -5,6 +5,7 @@
 #include "cluster/node_attribute.h"
 #include "ocf/actions.h"
 
+#include <crm/common/results.h>
 #include <stdio.h>
 #include <sys/param.h>
 
@@ -58,8 +59,9 @@ names_of(const struct ocf_ctx *ctx)
     return n;
 }
 
-void
-ocf_show_fault(const struct ocf_ctx *ctx)
+/* Publish the fault that this monitor has reported, unless it is published already. */
+static void
+show_fault(const struct ocf_ctx *ctx)
 {
     const struct names n = names_of(ctx);
     uint64_t now_s = (uint64_t)deadline_wall_s(ctx->deadline);
@@ -87,20 +89,34 @@ ocf_show_fault(const struct ocf_ctx *ctx)
     ocf_entry_put(ctx, n.key, &text);
 }
 
-bool
-ocf_hide_fault(const struct ocf_ctx *ctx)
+static void
+hide_fault(const struct ocf_ctx *ctx)
 {
     const struct names n = names_of(ctx);
     OCF_FREE char *key = ocf_key(ctx, n.key);
     struct err e = {0};
 
-    if (state_has(&ctx->cache, key, NULL) > 0 &&
-        node_attribute_write(n.attribute, NULL, false, ocf_attribute_deadline(ctx), &e) < 0) {
+    if (state_has(&ctx->cache, key, NULL) <= 0) {
+        return;
+    }
+    if (node_attribute_write(n.attribute, NULL, false, ocf_attribute_deadline(ctx), &e) < 0) {
         log_debug("%s; the next monitor tries again", e.text);
-        return false;
+        return;
     }
     cache_drop(&ctx->cache, key);
-    return true;
+}
+
+void
+ocf_update_fault(const struct ocf_ctx *ctx, int exit_code)
+{
+    if (ctx->interval == NULL) {
+        return;
+    }
+    if (exit_code == PCMK_OCF_DEGRADED) {
+        show_fault(ctx);
+    } else if (exit_code == PCMK_OCF_OK) {
+        hide_fault(ctx);
+    }
 }
 
 void

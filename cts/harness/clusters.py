@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """What the tests with real clusters have in common."""
 
+import xml.etree.ElementTree as ET
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
@@ -11,6 +12,7 @@ from lab.topology import PUBLIC_IP, REGION, SECONDARY, VIP
 
 from harness import owners
 from harness.agent_runner import BUILD
+from harness.ocf import DEGRADED
 
 
 @dataclass(frozen=True)
@@ -76,3 +78,37 @@ def keep_connections(lab: Lab, *target_groups: str) -> None:
         arn = lab.control.topology()["target_groups"][name]["arn"]
         params = {"TargetGroupArn": arn, "Attributes": [keep]}
         lab.control.aws(REGION, "elasticloadbalancing", "ModifyTargetGroupAttributes", **params)
+
+
+def degraded(lab: Lab, node: str) -> dict[tuple[str, str], str]:
+    """Return the exit reason for each resource and node whose monitor is degraded now.
+
+    crm_mon cannot tell: it keeps a degraded result after the fault, or hides it during a long one.
+    """
+    status = ET.fromstring(lab.exec(node, "cibadmin", "--query", "--scope", "status").stdout)
+    found = {}
+    for state in status.iterfind("node_state"):
+        for resource in state.iterfind(".//lrm_resource"):
+            for result in resource.iterfind(f"*[@rc-code='{DEGRADED}']"):
+                if not any(_ends(other, result) for other in resource):
+                    key = (resource.attrib["id"], state.attrib["uname"])
+                    found[key] = result.get("exit-reason", "")
+    return found
+
+
+def _ends(other: ET.Element, result: ET.Element) -> bool:
+    """Return whether an entry of a resource's history makes the result of a monitor a past one."""
+    if other.get("interval") not in ("0", result.get("interval")):
+        return False
+    return int(other.get("last-rc-change", 0)) > int(result.attrib["last-rc-change"])
+
+
+def failures(lab: Lab) -> list[dict[str, str]]:
+    """Return the failed actions in crm_mon, without the degraded results whose fault has ended."""
+    shown = [each.attrib for each in lab.cluster().iterfind("./failures/failure")]
+    return [
+        each
+        for each in shown
+        if each["exitcode"] != str(DEGRADED)
+        or (each["op_key"].rsplit("_", 2)[0], each["node"]) in degraded(lab, each["node"])
+    ]

@@ -14,7 +14,7 @@ from lab.state import LabError, until
 from lab.topology import VIP, VIP6
 
 from harness.agent_runner import BUILD
-from harness.ocf import DEGRADED
+from harness.clusters import degraded
 from harness.service_watch import SETTLE_S, Watch, WatchedGroup
 from harness.services import WEB_PORT
 
@@ -168,13 +168,10 @@ class AllClientsWatch(Watch):
             watch.record_outage(agent, what, scenario=scenario, client=client, **more)
 
     def degraded(self) -> str | None:
-        """Return the reason that crm_mon shows if the address's monitor is degraded."""
-        failures = self.lab.cluster(self.cluster).findall("./failures/failure")
-        for failure in failures:
-            key = failure.get("op_key", "")
-            if key.startswith(f"{ADDRESS}_monitor_") and failure.get("exitcode") == str(DEGRADED):
-                return failure.get("exitreason")
-        return None
+        """Return the exit reason if the address's monitor is degraded now."""
+        dc = self.lab.cluster(self.cluster).findall("./summary/current_dc")[0].attrib["name"]
+        found = degraded(self.lab, dc).items()
+        return next((reason for (resource, _node), reason in found if resource == ADDRESS), None)
 
     def started_in(self, region: str) -> list[str]:
         """Return the nodes of a region that have started the address since the test began."""

@@ -16,6 +16,7 @@ from lab.state import LabError, until
 from lab.topology import VIP
 
 from harness import multi_region, owners
+from harness.clusters import failures
 from harness.multi_region import ADDRESS, SCENARIOS, SCRIPT_S
 
 SETTLE_S = 180
@@ -205,4 +206,4 @@ class Cluster:
         """Check that a node was promoted since a time, and that no action failed."""
         self.wait_settled(active)
         assert self.times("promote", (self.example.promotable,), active, began)
-        assert self.lab.cluster().findall("./failures/failure") == []
+        assert failures(self.lab) == []

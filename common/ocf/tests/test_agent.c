@@ -604,22 +604,7 @@ ocf_monitor_out_of_turn_says_the_fault_again(void **state)
 
 /* --- the end of a warning -------------------------------------------------------------------- */
 
-#define FAILURE                                                                                    \
-    "--modify\n--xpath\n//node_state[@uname='n1'][not(transient_attributes//nvpair"                \
-    "[starts-with(@name,'fail-count-vip#')])]"                                                     \
-    "//lrm_rsc_op[@id='vip_last_failure_0'][@rc-code='190']"
-#define CHANGED                                                                                    \
-    "\n--xml-text\n<lrm_rsc_op id=\"vip_last_failure_0\" op-digest=\"0\" call-id=\"1\" "           \
-    "last-rc-change="
-
-/* The arguments of cibadmin since the last call. */
-static const char *
-status_edits(void)
-{
-    const char *found = strstr(fake_program_arguments(), "--modify");
-
-    return found == NULL ? "" : found;
-}
+#define WITHDRAWN(interval) "--name=#aws-fault-vip#" interval "\n--delete\n"
 
 static void
 monitor(enum ocf_state state, int code)
@@ -629,77 +614,73 @@ monitor(enum ocf_state state, int code)
     assert_int_equal(run(&agent, "monitor", "30000"), code);
 }
 
+/* Since Pacemaker 2.1.7, each change of the status section by cibadmin starts an election. */
 static void
-ocf_monitor_removes_a_warning_whose_cause_has_ended(void **state)
+ocf_monitor_publishes_a_fault_once_and_withdraws_it_without_cibadmin(void **state)
 {
     (void)state;
-    monitor(OCF_ACTIVE, PCMK_OCF_OK);
-    monitor(OCF_DEGRADED, PCMK_OCF_DEGRADED);
-    assert_string_equal(status_edits(), "");
     fake_program("cibadmin", "exit 0");
-    monitor(OCF_ACTIVE, PCMK_OCF_OK);
-    assert_begins(status_edits(), FAILURE "[@interval='10000']" CHANGED);
-    assert_string_equal(told, "");
-    /* Again until it is gone, and not once more. */
-    fake_program("cibadmin", "exit 105");
-    monitor(OCF_ACTIVE, PCMK_OCF_OK);
-    assert_begins(status_edits(), FAILURE "[@interval='10000']" CHANGED);
-    monitor(OCF_ACTIVE, PCMK_OCF_OK);
-    assert_string_equal(status_edits(), "");
-}
-
-/* The monitor with OCF_CHECK_LEVEL sees more, and runs less often. */
-static void
-ocf_monitor_keeps_the_warning_of_another_monitor(void **state)
-{
-    (void)state;
-    the.interval = "600000";
-    monitor(OCF_DEGRADED, PCMK_OCF_DEGRADED);
-    the.interval = NULL;
-    monitor(OCF_ACTIVE, PCMK_OCF_OK);
-    assert_string_equal(status_edits(), "");
-    the.interval = "600000";
-    monitor(OCF_ACTIVE, PCMK_OCF_OK);
-    assert_begins(status_edits(), FAILURE "[@interval='600000']" CHANGED);
-}
-
-static void
-ocf_stop_removes_the_warnings_of_what_it_stops(void **state)
-{
-    (void)state;
-    monitor(OCF_DEGRADED, PCMK_OCF_DEGRADED);
-    assert_int_equal(run(&agent, "stop", "30000"), PCMK_OCF_OK);
-    assert_begins(status_edits(), FAILURE CHANGED);
-    assert_int_equal(run(&agent, "stop", "30000"), PCMK_OCF_OK);
-    assert_string_equal(status_edits(), "");
-}
-
-static void
-ocf_monitor_leaves_the_status_section_alone_if_asked(void **state)
-{
-    (void)state;
-    assert_int_equal(setenv(METADATA_PREFIX "aws_clear_degraded", "false", 1), 0);
-    monitor(OCF_DEGRADED, PCMK_OCF_DEGRADED);
-    monitor(OCF_ACTIVE, PCMK_OCF_OK);
-    monitor(OCF_DEGRADED, PCMK_OCF_DEGRADED);
-    assert_int_equal(run(&agent, "stop", "30000"), PCMK_OCF_OK);
-    assert_int_equal(unsetenv(METADATA_PREFIX "aws_clear_degraded"), 0);
-    assert_string_equal(status_edits(), "");
-}
-
-static void
-ocf_monitor_publishes_a_fault_once_and_withdraws_it(void **state)
-{
-    (void)state;
-    fake_program("cibadmin", "exit 105");
+    (void)fake_program_arguments();
     monitor(OCF_DEGRADED, PCMK_OCF_DEGRADED);
     assert_begins(fake_program_arguments(), "--name\n#aws-fault-vip#10000\n--update\n<finding id=");
     monitor(OCF_DEGRADED, PCMK_OCF_DEGRADED);
     assert_string_equal(fake_program_arguments(), "");
     monitor(OCF_ACTIVE, PCMK_OCF_OK);
-    assert_begins(fake_program_arguments(), "--name=#aws-fault-vip#10000\n--delete\n");
+    assert_string_equal(fake_program_arguments(), WITHDRAWN("10000"));
+    assert_string_equal(told, "");
     monitor(OCF_ACTIVE, PCMK_OCF_OK);
     assert_string_equal(fake_program_arguments(), "");
+}
+
+static void
+ocf_monitor_withdraws_a_fault_again_if_pacemaker_has_failed(void **state)
+{
+    (void)state;
+    monitor(OCF_DEGRADED, PCMK_OCF_DEGRADED);
+    (void)fake_program_arguments();
+    fake_program("attrd_updater", "exit 102");
+    the.probes[0] = (struct answer){OCF_ACTIVE, 0, ""};
+    assert_int_equal(run(&agent, "monitor", "30000"), PCMK_OCF_OK);
+    monitor(OCF_ACTIVE, PCMK_OCF_OK);
+    assert_string_equal(fake_program_arguments(), WITHDRAWN("10000") WITHDRAWN("10000"));
+}
+
+/* The monitor with OCF_CHECK_LEVEL sees more, and runs less often. */
+static void
+ocf_monitor_keeps_the_fault_of_another_monitor(void **state)
+{
+    (void)state;
+    the.interval = "600000";
+    monitor(OCF_DEGRADED, PCMK_OCF_DEGRADED);
+    (void)fake_program_arguments();
+    the.interval = NULL;
+    monitor(OCF_ACTIVE, PCMK_OCF_OK);
+    assert_string_equal(fake_program_arguments(), "");
+    the.interval = "600000";
+    monitor(OCF_ACTIVE, PCMK_OCF_OK);
+    assert_string_equal(fake_program_arguments(), WITHDRAWN("600000"));
+}
+
+static void
+ocf_stop_after_a_fault_runs_no_cibadmin(void **state)
+{
+    (void)state;
+    fake_program("cibadmin", "exit 0");
+    monitor(OCF_DEGRADED, PCMK_OCF_DEGRADED);
+    (void)fake_program_arguments();
+    assert_int_equal(run(&agent, "stop", "30000"), PCMK_OCF_OK);
+    assert_string_equal(fake_program_arguments(), "");
+}
+
+/* Clusters that were set up with version 0.3.0 may have the meta attribute aws-clear-degraded. */
+static void
+ocf_monitor_accepts_the_former_switch(void **state)
+{
+    (void)state;
+    assert_int_equal(setenv(METADATA_PREFIX "aws_clear_degraded", "false", 1), 0);
+    monitor(OCF_ACTIVE, PCMK_OCF_OK);
+    assert_int_equal(unsetenv(METADATA_PREFIX "aws_clear_degraded"), 0);
+    assert_string_equal(told, "");
 }
 
 /* --- start ----------------------------------------------------------------------------------- */
@@ -1557,11 +1538,11 @@ main(void)
         TEST(ocf_monitor_says_a_lasting_fault_once),
         TEST(ocf_monitor_after_a_start_says_the_fault_again),
         TEST(ocf_monitor_out_of_turn_says_the_fault_again),
-        TEST(ocf_monitor_removes_a_warning_whose_cause_has_ended),
-        TEST(ocf_monitor_keeps_the_warning_of_another_monitor),
-        TEST(ocf_stop_removes_the_warnings_of_what_it_stops),
-        TEST(ocf_monitor_leaves_the_status_section_alone_if_asked),
-        TEST(ocf_monitor_publishes_a_fault_once_and_withdraws_it),
+        TEST(ocf_monitor_withdraws_a_fault_again_if_pacemaker_has_failed),
+        TEST(ocf_monitor_keeps_the_fault_of_another_monitor),
+        TEST(ocf_stop_after_a_fault_runs_no_cibadmin),
+        TEST(ocf_monitor_accepts_the_former_switch),
+        TEST(ocf_monitor_publishes_a_fault_once_and_withdraws_it_without_cibadmin),
         TEST(ocf_start_settling_at_the_deadline_is_a_success_with_a_warning),
         TEST(ocf_start_settling_then_here_has_no_warning),
         TEST(ocf_start_settling_then_lost_is_acquired_again),

@@ -109,7 +109,7 @@ def _clean_up(seen: Status) -> None:
         code, _output = attempt("sh", "-c", _plan["rejoin"], timeout_s=timeout_s())
         if code != 0:
             raise Failed(f"--rejoin has ended with {code}; run it on {here} to see why")
-    # A degraded monitor is no failure, and its line disappears with its cause.
+    # A degraded monitor is no failure, and counts only until its cause has ended.
     if not all(failure.degraded for failure in failures):
         run("crm_resource", "--cleanup", "--node", here)
     if here in seen.fencing("failed"):

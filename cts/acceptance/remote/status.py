@@ -8,6 +8,7 @@ from typing import Dict, List, NamedTuple, Optional, Set
 # The status of a cluster is complete only with these options.
 COMMAND = ("crm_mon", "--output-as=xml", "--inactive", "--include=all", "--fence-history=3")
 _DEGRADED = ("190", "191")
+_SUCCESS = ("0", "8")
 _BANNED = -1000000
 # Pacemaker 2.0, and builds that are compatible with it as on SLES 15, print the old names.
 _ROLES = {"Master": "Promoted", "Slave": "Unpromoted"}
@@ -91,7 +92,27 @@ class Status:
                 element.get("exitcode") in _DEGRADED,
             )
             for element in root.iterfind("./failures/failure")
+            if not self._has_ended(element)
         ]
+
+    def _has_ended(self, failure: ET.Element) -> bool:
+        """Return whether a line is a degraded result whose fault is over. crm_mon keeps it."""
+        if failure.get("exitcode") not in _DEGRADED:
+            return False
+        resource = _resource_id(failure.attrib["op_key"].rsplit("_", 2)[0])
+        monitor = ("monitor", failure.attrib["interval"] + "ms")
+        # The history of a resource is in the order of time.
+        results = [
+            action.get("rc")
+            for node in self._root.iterfind("./node_history/node")
+            if node.get("name") == failure.get("node")
+            for history in node.iterfind("resource_history")
+            if _resource_id(history.attrib["id"]) == resource
+            for action in history.iterfind("operation_history")
+            if action.get("task") == "stop"
+            or (action.get("task"), action.get("interval")) == monitor
+        ]
+        return bool(results) and results[-1] in _SUCCESS
 
     def runs(self, resource: str, node: str) -> bool:
         """Return whether a resource is started on a node, and has not failed."""

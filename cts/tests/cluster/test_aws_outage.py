@@ -19,8 +19,8 @@ import pytest
 from harness import all_agents_cluster
 from harness.agent_runner import BUILD
 from harness.all_agents_cluster import MONITOR_S, AllAgentsCluster
+from harness.clusters import degraded
 from harness.lab_names import lab_name
-from harness.ocf import DEGRADED
 from harness.service_watch import PATIENT_S, SETTLE_S, Watch
 from lab.aws import quotas
 from lab.state import until
@@ -104,8 +104,7 @@ def _asking(cluster: AllAgentsCluster, seconds: float) -> set[str]:
 
 def _degraded(cluster: AllAgentsCluster) -> dict[str, str]:
     """Return the agents whose monitor reports an unknown state, with the reasons."""
-    found = cluster.lab.cluster().findall(f"./failures/failure[@exitcode='{DEGRADED}']")
-    return {each.get("op_key").partition("_monitor_")[0]: each.get("exitreason") for each in found}
+    return {agent: reason for (agent, _node), reason in degraded(cluster.lab, "n1").items()}
 
 
 class _Refused:

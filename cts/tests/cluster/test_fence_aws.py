@@ -10,6 +10,7 @@ from pathlib import Path
 
 import pytest
 from harness import multi_region, ready_configurations, web_group
+from harness.clusters import degraded
 from harness.lab_names import lab_name
 from harness.manual import commands, run
 from harness.multi_region import SCENARIOS, SCRIPT_S
@@ -68,8 +69,9 @@ def test_report_has_what_an_inquiry_needs(watch: Watch) -> None:
     device = ["fence_aws", "access_key=AKIA1", f"secret_key={SECRET}", "pcmk_host_list=none"]
     lab.exec(node, "pcs", "stonith", "create", "keys", *device, "--disabled", "--force")
     lab.fault("ec2", "denied", action="DescribeRouteTables")
-    failure = f"./failures/failure[@op_key='{ADDRESS}_monitor_10000']"
-    until(lambda: lab.cluster().find(failure) is not None, SETTLE_S, "the monitor to warn", 2)
+    until(
+        lambda: "IAM denies" in degraded(lab, node).get((ADDRESS, node), ""), SETTLE_S, "a warning"
+    )
     # The validation fails, because it finds the fault too.
     run(lab, node, block.replace("2026-12-26 09:00:00", since).rstrip() + " || true")
     lab.exec(node, "pcs", "stonith", "delete", "keys")

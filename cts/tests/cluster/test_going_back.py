@@ -43,8 +43,8 @@ def test_released_agents_take_over_and_fence(agents: Path, tmp_path: Path) -> No
                 install(lab, node, released)
                 run(lab, node, join)
                 lab.exec(node, "crm_resource", "--wait", timeout_s=SETTLE_S)
-            # The load balancer finds a node healthy only some time after a move, and 0.1.0 leaves
-            # that warning in crm_mon.
+            # The load balancer finds a node healthy only some time after a move, and crm_mon
+            # keeps that warning.
             failures = [each.attrib for each in lab.cluster().iterfind("./failures/failure")]
             assert [each for each in failures if each["exitcode"] != str(DEGRADED)] == []
             lab.kill("n1")

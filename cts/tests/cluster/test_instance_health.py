@@ -11,10 +11,9 @@ from pathlib import Path
 
 import pytest
 from harness import web_group
-from harness.clusters import attribute, logged_lab
+from harness.clusters import attribute, degraded, logged_lab
 from harness.ec2 import Ec2
 from harness.lab_names import lab_name
-from harness.ocf import DEGRADED
 from harness.service_watch import PATIENT_S, SETTLE_S, Watch
 from lab import history
 from lab.handle import Lab
@@ -147,8 +146,7 @@ def test_silent_metadata_changes_nothing(patient_watch: Watch, kind: str) -> Non
     lab.fault("imds", kind)
 
     def reported() -> bool:
-        failures = lab.cluster().findall(f"./failures/failure[@exitcode='{DEGRADED}']")
-        return {failure.get("node") for failure in failures} == set(lab.topology.nodes)
+        return {node for _resource, node in degraded(lab, active)} == set(lab.topology.nodes)
 
     until(reported, SETTLE_S, "the monitors to report it")
     assert healthy(lab) == set(lab.topology.nodes)

@@ -149,7 +149,7 @@ def test_healthy_cluster_raises_nothing(lab: Lab) -> None:
 
 
 def test_only_the_script_sees_a_degraded_resource(lab: Lab) -> None:
-    """The warning also disappears without a cleanup."""
+    """The script is content again without a cleanup."""
 
     def about_vip() -> list[str]:
         return [sample for sample in exported(lab, "n1") if 'resource="vip"' in sample]

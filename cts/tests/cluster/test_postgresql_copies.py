@@ -6,6 +6,7 @@ from pathlib import Path
 
 import pytest
 from harness import manual, release, status
+from harness.clusters import failures
 from harness.lab_names import lab_name
 from harness.multi_region import SCENARIOS
 from harness.postgresql_two_nodes import switch_over
@@ -74,7 +75,7 @@ def test_copies_of_the_release_are_migrated_while_a_client_writes(
                 writer.wait_write()
             assert [findings(lab, node) for node in lab.topology.nodes] == [set()] * nodes
             assert (wait_healthy(lab), start_times(lab)) == (first, started)
-            assert lab.cluster().findall("./failures/failure") == []
+            assert failures(lab) == []
             saved = lab.exec(first, "cat", "/etc/ocf-aws/former-copies/postgresql-node.sh")
             assert saved.stdout == copy
             assert lab.exec(first, "stat", "-c", "%U %a", PASSWORD_FILE).stdout == "root 600\n"

@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+from harness.clusters import failures
 from harness.lab_names import lab_name
 from harness.replicated_postgresql import (
     CLONE,
@@ -51,7 +52,7 @@ def test_other_node_becomes_active(cluster: Cluster, is_named: bool) -> None:
     heir = wait_healthy(lab)
     assert heir == standby if is_named else heir != active
     assert constraints(lab) == before
-    assert lab.cluster().findall("./failures/failure") == []
+    assert failures(lab) == []
     writer.wait_served_by(heir)
     assert writer.losses(heir) == []
     assert "already" in lab.exec(active, SCRIPT, "switchover", heir).stdout

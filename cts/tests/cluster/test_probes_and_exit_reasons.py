@@ -48,11 +48,12 @@ def delete(lab: Lab, xpath: str) -> None:
 def results(lab: Lab, resource: str, operation: str) -> dict[str, int]:
     """Return the exit code of the last operation of a kind on each node, from the CIB."""
     status = ElementTree.fromstring(lab.exec("n1", "cibadmin", "-Q", "-o", "status").stdout)
-    key = f"{resource}_{operation}"
+    path = f".//lrm_rsc_op[@operation_key='{resource}_{operation}']"
     return {
         node.get("uname"): int(entry.get("rc-code"))
         for node in status.iterfind("node_state")
-        for entry in node.iterfind(f".//lrm_rsc_op[@operation_key='{key}']")
+        # The last failure stays beside a later success.
+        for entry in sorted(node.iterfind(path), key=lambda one: int(one.get("last-rc-change", 0)))
         if entry.get("op-status") != PENDING
     }
 
@@ -171,24 +172,6 @@ def test_validate_names_a_wrong_value_in_the_configuration(lab: Lab, vip: str) -
         assert refused.returncode != 0
         assert f'{name}="{value}": allowed is ' in refused.stdout + refused.stderr
         lab.exec("n1", "pcs", "resource", "update", vip, f"{name}=")
-
-
-def test_warning_ends_with_its_cause(lab: Lab, vip: str) -> None:
-    """Nobody cleans up, and the cluster does nothing to the resource."""
-
-    def warnings() -> list[ElementTree.Element]:
-        shown = lab.exec("n1", "crm_mon", "-1", "--output-as=xml").stdout
-        return list(ElementTree.fromstring(shown).iterfind("failures/failure"))
-
-    before = operations(lab)[vip]
-    lab.fault("ec2", "denied")
-    until(warnings, IDLE_S, "the warning")
-    lab.clear_faults()
-    until(lambda: not warnings(), IDLE_S, "its end")
-    idle(lab)
-    assert not warnings()
-    done = operations(lab)[vip] - before
-    assert not [name for name in done if name.startswith(("start", "stop"))], done
 
 
 # --- exit reasons --------------------------------------------------------------------------

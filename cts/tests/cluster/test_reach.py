@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from harness.clusters import logged_lab
+from harness.clusters import failures, logged_lab
 from harness.ec2 import Ec2
 from harness.lab_names import lab_name
 from harness.service_watch import SETTLE_S
@@ -152,7 +152,7 @@ def test_faults_on_the_path(lab: Lab) -> None:
     found = history.alarms(lab)
     print("seconds until the alarms:", [round(alarm.t - began, 1) for alarm in found])
     assert {(alarm.node, alarm.resource) for alarm in found} == set(alarms)
-    assert lab.cluster().findall("./failures/failure") == []
+    assert failures(lab) == []
     changes = [(op.action, op.resource) for op in history.operations(lab) if op.t > began]
     assert changes == [("stop", "disabled")]
     actions = {request["action"] for request in lab.requests() if request["service"] != "imds"}

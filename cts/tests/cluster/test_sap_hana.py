@@ -12,6 +12,7 @@ from pprint import pformat
 
 import pytest
 from harness import multi_region, owners, ready_configurations, sap
+from harness.clusters import failures
 from harness.ec2 import Ec2
 from harness.lab_names import lab_name
 from harness.manual import commands, run
@@ -192,7 +193,7 @@ def test_nodes_that_lose_each_other(cluster: Cluster) -> None:
     rejoin(lab, standby)
     assert cluster.wait_settled() == active
     assert wait_fenced(lab, began) == {standby}
-    assert lab.cluster().findall("./failures/failure") == []
+    assert failures(lab) == []
 
 
 @pytest.mark.parametrize("role", ["primary", "secondary"])

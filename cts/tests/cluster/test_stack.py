@@ -5,7 +5,7 @@ import xml.etree.ElementTree as ET
 
 import pytest
 from harness import stack
-from harness.clusters import logged_lab, started_on
+from harness.clusters import failures, logged_lab, started_on
 from harness.lab_names import lab_name
 from harness.stack import SETUP_LOG, answer
 from lab.aws.cloudformation.template import load
@@ -44,7 +44,7 @@ class TestCompleteStack:
     def test_client_is_served_by_a_healthy_cluster(self, cluster):
         assert cluster.online() == {"n1", "n2"}
         assert answer(cluster) == started_on(cluster, "server")
-        assert cluster.cluster().findall("failures/failure") == []
+        assert failures(cluster) == []
         for node in ("n1", "n2"):
             check = ["env", "OCF_CHECK_LEVEL=10", "crm_resource", "-r", "vip", "--validate"]
             done = cluster.exec(node, *check)

@@ -279,6 +279,17 @@ def test_status_with_a_failed_monitor(simulated, code, degraded):
     assert seen.problems() != []
 
 
+@pytest.mark.parametrize(
+    ("later", "is_current"),
+    [("monitor_10000@{}=0", False), ("stop_0@{}=0", False), ("monitor_600000@{}=0", True)],
+)
+def test_degraded_result_counts_until_its_fault_has_ended(simulated, later, is_current):
+    healthy = simulated("--run")
+    (active,) = (name for name in healthy.nodes if healthy.runs("vip", name))
+    events = [f"--op-inject=vip_{each}".format(active) for each in ("monitor_10000@{}=190", later)]
+    assert bool(simulated(*events, "--run").failures) == is_current
+
+
 # --- on a node -----------------------------------------------------------------------------------
 
 
