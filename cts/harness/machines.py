@@ -15,6 +15,7 @@ from lab.handle import Lab
 from lab.machines import guest, seed, set_up
 from lab.state import LabError
 
+from harness import postgresql_version
 from harness.clusters import logged_lab
 from harness.manual import commands
 
@@ -65,8 +66,9 @@ def _stretched(xml: str) -> str:
 
 
 def stretch_operations(lab: Lab, file: str) -> None:
-    """Lengthen the times of the shell agents in n1's copy of a ready configuration."""
-    text = _stretched(lab.exec("n1", "cat", f"{_OWN_DIRECTORY}/{file}").stdout)
+    """Adapt n1's copy of a ready configuration: the times of the shell agents, and PostgreSQL's version."""
+    text = lab.exec("n1", "cat", f"{_OWN_DIRECTORY}/{file}").stdout
+    text = _stretched(postgresql_version.adapted(text))
     lab.exec("n1", "sh", "-c", 'printf %s "$1" >"$0"', f"{_OWN_DIRECTORY}/{file}", text)
 
 

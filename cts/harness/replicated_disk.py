@@ -12,7 +12,7 @@ from lab import cluster, history, netns, power
 from lab.handle import Lab
 from lab.state import REPOSITORY, LabError, until
 
-from harness import machines, replicated_postgresql
+from harness import machines, postgresql_version, replicated_postgresql
 from harness.machines import SETTLE_S, run
 from harness.recommended import RECOMMENDED
 from harness.replicated_postgresql import until_it_boots
@@ -107,7 +107,7 @@ def postgresql(name: str, **options: Any) -> Iterator[Lab]:
     with _disk(name, "db", **options) as lab:
         machines.as_installed(lab, "postgresql")
         run(lab, _DISABLE_POSTGRESQL)
-        run(lab, _CREATE_DATABASE)
+        run(lab, postgresql_version.adapted(_CREATE_DATABASE))
         run(lab, f"echo cluster_name = $(hostname) >{_NAME}")
         run(lab, f"echo \"include '{_NAME}'\" >>/srv/db/postgresql/postgresql.conf", "n1")
         run(lab, _RELEASE_DISK)

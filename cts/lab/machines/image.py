@@ -3,6 +3,7 @@
 
 import fcntl
 import hashlib
+import platform
 import shutil
 import subprocess
 from collections.abc import Callable
@@ -14,11 +15,20 @@ RECIPE = Path(__file__).with_name("build-image")
 CACHE = REPOSITORY / "build" / "machines"
 KERNEL, LIBRARIES = "linux", "libraries"
 NODE_DISK, EC2_DISK = "node.img", "ec2.img"
+SUITES = ("bookworm", "trixie")
+
+
+def _suite() -> str:
+    """Machines have the release of this host, because they install a package that it has built."""
+    system = platform.freedesktop_os_release()
+    if system.get("VERSION_CODENAME") not in SUITES:
+        raise LabError(f"machines need a host with Debian 12 or 13, not {system['PRETTY_NAME']}")
+    return system["VERSION_CODENAME"]
 
 
 def provide(progress: Callable[[str], None]) -> Path:
     """Return the directory of the image. It is built unless the cache has one of the same recipe."""
-    built = CACHE / hashlib.sha256(RECIPE.read_bytes()).hexdigest()[:12]
+    built = CACHE / f"{_suite()}-{hashlib.sha256(RECIPE.read_bytes()).hexdigest()[:12]}"
     CACHE.mkdir(parents=True, exist_ok=True)
     with open(CACHE / "lock", "wb") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
@@ -33,7 +43,7 @@ def _build(built: Path) -> None:
     shutil.rmtree(unfinished, ignore_errors=True)
     unfinished.mkdir()
     # The mounts of mmdebstrap end with this namespace, also if it is killed.
-    argv = ["unshare", "--mount", str(RECIPE), str(unfinished)]
+    argv = ["unshare", "--mount", str(RECIPE), str(unfinished), _suite()]
     done = subprocess.run(argv, capture_output=True, text=True, check=False)
     if done.returncode != 0:
         said = "\n".join(done.stderr.splitlines()[-10:])
