@@ -212,7 +212,7 @@ tests $(READERS:%=check-%): $(B)/scenarios.made
 # They run in /usr/libexec/ocf-aws, the path by which configurations name them.
 SHELL_DIR := agents/programs
 LIBEXEC   := $(addprefix $(B)/libexec/,postgresql postgresql-psql postgresql-alert watchdog mirror \
-             postgresql-rejoin.conf ocf-shellfuncs)
+             drbd-fence-peer drbd-try-handler postgresql-rejoin.conf ocf-shellfuncs)
 # The agents of the provider ocf-aws, which wrap other agents and programs.
 WRAPPERS  := $(B)/provider/pgsql $(B)/provider/remote-copy
 # The same programs for operators who copy them to /srv and edit them.

@@ -21,6 +21,16 @@ void system_services_check(const struct cib *c, const struct xml_node *resource,
 void script_copies_check(const struct cib *c, const struct xml_node *resource,
                          struct findings *ret);
 
+#define DRBD_HANDLER_TRIAL "/usr/libexec/ocf-aws/drbd-try-handler"
+
+/*!
+ * \brief Check that the handler fence-peer of a DRBD primitive can read Pacemaker's node states
+ *
+ * \param[in] trial  the program that tries a handler; DRBD_HANDLER_TRIAL on a node
+ */
+void drbd_handler_check(const struct cib *c, const struct xml_node *resource, const char *trial,
+                        struct deadline d, struct findings *ret);
+
 /*! \brief Whether database_check() knows the database of a primitive. */
 bool database_is_known(const struct cib *c, const struct xml_node *resource);
 

@@ -196,5 +196,6 @@ node_check(const struct cib *c, struct deadline d, struct findings *ret)
         add_resource(c, all[i], ret);
         system_services_check(c, all[i], "", ret);
         script_copies_check(c, all[i], ret);
+        drbd_handler_check(c, all[i], DRBD_HANDLER_TRIAL, d, ret);
     }
 }

@@ -111,9 +111,9 @@
       ja="ノードが一時的に応答しなくても、2 秒 (既定では 0.5 秒) までは接続を維持する。"/>
     <line text="    }" if="!asynchronous"/>
     <line text="    handlers {" if="!asynchronous"/>
-    <line text='        fence-peer "/usr/lib/drbd/crm-fence-peer{handler.{version}}.sh --timeout=86400 --dc-timeout=86500";' if="!asynchronous"
-      en="After its timeouts, 90 s by default, the handler lets writes go on without fencing. If the other node then takes over, these writes are lost. A day is long enough for any fencing."
-      ja="タイムアウト (既定では 90 秒) を過ぎると、ハンドラーはフェンシングを待たずに書き込みを再開させる。その後に相手ノードが引き継ぐと、再開後の書き込みが失われるため、十分に長い 1 日とする。"/>
+    <line text='        fence-peer "/usr/libexec/ocf-aws/drbd-fence-peer /usr/lib/drbd/crm-fence-peer{handler.{version}}.sh --timeout=86400 --dc-timeout=86500";' if="!asynchronous"
+      en="After its timeouts, 90 s by default, the handler lets writes go on without fencing. If the other node then takes over, these writes are lost. A day is long enough for any fencing. `drbd-fence-peer` lets an older handler read the node states of Pacemaker 2.1.7 and later."
+      ja="タイムアウト (既定では 90 秒) を過ぎると、ハンドラーはフェンシングを待たずに書き込みを再開させる。その後に相手ノードが引き継ぐと、再開後の書き込みが失われるため、十分に長い 1 日とする。`drbd-fence-peer` は、古いハンドラーでも Pacemaker 2.1.7 以降のノード状態を読めるようにする。"/>
     <line text='        unfence-peer "/usr/lib/drbd/crm-unfence-peer{handler.{version}}.sh";' if="!asynchronous"
       en="Removes the constraint when both disks are up to date."
       ja="両方のディスクが最新になると、制約を削除する。"/>
@@ -127,6 +127,9 @@
     <line text="}"/>
   </file>
 
+  <step of="node" rank="5" if="!asynchronous"><![CDATA[
+need /usr/libexec/ocf-aws/drbd-fence-peer "the version of ocf-aws that has written this script"
+]]></step>
   <step of="node" rank="40" uses="name prefix disk directory" en="partitions and DRBD on the volume, only if it is empty" ja="空のボリュームへのパーティションと DRBD の作成"><![CDATA[
 need drbdadm drbd-utils
 need parted parted
@@ -158,8 +161,13 @@ is_disk_up() {
     drbdadm role "$name" 2>/dev/null | grep -q 'Primary\|Secondary'
 }
 
+# Earlier versions of ocf-aws ran the handler directly. Such a file is replaced, also while DRBD runs.
+settings_of() {
+    sed -e '/^ *#/d' -e 's|"/usr/libexec/ocf-aws/drbd-fence-peer |"|' "$1"
+}
+
 if grep -q '^version: 8' /proc/drbd; then file=drbd-8.4.conf; else file=drbd.conf; fi
-[ ! -e "/etc/drbd.d/$name.res" ] || cmp -s "$file" "/etc/drbd.d/$name.res" ||
+[ ! -e "/etc/drbd.d/$name.res" ] || [ "$(settings_of "$file")" = "$(settings_of "/etc/drbd.d/$name.res")" ] ||
     fail "/etc/drbd.d/$name.res differs from $file; remove it if DRBD does not use it, or choose another --name"
 if is_blank "$volume"; then
     [ ! -e "$data" ] || fail "another volume than $volume has the partition $data; correct --disk, or detach that volume"

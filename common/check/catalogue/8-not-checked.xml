@@ -83,6 +83,14 @@
     <remedy-ja>そのノードで確認を実行し、原因を調べる</remedy-ja>
     <command>OCF_CHECK_LEVEL=10 crm_resource --validate --resource {resource}</command>
   </finding>
+  <finding id="drbd-handler-not-checked" scope="resource" severity="unknown">
+    <cause>the fence-peer handler of {resource} was not checked: {error}</cause>
+    <cause-ja>{resource} の fence-peer ハンドラーを確認できませんでした: {error}</cause-ja>
+    <remedy>make sure that DRBD can read its configuration on that node, and that the handler is installed</remedy>
+    <remedy-ja>そのノードで、DRBD が設定を読み込めることと、ハンドラーがインストールされていることを確認する</remedy-ja>
+    <command>drbdadm dump</command>
+    <page>set-up/drbd.md#the-fence-peer-handler</page>
+  </finding>
   <finding id="fencing-not-checked" scope="fencing" severity="unknown">
     <cause>whether {device} could fence {node} was not checked: {error}</cause>
     <cause-ja>{device} で {node} をフェンシングできるかを確認できませんでした: {error}</cause-ja>

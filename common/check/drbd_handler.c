@@ -1,0 +1,115 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Find a handler fence-peer of DRBD that cannot read the node states of this node's Pacemaker. */
+#include "base/program.h"
+#include "check/node_checks.h"
+#include "cluster/resources.h"
+
+#include <string.h>
+
+/* Pacemaker 2.1.7 writes times into <node_state>. */
+#define FEATURE_SET_WITH_TIMES "3.18.0"
+
+#define DUMP_MAX (1024 * 1024)
+
+/* Exit codes */
+#define DRBDADM_NO_SUCH_RESOURCE 1
+#define SHELL_NO_SUCH_PROGRAM    127
+#define TRIAL_HANDLER_WAITS      10
+
+/*
+ * Ask the installed Pacemaker, not the cluster. During an upgrade an older node leads the cluster,
+ * but only until it fails.
+ */
+static int
+pacemaker_writes_times(struct deadline d, bool *ret, struct err *e)
+{
+    static const char *const argv[] = {"cibadmin", "--empty", NULL};
+    OCF_CLEANUP(xml_done) struct xml_document *empty = NULL;
+    const char *feature_set = NULL;
+
+    TRY(cib_ask_xml(argv, d, &empty, e));
+    feature_set = cib_attribute(xml_root(empty, NULL), "crm_feature_set");
+    if (feature_set[0] == '\0') {
+        return err_set(e, ERR_MALFORMED, "cibadmin shows no crm_feature_set");
+    }
+    *ret = strverscmp(feature_set, FEATURE_SET_WITH_TIMES) >= 0;
+    return 0;
+}
+
+/* Get the program of the handler, or "" if this node lacks the disk or the disk has no handler. */
+static int
+read_handler(const struct cib *c, const struct xml_node *resource, struct deadline d, char **ret,
+             struct err *e)
+{
+    const char *name = resource_parameter(c, resource, "drbd_resource", "");
+    /* --dry-run adds what the disk inherits from the section "common". Warnings would spoil the
+     * XML. */
+    const char *const argv[] = {
+        "sh",
+        "-c",
+        "exec drbdadm --dry-run --config-file \"$0\" dump-xml \"$1\" 2>/dev/null",
+        resource_parameter(c, resource, "drbdconf", "/etc/drbd.conf"),
+        name,
+        NULL};
+    OCF_BUF struct buf output = BUF_INIT_SECRET(DUMP_MAX);
+    OCF_CLEANUP(xml_done) struct xml_document *dump = NULL;
+    const char *command = "";
+    int rc = program_run(argv, NULL, cib_deadline(d), &output, e);
+
+    TRY(rc);
+    if (rc == DRBDADM_NO_SUCH_RESOURCE || rc == SHELL_NO_SUCH_PROGRAM) {
+        *ret = must_have(strdup(""));
+        return 0;
+    }
+    if (rc != 0 || xml_parse(buf_str(&output), output.len, &dump, NULL) < 0) {
+        return err_set(e, ERR_MALFORMED, "drbdadm cannot show the disk \"%s\" (exit code %d)", name,
+                       rc);
+    }
+    command = cib_attribute(
+        xml_select(xml_root(dump, NULL), "section[@name='handlers']/option[@name='fence-peer']"),
+        "value");
+    *ret = must_have(strndup(command, strcspn(command, " \t")));
+    xml_wipe(dump); /* it may have the shared secret */
+    return 0;
+}
+
+static int
+check_handler(const struct cib *c, const struct xml_node *resource, const char *trial,
+              struct deadline d, struct findings *ret, struct err *e)
+{
+    OCF_FREE char *handler = NULL;
+    bool has_times = false;
+    int rc = 0;
+
+    TRY(pacemaker_writes_times(d, &has_times, e));
+    if (!has_times) {
+        return 0;
+    }
+    TRY(read_handler(c, resource, d, &handler, e));
+    /* drbd-fence-peer needs no trial, and a trial of an unknown handler might fence a node. */
+    if (strcmp(basename(handler), "crm-fence-peer.sh") != 0 &&
+        strcmp(basename(handler), "crm-fence-peer.9.sh") != 0) {
+        return 0;
+    }
+    rc = program_run((const char *const[]){trial, handler, NULL}, NULL, cib_deadline(d), NULL, e);
+    TRY(rc);
+    if (rc == TRIAL_HANDLER_WAITS) {
+        FINDING(ret, "drbd-handler-too-old", "resource", resource_id(resource), "handler", handler);
+    } else if (rc != 0) {
+        return err_set(e, ERR_SYSTEM, "%s is missing, or has failed in a trial", handler);
+    }
+    return 0;
+}
+
+void
+drbd_handler_check(const struct cib *c, const struct xml_node *resource, const char *trial,
+                   struct deadline d, struct findings *ret)
+{
+    struct err e = {0};
+
+    if (resource_has_type(c, resource, "drbd") &&
+        check_handler(c, resource, trial, d, ret, &e) < 0) {
+        finding_set_error(
+            FINDING(ret, "drbd-handler-not-checked", "resource", resource_id(resource)), NULL, &e);
+    }
+}

@@ -1,0 +1,96 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""DRBD's handlers and the installed Pacemaker. Only the state of the disk is a stub."""
+
+import json
+
+import pytest
+from harness import drbd_handler
+from harness.clusters import logged_lab
+from harness.drbd_handler import FILES, PEER_IS_BANNED, PEER_IS_FENCED, WAITS
+from harness.lab_names import lab_name
+from lab.state import until
+
+STUBS = "/run/stubs"
+SETTLE_S = 120
+MODULES = {"8.4": "8.4.11", "9": "9.2.0"}
+# No node may run or probe the agent, which would load the kernel module.
+SET_UP = """
+mount -t tmpfs tmpfs /etc/drbd.d
+pcs cluster cib /tmp/cib.xml
+change() { pcs -f /tmp/cib.xml "$@"; }
+change resource create drbd ocf:linbit:drbd drbd_resource=db promotable notify=true
+for node in n1 n2; do
+    change constraint location add no-$node drbd-clone $node -- -INFINITY resource-discovery=never
+done
+pcs cluster cib-push /tmp/cib.xml scope=configuration
+"""
+
+
+@pytest.fixture(scope="module")
+def cluster(agents):
+    with logged_lab(lab_name("handler"), agents=agents) as lab:
+        lab.exec("n1", "cibadmin", "--upgrade", "--force")
+        lab.exec("n1", "sh", "-ec", SET_UP)
+        write(lab, STUBS, drbd_handler.STUBS)
+        yield lab
+
+
+def write(lab, path, text):
+    lab.exec("n1", "sh", "-c", 'printf %s "$1" >"$0"', path, text)
+
+
+def handle(lab, version, handler="fence-peer"):
+    return lab.exec("n1", *drbd_handler.command(version, handler, STUBS), check=False).returncode
+
+
+def assert_banned_until_up_to_date(lab, version):
+    assert drbd_handler.banned(lab.cluster()) == ["n2"]
+    assert handle(lab, version, "unfence-peer") == 0
+    assert drbd_handler.banned(lab.cluster()) == []
+
+
+@pytest.mark.parametrize("version", FILES)
+def test_node_that_is_online_is_banned(cluster, version):
+    assert handle(cluster, version) == PEER_IS_BANNED
+    assert_banned_until_up_to_date(cluster, version)
+
+
+@pytest.mark.parametrize("version", FILES)
+def test_check_names_a_handler_that_would_wait_and_its_remedy(cluster, version, monkeypatch):
+    def findings():
+        # drbdadm would take the syntax of its files from the kernel module.
+        module = f"DRBD_DRIVER_VERSION_OVERRIDE={MODULES[version]}"
+        done = cluster.exec("n1", "env", module, "ocf-aws", "check", "--json", check=False)
+        found = json.loads(done.stdout)["findings"]
+        return [each for each in found if each["id"].startswith("drbd-handler-")]
+
+    new = drbd_handler.configuration(version).replace("resource nfs", "resource db")
+    old = drbd_handler.without_wrapper(new)
+    write(cluster, "/etc/drbd.d/db.res", old)
+    monkeypatch.setattr(drbd_handler, "configuration", lambda _: old)
+    if handle(cluster, version) == WAITS:
+        (found,) = findings()
+        assert (found["id"], found["severity"]) == ("drbd-handler-too-old", "error")
+        for _ in range(2):
+            cluster.exec("n1", "sh", "-c", found["command"])
+            assert cluster.exec("n1", "cat", "/etc/drbd.d/db.res").stdout == new
+    else:
+        assert_banned_until_up_to_date(cluster, version)
+    assert findings() == []
+
+
+def test_lost_node_is_awaited_until_it_is_fenced(cluster):
+    def is_unclean():
+        return cluster.cluster().find("nodes/node[@name='n2']").get("unclean") == "true"
+
+    cluster.fault("ec2", "denied", action="StopInstances")
+    cluster.kill("n2")
+    until(is_unclean, SETTLE_S, "n2 to be lost")
+    assert [handle(cluster, version) for version in FILES] == [WAITS, WAITS]
+    assert drbd_handler.banned(cluster.cluster()) == []
+
+    cluster.exec("n1", "stonith_admin", "--confirm", "n2")
+    until(lambda: not is_unclean(), SETTLE_S, "n2 to be fenced")
+    for version in FILES:
+        assert handle(cluster, version) == PEER_IS_FENCED
+        assert_banned_until_up_to_date(cluster, version)
