@@ -12,6 +12,7 @@
 #include "ocf/actions.h"
 #include "vip/routes.h"
 
+#include <crm/common/results.h>
 #include <stdio.h>
 
 #define KEY          "known-routes" /* never change this name, see base/state.h */
@@ -89,7 +90,10 @@ may_ask_cluster(const struct ocf_ctx *ctx)
            (ocf_is_active_monitor(ctx) || ctx->operation == OCF_OP_RELOAD);
 }
 
-/* Returns false if Pacemaker has not answered in time. It fails if there is no such attribute. */
+/*
+ * Returns false if the attribute could not be read. Without the attribute, crm_resource succeeds
+ * with a message that has no route. It returns CRM_EX_NOSUCH if the resource is not configured.
+ */
 static bool
 read_attribute(const struct ocf_ctx *ctx, struct buf *ret)
 {
@@ -99,6 +103,9 @@ read_attribute(const struct ocf_ctx *ctx, struct buf *ret)
     struct err e = {0};
     int rc = program_run(argv, NULL, cib_deadline(ctx->deadline), &value, &e);
 
+    if (rc > 0 && rc != CRM_EX_NOSUCH) {
+        rc = err_set(&e, ERR_SYSTEM, "crm_resource returned %d", rc);
+    }
     if (rc < 0) {
         log_info("cannot read the meta attribute " ATTRIBUTE ": %s", e.text);
     }
@@ -110,7 +117,7 @@ read_attribute(const struct ocf_ctx *ctx, struct buf *ret)
     if (rc == 0) {
         merge(ret, buf_str(&value));
     }
-    return rc >= 0 || rc == -ERR_SYSTEM;
+    return rc >= 0;
 }
 
 static void

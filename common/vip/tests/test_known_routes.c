@@ -241,6 +241,20 @@ a_loss_is_shared_once_and_until_it_ends(void **state)
 }
 
 static void
+the_next_node_asks_again_for_a_loss_that_it_could_not_read(void **state)
+{
+    struct fake *f = *state;
+
+    join_cluster(WORD_B);
+    compare(f, OCF_OP_START, false, ONE_OF_TOKYO, NULL, "");
+    fake_program("crm_resource", "exit 102");
+    compare(f, OCF_OP_MONITOR, false, ONE_OF_TOKYO, NULL, "");
+    join_cluster(WORD_B);
+    compare(f, OCF_OP_MONITOR, false, ONE_OF_TOKYO, NULL, TOKYO_LOST);
+    assert_string_equal(fake_program_arguments(), GET);
+}
+
+static void
 the_next_node_inherits_a_loss_until_the_operator_accepts_it(void **state)
 {
     struct fake *f = *state;
@@ -296,6 +310,7 @@ main(void)
         FAKE_TEST(known_routes_compare_without_a_list_that_can_be_read_misses_nothing),
         FAKE_TEST(known_routes_compare_more_than_an_entry_holds_is_forgotten),
         FAKE_TEST(a_loss_is_shared_once_and_until_it_ends),
+        FAKE_TEST(the_next_node_asks_again_for_a_loss_that_it_could_not_read),
         FAKE_TEST(the_next_node_inherits_a_loss_until_the_operator_accepts_it),
         FAKE_TEST(an_inherited_loss_that_has_ended_is_deleted_by_the_first_monitor),
         FAKE_TEST(a_damaged_attribute_is_ignored),
