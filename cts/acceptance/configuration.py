@@ -115,11 +115,7 @@ class Configuration:
         _expand(root)
         self._colocations = _colocations(root)
         properties = _pairs(root, "./crm_config/cluster_property_set")
-        # Pacemaker 3.0.2 has new names for the properties of fencing.
-        self._properties = {
-            name.replace("fencing-", "stonith-", 1): values[0]
-            for name, values in properties.items()
-        }
+        self._properties = {name: values[0] for name, values in properties.items()}
         defaults = _pairs(root, "./op_defaults/meta_attributes")
         self._timeout = defaults.get("timeout", [_DEFAULT_TIMEOUT])[0]
         self._parents = {child: parent for parent in root.iter() for child in parent}
@@ -136,7 +132,9 @@ class Configuration:
         return [one for one in self.resources if one.id in names]
 
     def property(self, name: str, default: str = "") -> str:
-        return self._properties.get(name, default)
+        """Pacemaker 3.0.2 has new names for the properties of fencing, which outrank the old ones."""
+        new_name = name.replace("stonith-", "fencing-", 1)
+        return self._properties.get(new_name, self._properties.get(name, default))
 
     def _resource(self, element: ET.Element) -> Resource:
         parents = [self._parents[element]]

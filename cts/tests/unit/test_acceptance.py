@@ -227,6 +227,17 @@ def test_resources_that_run_with_an_address(name, address, companions):
     assert {one.id for one in found.companions(resource)} == companions
 
 
+@pytest.mark.parametrize("order", [1, -1])
+def test_new_name_of_a_property_outranks_the_old_one(order):
+    pairs = [
+        '<nvpair name="fencing-action" value="off"/>',
+        '<nvpair name="stonith-action" value="reboot"/>',
+    ]
+    properties = f"<cluster_property_set>{''.join(pairs[::order])}</cluster_property_set>"
+    found = Configuration(f"<configuration><crm_config>{properties}</crm_config></configuration>")
+    assert found.property("stonith-action", "") == "off"
+
+
 def test_roles_with_their_old_names():
     resources = "".join(f'<resource id="db" role="{role}"/>' for role in ("Master", "Slave"))
     seen = status.Status(f"<pacemaker-result><resources>{resources}</resources></pacemaker-result>")
