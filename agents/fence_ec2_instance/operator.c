@@ -223,9 +223,9 @@ operator_show_hibernated(const struct fence *f, const char *node, const char *in
 }
 
 /*
- * XPath conditions on <node_state>. Pacemaker 2.1 sets "in_ccm" to "true" or "false"; later
- * versions set it to a timestamp or "0". Pacemaker expects a node to be down once it has been
- * fenced, confirmed down or shut down.
+ * XPath conditions on <node_state>. Pacemaker sets "in_ccm" to "true" or "false", and since 2.1.7
+ * to a timestamp or "0". Pacemaker expects a node to be down once it has been fenced, confirmed
+ * down or shut down.
  */
 #define IS_BACK "(@join = 'member' and (@in_ccm = 'true' or @in_ccm > 0))"
 #define IS_DOWN "@expected = 'down'"
