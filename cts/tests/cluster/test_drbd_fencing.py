@@ -15,7 +15,8 @@ SETTLE_S = 120
 MODULES = {"8.4": "8.4.11", "9": "9.2.0"}
 # No node may run or probe the agent, which would load the kernel module.
 SET_UP = """
-mount -t tmpfs tmpfs /etc/drbd.d
+cp -r /etc/drbd.d /run/drbd.d
+mount --bind /run/drbd.d /etc/drbd.d
 pcs cluster cib /tmp/cib.xml
 change() { pcs -f /tmp/cib.xml "$@"; }
 change resource create drbd ocf:linbit:drbd drbd_resource=db promotable notify=true
@@ -70,7 +71,7 @@ def test_check_names_a_handler_that_would_wait_and_its_remedy(cluster, version, 
     monkeypatch.setattr(drbd_handler, "configuration", lambda _: old)
     if handle(cluster, version) == WAITS:
         (found,) = findings()
-        assert (found["id"], found["severity"]) == ("drbd-handler-too-old", "error")
+        assert (found["id"], found["severity"]) == ("drbd-handler-too-old", "error"), found
         for _ in range(2):
             cluster.exec("n1", "sh", "-c", found["command"])
             assert cluster.exec("n1", "cat", "/etc/drbd.d/db.res").stdout == new
