@@ -4,6 +4,8 @@
 #include "check/node_checks.h"
 #include "cluster/resources.h"
 
+#include <limits.h>
+#include <stdio.h>
 #include <string.h>
 
 /* Pacemaker 2.1.7 writes times into <node_state>. */
@@ -38,8 +40,8 @@ pacemaker_writes_times(struct deadline d, bool *ret, struct err *e)
 
 /* Get the program of the handler, or "" if this node lacks the disk or the disk has no handler. */
 static int
-read_handler(const struct cib *c, const struct xml_node *resource, struct deadline d, char **ret,
-             struct err *e)
+read_handler(const struct cib *c, const struct xml_node *resource, struct deadline d,
+             char ret[PATH_MAX], struct err *e)
 {
     const char *name = resource_parameter(c, resource, "drbd_resource", "");
     /* --dry-run adds what the disk inherits from the section "common". Warnings would spoil the
@@ -58,7 +60,7 @@ read_handler(const struct cib *c, const struct xml_node *resource, struct deadli
 
     TRY(rc);
     if (rc == DRBDADM_NO_SUCH_RESOURCE || rc == SHELL_NO_SUCH_PROGRAM) {
-        *ret = must_have(strdup(""));
+        ret[0] = '\0';
         return 0;
     }
     if (rc != 0 || xml_parse(buf_str(&output), output.len, &dump, NULL) < 0) {
@@ -68,7 +70,7 @@ read_handler(const struct cib *c, const struct xml_node *resource, struct deadli
     command = cib_attribute(
         xml_select(xml_root(dump, NULL), "section[@name='handlers']/option[@name='fence-peer']"),
         "value");
-    *ret = must_have(strndup(command, strcspn(command, " \t")));
+    (void)snprintf(ret, PATH_MAX, "%.*s", (int)strcspn(command, " \t"), command);
     xml_wipe(dump); /* it may have the shared secret */
     return 0;
 }
@@ -77,7 +79,7 @@ static int
 check_handler(const struct cib *c, const struct xml_node *resource, const char *trial,
               struct deadline d, struct findings *ret, struct err *e)
 {
-    OCF_FREE char *handler = NULL;
+    char handler[PATH_MAX] = "";
     bool has_times = false;
     int rc = 0;
 
@@ -85,7 +87,7 @@ check_handler(const struct cib *c, const struct xml_node *resource, const char *
     if (!has_times) {
         return 0;
     }
-    TRY(read_handler(c, resource, d, &handler, e));
+    TRY(read_handler(c, resource, d, handler, e));
     /* drbd-fence-peer needs no trial, and a trial of an unknown handler might fence a node. */
     if (strcmp(basename(handler), "crm-fence-peer.sh") != 0 &&
         strcmp(basename(handler), "crm-fence-peer.9.sh") != 0) {
