@@ -5,7 +5,7 @@ import contextlib
 from pathlib import Path
 
 import pytest
-from harness import machines, nfs_client, setup, setup_job_server
+from harness import machines, nfs_client, postgresql_version, setup, setup_job_server
 from harness.lab_names import lab_name
 from harness.machines import run
 from harness.setup import Operator, draw, formed
@@ -79,7 +79,8 @@ def test_postgresql_with_existing_data(tmp_path):
             CREATE TABLE t (n bigint); GRANT ALL ON t TO shop; INSERT INTO t VALUES (42)" """
         run(lab, schema, first)
         run(lab, f"head -c $(blockdev --getsize64 {VOLUME}) /dev/urandom >{VOLUME}", other)
-        options = ["--ip", drawn.ip, disk, "--import", "/var/lib/postgresql/15/main"]
+        existing = postgresql_version.adapted("/var/lib/postgresql/15/main")
+        options = ["--ip", drawn.ip, disk, "--import", existing]
         operator.write_files(drawn.name, "--service", "postgresql", *options)
         check_unit_is_spared(operator, drawn.name, "postgresql", schema, "find")
         check_volume_is_spared(operator, first, drawn.name)
