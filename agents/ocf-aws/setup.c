@@ -84,6 +84,7 @@ setup_run(struct terminal *t, char **arguments)
     problem = problem != NULL ? problem : setup_read_facts(t, &p);
     problem = problem != NULL ? problem : setup_complete_options(t, &p);
     problem = problem != NULL ? problem : setup_check_options(t, &p);
+    setup_give_service(&p);
     problem = problem != NULL ? problem : combine(t, &p);
     if (problem == NULL) {
         return NULL;

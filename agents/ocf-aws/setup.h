@@ -44,6 +44,9 @@ const char *setup_spelling(const struct xml_node *option);
  */
 const char *setup_read_facts(const struct terminal *t, struct parts *p);
 
+/*! \brief Give the parts the units and the user of the chosen service. */
+void setup_give_service(struct parts *p);
+
 /* --- setup_files.c --- */
 
 /*! \brief Write all files of a plan into a directory. */

@@ -2,6 +2,7 @@
 /* What `setup` need not ask for: the cluster and the instance metadata know it. */
 #include "aws/client.h"
 #include "cluster/cluster_nodes.h"
+#include "cluster/known_services.h"
 #include "cluster/quorum.h"
 #include "setup.h"
 
@@ -161,4 +162,17 @@ setup_read_facts(const struct terminal *t, struct parts *p)
     }
     count_nodes(p);
     return problem;
+}
+
+void
+setup_give_service(struct parts *p)
+{
+    const struct known_service *service = known_service_named(parts_value(p, "service"));
+    const char *units = "";
+
+    for (const char *const *unit = service->units; *unit != NULL; unit++) {
+        units = pool_format("%s %s", units, *unit);
+    }
+    give(p, "service_units", units);
+    give(p, "service_user", service->user.otherwise != NULL ? service->user.otherwise : "");
 }

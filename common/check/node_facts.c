@@ -10,6 +10,7 @@
 #include "check/check.h"
 #include "check/node_checks.h"
 #include "check/watchdog.h"
+#include "cluster/known_services.h"
 #include "cluster/resources.h"
 
 #include <ctype.h>
@@ -93,21 +94,11 @@ add_user(const char *name, const char *resource, struct findings *ret)
 static void
 add_owner(const struct cib *c, const struct xml_node *resource, struct findings *ret)
 {
-    static const char *const owners[][3] = {
-        /* the agent, its parameter, and the default of that */
-        {"pgsql", "pgdba", "postgres"}, {"mysql", "user", "mysql"},
-        {"mariadb", "user", "mysql"},   {"oracle", "user", NULL},
-        {"db2", "instance", NULL},      {"tomcat", "tomcat_user", NULL},
-        {"anything", "user", NULL},     {"generic-service", "user", NULL},
-    };
+    const char *owner = known_value(c, resource, &known_service_of(c, resource)->user);
     const char *instance = resource_parameter(c, resource, "InstanceName", "");
 
-    for (size_t i = 0; i < ARRAY_LEN(owners); i++) {
-        const char *name = resource_parameter(c, resource, owners[i][1], owners[i][2]);
-
-        if (name != NULL && resource_has_type(c, resource, owners[i][0])) {
-            add_user(name, resource_id(resource), ret);
-        }
+    if (owner != NULL) {
+        add_user(owner, resource_id(resource), ret);
     }
     if (resource_has_type(c, resource, "SAPInstance") && strcspn(instance, "_") == strlen("SID")) {
         const char name[] = {(char)tolower(instance[0]),

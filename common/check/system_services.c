@@ -2,6 +2,7 @@
 /* Find the daemons that systemd runs on this node, although they belong to a resource. */
 #include "base/config_file.h"
 #include "check/node_checks.h"
+#include "cluster/known_services.h"
 #include "cluster/resources.h"
 
 #include <glob.h>
@@ -9,34 +10,31 @@
 #include <stdio.h>
 #include <sys/stat.h>
 
-static const struct {
-    const char *agent;
-    const char *unit;
-    bool is_exclusive; /* a node cannot have a second server of this kind */
-} units[] = {
-    {"drbd", "drbd", true},         {"nfsserver", "nfs-server", true}, {"nginx", "nginx", false},
-    {"pgsql", "postgresql", false}, {"pgsqlms", "postgresql", false},
-};
-
-static bool
-is_enabled(const char *root, const char *unit)
+/* Report each unit that starts at boot and matches a pattern, which is followed by `suffix`. */
+static void
+check_units(const char *root, const char *pattern, const char *suffix, bool is_exclusive,
+            const char *resource, struct findings *ret)
 {
-    static const char *const targets[] = {"multi-user", "default", "graphical"};
-    static const char *const suffixes[] = {".service", ""};
+    char path[PATH_MAX];
+    glob_t found = {0};
 
-    for (size_t i = 0; i < ARRAY_LEN(targets); i++) {
-        for (size_t k = 0; k < ARRAY_LEN(suffixes); k++) {
-            char path[PATH_MAX];
-            struct stat status;
+    (void)snprintf(path, sizeof(path),
+                   "%s/etc/systemd/system/{multi-user,default,graphical}.target.wants/%s%s", root,
+                   pattern, suffix);
+    /* The name of a unit may have backslashes. */
+    if (glob(path, GLOB_BRACE | GLOB_NOESCAPE, NULL, &found) == 0) {
+        for (size_t i = 0; i < found.gl_pathc; i++) {
+            char *unit = strrchr(found.gl_pathv[i], '/') + 1;
 
-            (void)snprintf(path, sizeof(path), "%s/etc/systemd/system/%s.target.wants/%s%s", root,
-                           targets[i], unit, suffixes[k]);
-            if (lstat(path, &status) == 0) {
-                return true;
+            unit[strlen(unit) - strlen(suffix)] = '\0';
+            if (is_exclusive) {
+                FINDING(ret, "unit-enabled", "unit", unit, "resource", resource);
+            } else {
+                FINDING(ret, "unit-beside-cluster", "unit", unit, "resource", resource);
             }
         }
     }
-    return false;
+    globfree(&found);
 }
 
 /* Whether the process with the directory `process` in /proc has a regular file of `device` open. */
@@ -96,20 +94,14 @@ system_services_check(const struct cib *c, const struct xml_node *resource, cons
 {
     const char *own_unit =
         resource_is_generic_service(c, resource) ? resource_parameter(c, resource, "unit", "") : "";
+    const struct known_service *service = known_service_of(c, resource);
 
-    if (own_unit[0] != '\0' && is_enabled(root, own_unit)) {
-        FINDING(ret, "unit-enabled", "unit", own_unit, "resource", resource_id(resource));
+    if (own_unit[0] != '\0') {
+        check_units(root, own_unit, ".service", true, resource_id(resource), ret);
+        check_units(root, own_unit, "", true, resource_id(resource), ret);
     }
-    for (size_t i = 0; i < ARRAY_LEN(units); i++) {
-        if (!resource_has_type(c, resource, units[i].agent) || !is_enabled(root, units[i].unit)) {
-            continue;
-        }
-        if (units[i].is_exclusive) {
-            FINDING(ret, "unit-enabled", "unit", units[i].unit, "resource", resource_id(resource));
-        } else {
-            FINDING(ret, "unit-beside-cluster", "unit", units[i].unit, "resource",
-                    resource_id(resource));
-        }
+    for (const char *const *unit = service->units; *unit != NULL; unit++) {
+        check_units(root, *unit, ".service", service->is_exclusive, resource_id(resource), ret);
     }
     if (resource_has_type(c, resource, "nfsserver") &&
         resource_parameter(c, resource, "nfs_shared_infodir", NULL) != NULL &&

@@ -6,6 +6,7 @@
  */
 #include "base/text.h"
 #include "check/check.h"
+#include "cluster/known_services.h"
 #include "cluster/resources.h"
 
 #include <libgen.h>
@@ -16,24 +17,6 @@
 
 /* Types of file systems that have no volume of the node below them. */
 #define WITHOUT_VOLUME "ceph,cifs,efs,glusterfs,lustre,nfs,nfs4,overlay,smb3,smbfs,tmpfs"
-
-/* Databases, and the directories of their data. */
-static const struct database {
-    const char *type;
-    const char *volume; /* a word for the name of the check */
-    const char *prefix; /* the directory is the prefix and the value of the parameter */
-    const char *parameter;
-    const char *otherwise; /* the agent's default of the parameter */
-} databases[] = {
-    {"pgsql", "data", "", "pgdata", "/var/lib/pgsql/data"},
-    {"pgsqlms", "data", "", "pgdata", "/var/lib/pgsql/data"},
-    {"mariadb", "data", "", "datadir", "/var/lib/mysql"},
-    {"mysql", "data", "", "datadir", "/var/lib/mysql"},
-    {"SAPHana", "data", "/hana/data/", "SID", ""},
-    {"SAPHana", "log", "/hana/log/", "SID", ""},
-    {"SAPHanaController", "data", "/hana/data/", "SID", ""},
-    {"SAPHanaController", "log", "/hana/log/", "SID", ""},
-};
 
 /* --- resources -------------------------------------------------------------------------------- */
 
@@ -183,7 +166,7 @@ is_mounted_at_boot(const struct cib *c, const struct xml_node *const *all, const
 /* Check the volume of a database. A replicated one has a volume on each node. */
 static void
 check_database(const struct cib *c, const struct xml_node *const *all,
-               const struct xml_node *resource, const struct database *database,
+               const struct xml_node *resource, const struct known_data *database,
                struct findings *ret)
 {
     const char *id = cib_attribute(resource, "id");
@@ -193,7 +176,7 @@ check_database(const struct cib *c, const struct xml_node *const *all,
     bool is_checked = false;
 
     (void)snprintf(data, sizeof(data), "%s%s", database->prefix,
-                   resource_parameter(c, resource, database->parameter, database->otherwise));
+                   known_value(c, resource, &database->parameter));
     if (!is_replicated && !is_mounted_at_boot(c, all, data)) {
         return;
     }
@@ -205,7 +188,7 @@ check_database(const struct cib *c, const struct xml_node *const *all,
         }
         is_checked = is_checked || is_on_volume_of(data, directory);
         /* The monitor writes a file as root, which pg_rewind can neither read nor remove. */
-        if (is_replicated && strcmp(database->parameter, "pgdata") == 0 &&
+        if (is_replicated && strcmp(database->parameter.name, "pgdata") == 0 &&
             is_same_directory(data, directory)) {
             FINDING(ret, "check-in-data-directory", "resource", id, "check", resource_id(all[i]));
         }
@@ -243,10 +226,8 @@ volume_settings_check(const struct cib *c, struct findings *ret)
         } else if (resource_has_type(c, all[i], "Filesystem") && !has_drbd) {
             check_filesystem(c, all, all[i], ret);
         }
-        for (size_t d = 0; d < ARRAY_LEN(databases); d++) {
-            if (resource_has_type(c, all[i], databases[d].type)) {
-                check_database(c, all, all[i], &databases[d], ret);
-            }
+        for (const struct known_data *d = known_service_of(c, all[i])->data; d->volume != NULL; d++) {
+            check_database(c, all, all[i], d, ret);
         }
     }
 }

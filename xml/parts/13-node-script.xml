@@ -29,14 +29,10 @@ is_active_here() {
     echo "$located" | grep -qxF "$node"
 }
 
-# Keep systemd from starting some units. On the active node they may be running for the cluster.
+# Keep systemd from starting a unit. On the active node it may be running for the cluster.
 leave_to_cluster() {
-    for each in "$@"; do
-        loaded=$(systemctl show --property=LoadState --value "$each")
-        [ "$loaded" != not-found ] || continue
-        systemctl disable "$each"
-        is_active_here || systemctl stop "$each"
-    done
+    systemctl disable "$1"
+    is_active_here || systemctl stop "$1"
 }
 
 # spare UNIT DIRECTORY: end the script, because a unit serves data that the cluster would not take over.
@@ -53,18 +49,39 @@ cannot_look() {
     fail "cannot tell which data the unit $1 serves, so it keeps running. If nobody needs it, run: systemctl stop $1"
 }
 
-# Print the working directories of the main processes of some units.
-directories_of() {
-    pids=$(systemctl show --property=MainPID --value "$@")
-    for pid in $pids; do
-        [ "$pid" = 0 ] || readlink "/proc/$pid/cwd"
-    done
+# Print the working directory of the main process of a unit, if it has one.
+directory_of() {
+    pid=$(systemctl show --property=MainPID --value "$1") || return 1
+    [ "$pid" = 0 ] || readlink "/proc/$pid/cwd"
 }
 
 # need PROGRAM PACKAGE
 need() {
     command -v "$1" >/dev/null || fail "$1 is missing on $node; install $2, and run this again"
 }
+]]></step>
+  <step of="node" rank="2" if="service_units" uses="service_units"><![CDATA[
+# The units of the service that systemd has loaded, or starts at boot.
+loaded_units=$(systemctl list-units --type=service --all --full --plain --no-legend)
+unit_files=$(systemctl list-unit-files --type=service --full --no-legend)
+units=$(
+    set -f
+    for unit in $(echo "$loaded_units" | awk '$2 != "not-found" { print $1 }') \
+        $(echo "$unit_files" | awk '$2 == "enabled" && $1 !~ /@[.]/ { print $1 }'); do
+        for pattern in $service_units; do
+            # shellcheck disable=SC2254 # a pattern
+            case ${unit%.service} in $pattern) echo "${unit%.service}" ;; esac
+        done
+    done | sort -u
+)
+]]></step>
+  <step of="node" rank="6" if="service_user" uses="service_user"><![CDATA[
+id -- "$service_user" >/dev/null || fail "$node has no user $service_user; create it, with the same number on all nodes"
+]]></step>
+  <step of="node" rank="45" if="service_units" en="the units of the service are stopped and disabled" ja="サービスのユニットの停止と無効化"><![CDATA[
+for unit in $units; do
+    leave_to_cluster "$unit"
+done
 ]]></step>
   <step of="node" rank="20" en="no unattended upgrades" ja="自動更新の停止"><![CDATA[
 # They would restart the cluster on all nodes in the same night.

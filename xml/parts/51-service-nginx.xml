@@ -11,10 +11,9 @@
     <op name="monitor" interval="{interval}s" timeout="30s"/>
     <op name="reload" timeout="40s"/>
   </resource>
-  <step of="node" rank="50" uses="nginx_config" en="the unit of nginx is stopped and disabled" ja="nginx のユニットの停止と無効化"><![CDATA[
+  <step of="node" rank="5" uses="nginx_config"><![CDATA[
 need nginx nginx
 [ -e "$nginx_config" ] || fail "$node has no $nginx_config; create it, or correct --nginx-config"
-leave_to_cluster nginx
 ]]></step>
   <step of="cluster" rank="50" uses="import" if="data=disk import"><![CDATA[
 copy() {

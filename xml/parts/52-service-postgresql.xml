@@ -35,24 +35,24 @@
   </resource>
   <step of="node" rank="5" uses="programs"><![CDATA[
 need "$programs/pg_ctl" PostgreSQL
-served=$(directories_of postgresql.service 'postgresql@*')
-# The files of a new database have numbers below 16384.
-[ -z "$served" ] || echo "$served" | while read -r each; do
-    files=$(find "$each/base" -ignore_readdir_race -printf '%f\n') || cannot_look postgresql
-    echo "$files" | awk '$0 + 0 >= 16384 { exit 1 }' || spare postgresql "$each"
+for unit in $units; do
+    served=$(directory_of "$unit") || cannot_look "$unit"
+    [ -n "$served" ] || continue
+    files=$(find "$served/base" -ignore_readdir_race -printf '%f\n') || cannot_look "$unit"
+    # The files of a new database have numbers below 16384.
+    echo "$files" | awk '$0 + 0 >= 16384 { exit 1 }' || spare "$unit" "$served"
 done
 ]]></step>
-  <step of="node" rank="45" en="the unit of PostgreSQL is stopped and disabled" ja="PostgreSQL のユニットの停止と無効化"><![CDATA[
-leave_to_cluster postgresql
-[ -d /var/log/postgresql ] || install -d -o postgres -g postgres /var/log/postgresql
+  <step of="node" rank="45" uses="service_user"><![CDATA[
+[ -d /var/log/postgresql ] || install -d -o "$service_user" -g "$service_user" /var/log/postgresql
 ]]></step>
-  <step of="cluster" rank="50" uses="programs import port clients" if="data=disk" en="the database, only if the disk has none" ja="データベースの作成または取り込み (未作成の場合のみ)"><![CDATA[
+  <step of="cluster" rank="50" uses="programs import port clients service_user" if="data=disk" en="the database, only if the disk has none" ja="データベースの作成または取り込み (未作成の場合のみ)"><![CDATA[
 create_database() {
     if [ -n "$import" ]; then
         /usr/libexec/ocf-aws/postgresql copy-data "$import" "$new"
     else
-        install -d -o postgres -g postgres -m 700 "$new"
-        (cd / && runuser -u postgres -- "$programs/initdb" -D "$new" --data-checksums -E UTF8 --locale=C.UTF-8 \
+        install -d -o "$service_user" -g "$service_user" -m 700 "$new"
+        (cd / && runuser -u "$service_user" -- "$programs/initdb" -D "$new" --data-checksums -E UTF8 --locale=C.UTF-8 \
             --auth-local=peer --auth-host=scram-sha-256 >/dev/null)
     fi
     printf '%s\n' "listen_addresses = '*'" "port = $port" "unix_socket_directories = '/tmp'" >>"$new/postgresql.conf"

@@ -35,16 +35,15 @@
   </file>
   <step of="node" rank="5"><![CDATA[
 need /usr/bin/mysqld_safe 'the server of MariaDB'
-served=$(directories_of mariadb)
-if [ -n "$served" ]; then
-    files=$(find "$served" -ignore_readdir_race -name '*.frm' -printf '%P\n') || cannot_look mariadb
-    ! printf %s "$files" | grep -qvE '^(mysql|performance_schema|sys)/' || spare mariadb "$served"
-fi
+for unit in $units; do
+    served=$(directory_of "$unit") || cannot_look "$unit"
+    [ -n "$served" ] || continue
+    # The unit may be one of MySQL 8, whose tables have no .frm.
+    files=$(find "$served" -ignore_readdir_race '(' -name '*.frm' -o -name '*.ibd' ')' -printf '%P\n') || cannot_look "$unit"
+    ! printf %s "$files" | grep -qvE '^(mysql|performance_schema|sys)/' || spare "$unit" "$served"
+done
 ]]></step>
-  <step of="node" rank="45" en="the unit of MariaDB is stopped and disabled" ja="MariaDB のユニットの停止と無効化"><![CDATA[
-leave_to_cluster mariadb
-]]></step>
-  <step of="cluster" rank="50" uses="import" en="the database, only if the disk has none" ja="データベースの作成または取り込み (未作成の場合のみ)"><![CDATA[
+  <step of="cluster" rank="50" uses="import service_user" en="the database, only if the disk has none" ja="データベースの作成または取り込み (未作成の場合のみ)"><![CDATA[
 create_database() {
     if [ -n "$import" ]; then
         [ -d "$import/mysql" ] || fail "$import is no data directory of MariaDB; correct --import"
@@ -52,8 +51,8 @@ create_database() {
             fail "a process uses $import; stop the database"
         cp -a "$import" "$new"
     else
-        install -d -o mysql -g mysql -m 700 "$new"
-        mysql_install_db --no-defaults --user=mysql --datadir="$new" --skip-test-db --skip-name-resolve >/dev/null
+        install -d -o "$service_user" -g "$service_user" -m 700 "$new"
+        mysql_install_db --no-defaults --user="$service_user" --datadir="$new" --skip-test-db --skip-name-resolve >/dev/null
     fi
 }
 [ -e "$directory/my.cnf" ] || install -m 644 my.cnf "$directory"

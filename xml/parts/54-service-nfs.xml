@@ -55,15 +55,16 @@
   </resource>
   <step of="node" rank="5"><![CDATA[
 need exportfs 'the NFS server'
-served=''
-! systemctl is-active --quiet nfs-server || served=$(exportfs -s) || cannot_look nfs-server
-[ -z "$served" ] || echo "$served" | while read -r each _; do
-    spare nfs-server "$each"
+for unit in $units; do
+    systemctl is-active --quiet "$unit" || continue
+    served=$(exportfs -s) || cannot_look "$unit"
+    [ -z "$served" ] || echo "$served" | while read -r each _; do
+        spare "$unit" "$each"
+    done
 done
 ]]></step>
-  <step of="node" rank="45" en="the unit of the NFS server is stopped and disabled" ja="NFS サーバーのユニットの停止と無効化"><![CDATA[
-leave_to_cluster nfs-server
-# It would go on keeping the list of clients on the node's own disk, and they would lose their locks.
+  <step of="node" rank="46"><![CDATA[
+# nfsdcld would go on keeping the list of clients on the node's own disk, and they would lose their locks.
 is_active_here || ! systemctl is-active --quiet nfsdcld || systemctl stop nfsdcld
 ]]></step>
   <step of="cluster" rank="50" uses="import" en="the exported directory, only if the disk has none" ja="エクスポートするディレクトリの作成 (未作成の場合のみ)"><![CDATA[

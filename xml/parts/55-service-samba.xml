@@ -39,16 +39,14 @@
 need smbd Samba
 id -- "$samba_user" >/dev/null || fail "$node has no user $samba_user; create it, with the same number on all nodes"
 # A new installation shares directories only for printing.
-for unit in smbd smb; do
+for unit in $units; do
+    case $unit in nmb*) continue ;; esac
     systemctl is-active --quiet "$unit" || continue
     served=$(testparm -s 2>/dev/null) || cannot_look "$unit"
     printf '%s\n' "$served" | sed -n 's/^\tpath = //p' | while read -r each; do
         case $each in /var/tmp | /var/spool/samba | /var/lib/samba/*) ;; *) spare "$unit" "$each" ;; esac
     done
 done
-]]></step>
-  <step of="node" rank="45" en="the units of Samba are stopped and disabled" ja="Samba のユニットの停止と無効化"><![CDATA[
-leave_to_cluster smbd nmbd smb nmb
 ]]></step>
   <step of="cluster" rank="50" uses="import samba_user" en="the share and its user, only if the disk has none" ja="共有とユーザーの作成 (未作成の場合のみ)"><![CDATA[
 create_share() {

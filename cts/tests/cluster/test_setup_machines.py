@@ -82,7 +82,7 @@ def test_postgresql_with_existing_data(tmp_path):
         existing = postgresql_version.adapted("/var/lib/postgresql/15/main")
         options = ["--ip", drawn.ip, disk, "--import", existing]
         operator.write_files(drawn.name, "--service", "postgresql", *options)
-        check_unit_is_spared(operator, drawn.name, "postgresql", schema, "find")
+        check_unit_is_spared(operator, drawn.name, "postgresql@15-main", schema, "find")
         check_volume_is_spared(operator, first, drawn.name)
         # A refused volume does not cost an outage.
         run(lab, "pg_isready", first)

@@ -1,0 +1,74 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#include "cluster/known_services.h"
+
+#include "base/text.h"
+#include "cluster/resources.h"
+
+static const struct known_service unknown;
+
+/* The first row that matches a resource counts. */
+static const struct known_service services[] = {
+    {.name = "postgresql",
+     .agents = {"pgsql", "pgsqlms"},
+     /* PGDG's packages for RHEL have a unit for each version, and Debian one for each database. */
+     .units = {"postgresql", "postgresql-[0-9]*", "postgresql@*"},
+     .user = {"pgdba", "postgres"},
+     .data = {{"data", "", {"pgdata", "/var/lib/pgsql/data"}}}},
+    {.name = "mariadb",
+     .agents = {"mariadb", "mysql"},
+     .units = {"mariadb", "mysql", "mysqld"},
+     .user = {"user", "mysql"},
+     .data = {{"data", "", {"datadir", "/var/lib/mysql"}}}},
+    {.name = "sap-hana",
+     .agents = {"SAPHana", "SAPHanaController"},
+     .data = {{"data", "/hana/data/", {"SID", ""}}, {"log", "/hana/log/", {"SID", ""}}}},
+    {.name = "nginx", .agents = {"nginx"}, .units = {"nginx"}},
+    {.name = "nfs", .agents = {"nfsserver"}, .units = {"nfs-server"}, .is_exclusive = true},
+    {.name = "samba",
+     .agents = {"generic-service"},
+     .start = "smbd ",
+     .units = {"smbd", "nmbd", "smb", "nmb"},
+     .user = {"user", NULL}},
+    {.agents = {"drbd"}, .units = {"drbd"}, .is_exclusive = true},
+    {.agents = {"generic-service", "anything"}, .user = {"user", NULL}},
+    {.agents = {"oracle"}, .user = {"user", NULL}},
+    {.agents = {"db2"}, .user = {"instance", NULL}},
+    {.agents = {"tomcat"}, .user = {"tomcat_user", NULL}},
+};
+
+const struct known_service *
+known_service_of(const struct cib *c, const struct xml_node *resource)
+{
+    const char *start = resource_parameter(c, resource, "start", "");
+
+    for (const struct known_service *s = services; s < services + ARRAY_LEN(services); s++) {
+        for (const char *const *agent = s->agents; *agent != NULL; agent++) {
+            if (resource_has_type(c, resource, *agent) &&
+                (s->start == NULL || text_begins_with(start, s->start))) {
+                return s;
+            }
+        }
+    }
+    return &unknown;
+}
+
+const struct known_service *
+known_service_named(const char *name)
+{
+    for (const struct known_service *s = services; s < services + ARRAY_LEN(services); s++) {
+        if (s->name != NULL && strcmp(s->name, name) == 0) {
+            return s;
+        }
+    }
+    return &unknown;
+}
+
+const char *
+known_value(const struct cib *c, const struct xml_node *resource,
+            const struct known_parameter *parameter)
+{
+    if (parameter->name == NULL) {
+        return NULL;
+    }
+    return resource_parameter(c, resource, parameter->name, parameter->otherwise);
+}

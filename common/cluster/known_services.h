@@ -1,0 +1,48 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#ifndef OCF_AWS_KNOWN_SERVICES_H
+#define OCF_AWS_KNOWN_SERVICES_H
+
+#include "cluster/cib.h"
+
+/* The units, users and data of common services, for `ocf-aws setup` and for the checks. */
+
+#define KNOWN_AGENTS_MAX 2
+#define KNOWN_UNITS_MAX  4
+#define KNOWN_DATA_MAX   2
+
+/* A parameter of an agent, and the agent's default for it. */
+struct known_parameter {
+    const char *name;
+    const char *otherwise;
+};
+
+/* A directory of a database: the prefix, and then the value of the parameter. */
+struct known_data {
+    const char *volume; /* a word for the name of the resource that checks its volume */
+    const char *prefix;
+    struct known_parameter parameter;
+};
+
+/* Each array ends with a zeroed item. Members that do not apply are zeroed, too. */
+struct known_service {
+    const char *name;                         /* the value of `ocf-aws setup --service` */
+    const char *agents[KNOWN_AGENTS_MAX + 1]; /* the types of its resources */
+    const char *start; /* for generic-service: the beginning of the parameter `start` */
+    /* Shell patterns for the units of all distributions, without ".service". */
+    const char *units[KNOWN_UNITS_MAX + 1];
+    bool is_exclusive;           /* a node cannot have a second server of this kind */
+    struct known_parameter user; /* the owner of its files */
+    struct known_data data[KNOWN_DATA_MAX + 1];
+};
+
+/*! \brief Return the service of a primitive. That of an unknown agent is zeroed, not NULL. */
+const struct known_service *known_service_of(const struct cib *c, const struct xml_node *resource);
+
+/*! \brief Return the service with a name. That of an unknown name is zeroed, not NULL. */
+const struct known_service *known_service_named(const char *name);
+
+/*! \brief Return the value of a parameter for a primitive, or NULL if it has none. */
+const char *known_value(const struct cib *c, const struct xml_node *resource,
+                        const struct known_parameter *parameter);
+
+#endif
