@@ -161,7 +161,9 @@ $(B)/parts.c: $(RECOMMENDED) $(PARTS) xml/parts/.
 	  { $(call each_recommended,<set name="\1" value="\2"/>); echo '</part>'; cat $(PARTS); } | \
 	  sed 's/[\\"?]/\\&/g; s/.*/"&\\n"/'; echo '"</parts>";'; } >$@
 
-$(B)/bin/$(COMMAND): $(B)/parts.o
+$(B)/bin/$(COMMAND) $(B)/tests/test_plan_properties: $(B)/parts.o
+# The getrandom() of setup must not come from the helpers for fuzzing.
+$(B)/tests/test_plan_properties: private TEST_LIB :=
 
 $(B)/catalogue.o $(B)/parts.o: $(B)/%.o: $(B)/%.c $(B)/pkg-config
 	$(QUIET) CC $<

@@ -3,6 +3,7 @@
 #include "plan.h"
 
 #include "base/memory.h"
+#include "base/text.h"
 
 #define DEFAULT_RANK 50
 
@@ -78,6 +79,32 @@ add_element(struct parts *p, const struct xml_node *n, void *context)
 }
 
 /*
+ * Pacemaker 3.0.2 has renamed the properties stonith-* to fencing-*. It warns about an old name,
+ * and ignores it beside the new one. So take the name that the cluster has, or else that of its
+ * version.
+ */
+static void
+rename_properties(const struct parts *p, const struct xml_node *plan)
+{
+    static const char old_prefix[] = "stonith-";
+    bool knows_new_names = strverscmp(cib_property(&p->cib, "dc-version", ""), "3.0.2") >= 0;
+
+    for (const struct xml_node **n = SELECT(plan, "property"); *n != NULL; n++) {
+        const char *old_name = cib_attribute(*n, "name");
+        const char *new_name = NULL;
+
+        if (!text_begins_with(old_name, old_prefix)) {
+            continue;
+        }
+        new_name = pool_format("fencing-%s", old_name + strlen(old_prefix));
+        if (knows_new_names && (cib_property(&p->cib, new_name, NULL) != NULL ||
+                                cib_property(&p->cib, old_name, NULL) == NULL)) {
+            xml_set_attribute(*n, "name", new_name);
+        }
+    }
+}
+
+/*
  * A setting that the cluster has keeps its id. It also keeps its value if the cluster has a
  * service, which may depend on that value.
  */
@@ -117,6 +144,7 @@ plan_make(struct parts *p)
             add_children(p, part, plan);
         }
     }
+    rename_properties(p, plan);
     adapt_settings(p, plan, "property", "crm_config/cluster_property_set[not(rule)][1]");
     adapt_settings(p, plan, "default", "rsc_defaults/meta_attributes[not(rule)][1]");
     xml_set_attribute(plan, "property", parts_value(p, "property_set"));

@@ -46,6 +46,12 @@ void write_cib(struct buf *b, const struct xml_node *plan);
 /*! \brief Write the attribute set of a <variant>, as a change of its resource. */
 void write_cib_variant(struct buf *b, const struct xml_node *variant);
 
+/*! \brief Write the <primitive> of a <resource>, inside its <clone> if it has one. */
+void write_cib_resource(struct buf *b, const struct xml_node *resource);
+
+/*! \brief Write the defaults of resources, as a change of the configuration. */
+void write_cib_defaults(struct buf *b, const struct xml_node *plan);
+
 void write_pcs(struct buf *b, const struct xml_node *plan);
 
 void write_crm(struct buf *b, const struct xml_node *plan);

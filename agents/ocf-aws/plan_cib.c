@@ -172,6 +172,14 @@ add_top(struct writer *w, const struct xml_node *n)
     close_tag(w, is_group ? "group" : "clone");
 }
 
+void
+write_cib_resource(struct buf *b, const struct xml_node *resource)
+{
+    struct writer w = {.b = b};
+
+    add_top(&w, resource);
+}
+
 static void
 add_constraint(struct writer *w, const struct xml_node *n)
 {
@@ -235,6 +243,24 @@ add_section(struct writer *w, const char *tag, const struct xml_node **all,
     close_tag(w, tag);
 }
 
+static void
+add_defaults(struct writer *w, const struct xml_node *plan)
+{
+    OPEN(w, "rsc_defaults", "id", "");
+    add_set(w, "meta_attributes", A(plan, "default"), plan_settings(plan, "default"));
+    close_tag(w, "rsc_defaults");
+}
+
+void
+write_cib_defaults(struct buf *b, const struct xml_node *plan)
+{
+    struct writer w = {.b = b};
+
+    OPEN(&w, "configuration", "id", "");
+    add_defaults(&w, plan);
+    close_tag(&w, "configuration");
+}
+
 void
 write_cib(struct buf *b, const struct xml_node *plan)
 {
@@ -262,9 +288,7 @@ write_cib(struct buf *b, const struct xml_node *plan)
     if (*alerts != NULL) {
         add_section(&w, "alerts", alerts, add_alert);
     }
-    OPEN(&w, "rsc_defaults", "id", "");
-    add_set(&w, "meta_attributes", A(plan, "default"), plan_settings(plan, "default"));
-    close_tag(&w, "rsc_defaults");
+    add_defaults(&w, plan);
     close_tag(&w, "configuration");
     EMPTY(&w, "status", "id", "");
     close_tag(&w, "cib");

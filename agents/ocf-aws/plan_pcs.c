@@ -1,10 +1,46 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* A plan as a script of pcs commands. Each command is a paragraph. */
+/*
+ * A plan as a script of pcs commands. Each command is a paragraph. The script runs without a
+ * warning by pcs 0.11 and 0.12.
+ */
 #include "base/text.h"
 #include "plan.h"
 
 #define A(n, name) cib_attribute((n), (name))
 #define NEXT_LINE  " \\\n   "
+
+/* The script changes a copy of the CIB by these functions, and pushes all changes at once. */
+static const char functions[] =
+    "cib=$(mktemp)\n"
+    "trap 'rm -f \"$cib\" \"$cib.before\"' EXIT\n"
+    "pcs cluster cib \"$cib\"\n"
+    "cp \"$cib\" \"$cib.before\"\n"
+    "change() {\n"
+    "    pcs -f \"$cib\" \"$@\"\n"
+    "}\n"
+    "# add_resource AGENT PARAMETERS XML: pcs 0.12 runs an agent before its resource exists, and\n"
+    "# shows each line of its log as a warning. Only the agents of ocf-aws are made for that.\n"
+    "add_resource() {\n"
+    "    metadata=$(crm_resource --show-metadata \"$1\") ||\n"
+    "        { echo \"the agent $1 is not installed\" >&2 && exit 1; }\n"
+    "    for parameter in $2; do\n"
+    "        printf %s \"$metadata\" | grep -q \"<parameter .*name=.${parameter}[\\\"']\" ||\n"
+    "            { echo \"the agent $1 has no parameter $parameter; install a newer one\" >&2 && "
+    "exit 1; }\n"
+    "    done\n"
+    "    CIB_file=$cib cibadmin --create --scope resources --xml-text \"$3\"\n"
+    "}\n"
+    "# add_rule EXPRESSION ARGUMENT...: pcs 0.11 takes an expression as words, and 0.12 as one "
+    "text.\n"
+    "add_rule() {\n"
+    "    expression=$1\n"
+    "    shift\n"
+    "    # shellcheck disable=SC2086 # words\n"
+    "    case $(pcs --version) in\n"
+    "    0.1[01].*) change constraint location \"$@\" $expression ;;\n"
+    "    *) change constraint location \"$@\" \"$expression\" ;;\n"
+    "    esac\n"
+    "}";
 
 static void
 add_words(struct buf *b, const char *const *words)
@@ -18,8 +54,9 @@ add_words(struct buf *b, const char *const *words)
 }
 
 /* Append the words that are not empty. */
-#define WORDS(b, ...)  add_words((b), (const char *const[]){__VA_ARGS__, NULL})
-#define CHANGE(b, ...) (buf_adds((b), "\n\nchange"), WORDS((b), __VA_ARGS__))
+#define WORDS(b, ...)          add_words((b), (const char *const[]){__VA_ARGS__, NULL})
+#define CALL(b, function, ...) (buf_adds((b), "\n\n" function), WORDS((b), __VA_ARGS__))
+#define CHANGE(b, ...)         CALL((b), "change", __VA_ARGS__)
 
 /* Return NAME=VALUE for an attribute of an element, or "". */
 static const char *
@@ -57,15 +94,37 @@ add_variant(struct buf *b, const struct xml_node *variant)
     shell_add_word(b, buf_str(&text));
 }
 
+/* Write a resource whose agent is of another project. */
+static void
+add_foreign_resource(struct buf *b, const struct xml_node *n)
+{
+    OCF_BUF struct buf text = BUF_INIT(POOL_TEXT_MAX);
+    const char *names = "";
+
+    for (const struct xml_node **param = SELECT(n, "param"); *param != NULL; param++) {
+        names = pool_format("%s%s%s", names, names[0] != '\0' ? " " : "", A(*param, "name"));
+    }
+    buf_adds(&text, "\n");
+    write_cib_resource(&text, n);
+    CALL(b, "add_resource", A(n, "agent"));
+    buf_adds(b, " ");
+    shell_add_word(b, names);
+    buf_adds(b, " ");
+    shell_add_word(b, buf_str(&text));
+}
+
 static void
 add_resource(struct buf *b, const struct xml_node *n)
 {
     const char *id = A(n, "id");
     const char *agent = A(n, "agent");
     bool is_device = text_begins_with(agent, "stonith:");
-    bool is_promotable = xml_select(n, "clone-meta[@name='promotable']") != NULL;
     const struct xml_node **meta = SELECT(n, "meta");
 
+    if (!is_device && !text_begins_with(agent, "ocf:aws:")) {
+        add_foreign_resource(b, n);
+        return;
+    }
     CHANGE(b, is_device ? "stonith" : "resource", "create", id,
            is_device ? agent + strlen("stonith:") : agent);
     add_pairs(b, SELECT(n, "param"));
@@ -82,32 +141,52 @@ add_resource(struct buf *b, const struct xml_node *n)
     }
     if (!is_device) {
         buf_adds(b, NEXT_LINE);
-        WORDS(b,
-              is_promotable                       ? "promotable"
-              : xml_attribute(n, "clone") != NULL ? "clone"
-                                                  : "",
-              "--no-default-ops", A(n, "group")[0] != '\0' ? "--group" : "", A(n, "group"));
+        WORDS(b, xml_attribute(n, "clone") != NULL ? "clone" : "", "--no-default-ops");
     }
-    change_meta(b, pool_format("%s-clone", id), SELECT(n, "clone-meta[@name!='promotable']"));
+    change_meta(b, pool_format("%s-clone", id), SELECT(n, "clone-meta"));
     for (const struct xml_node **variant = SELECT(n, "variant"); *variant != NULL; variant++) {
         add_variant(b, *variant);
+    }
+}
+
+/* The option --group of `resource create` is deprecated, and pcs 0.11.5 lacks its successor. */
+static void
+add_top(struct buf *b, const struct xml_node *top)
+{
+    const struct xml_node **members = plan_members(top);
+
+    for (size_t i = 0; members[i] != NULL; i++) {
+        add_resource(b, members[i]);
+    }
+    if (plan_is(top, "group")) {
+        CHANGE(b, "resource", "group", "add", A(top, "id"));
+        for (size_t i = 0; members[i] != NULL; i++) {
+            WORDS(b, A(members[i], "id"));
+        }
+        change_meta(b, A(top, "id"), SELECT(top, "meta"));
     }
 }
 
 static void
 add_location(struct buf *b, const struct xml_node *n)
 {
-    const struct xml_node **terms = SELECT(n, "when");
+    OCF_BUF struct buf expression = BUF_INIT(POOL_TEXT_MAX);
 
-    CHANGE(b, "constraint", "location", A(n, "resource"), "rule", option("constraint-id", n, "id"),
-           option("role", n, "role"), option("score", n, "score"));
-    for (size_t i = 0; terms[i] != NULL; i++) {
-        bool is_unary = xml_attribute(terms[i], "value") == NULL;
-
-        buf_adds(b, NEXT_LINE);
-        WORDS(b, i > 0 ? A(n, "join") : "", A(terms[i], is_unary ? "is" : "attribute"),
-              A(terms[i], is_unary ? "attribute" : "is"), A(terms[i], "value"));
+    for (const struct xml_node **term = SELECT(n, "when"); *term != NULL; term++) {
+        if (expression.len > 0) {
+            BUF_CAT(&expression, " ", A(n, "join"), " ");
+        }
+        if (xml_attribute(*term, "value") == NULL) {
+            BUF_CAT(&expression, A(*term, "is"), " ", A(*term, "attribute"));
+        } else {
+            BUF_CAT(&expression, A(*term, "attribute"), " ", A(*term, "is"), " ",
+                    A(*term, "value"));
+        }
     }
+    CALL(b, "add_rule", buf_str(&expression));
+    buf_adds(b, NEXT_LINE);
+    WORDS(b, A(n, "resource"), "rule", option("constraint-id", n, "id"), option("role", n, "role"),
+          option("score", n, "score"));
 }
 
 static void
@@ -132,18 +211,28 @@ add_constraint(struct buf *b, const struct xml_node *n)
 }
 
 static void
+add_defaults(struct buf *b, const struct xml_node *plan)
+{
+    OCF_BUF struct buf text = BUF_INIT(POOL_TEXT_MAX);
+
+    buf_adds(&text, "\n");
+    write_cib_defaults(&text, plan);
+    buf_adds(b, "\n\n# pcs warns whenever it sets a default.\n"
+                "CIB_file=$cib cibadmin --modify --allow-create --scope configuration --xml-text ");
+    shell_add_word(b, buf_str(&text));
+}
+
+static void
 add_settings(struct buf *b, const struct xml_node *plan)
 {
     const struct xml_node **properties = plan_settings(plan, "property");
-    const struct xml_node **defaults = plan_settings(plan, "default");
 
     if (*properties != NULL) {
         CHANGE(b, "property", "set");
         add_pairs(b, properties);
     }
-    if (*defaults != NULL) {
-        CHANGE(b, "resource", "defaults", "update");
-        add_pairs(b, defaults);
+    if (*plan_settings(plan, "default") != NULL) {
+        add_defaults(b, plan);
     }
     for (const struct xml_node **n = SELECT(plan, "node[@number][attribute]"); *n != NULL; n++) {
         CHANGE(b, "node", "attribute", A(*n, "name"));
@@ -158,18 +247,10 @@ write_pcs(struct buf *b, const struct xml_node *plan)
     for (const struct xml_node **n = SELECT(plan, "header[@of='pcs']"); *n != NULL; n++) {
         BUF_CAT(b, "# ", A(*n, "en"), A(*n, "ja")[0] != '\0' ? "\n# " : "", A(*n, "ja"), "\n");
     }
-    buf_adds(b, "set -eu\n\n"
-                "cib=$(mktemp)\n"
-                "trap 'rm -f \"$cib\" \"$cib.before\"' EXIT\n"
-                "pcs cluster cib \"$cib\"\n"
-                "cp \"$cib\" \"$cib.before\"\n"
-                "change() {\n    pcs -f \"$cib\" \"$@\"\n}");
+    BUF_CAT(b, "set -eu\n\n", functions);
     add_settings(b, plan);
     for (const struct xml_node **top = plan_top(plan); *top != NULL; top++) {
-        for (const struct xml_node **member = plan_members(*top); *member != NULL; member++) {
-            add_resource(b, *member);
-        }
-        change_meta(b, A(*top, "id"), SELECT(*top, "self::group/meta"));
+        add_top(b, *top);
     }
     for (const struct xml_node **n = plan_constraints(plan); *n != NULL; n++) {
         add_constraint(b, *n);

@@ -51,7 +51,8 @@ def failover_limit_s(cluster: Cluster, fencing_s: float) -> float:
     limit_s = facts["token_s"] + facts["consensus_s"] + 6 + math.ceil(facts["token_s"] / 5)
     if len(cluster.nodes) > 2:
         limit_s += facts["consensus_s"]
-    reset_s = seconds(cluster.configuration.property("stonith-watchdog-timeout"))
+    before_3_0_2 = cluster.configuration.property("stonith-watchdog-timeout")
+    reset_s = seconds(cluster.configuration.property("fencing-watchdog-timeout", before_3_0_2))
     waits = [one.parameter("next_level_after") for one in cluster.ec2_devices]
     if reset_s > 0 and all(waits) and is_true(cluster.configuration.property("have-watchdog")):
         return limit_s + reset_s + max(map(seconds, waits), default=0)

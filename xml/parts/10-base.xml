@@ -57,7 +57,9 @@
   <set name="used_addresses" cib="resources//primitive[not(starts-with(@id, '{prefix}'))]//nvpair[@name='ip']"/>
   <set name="has_health" cib="resources//primitive[@type='instance-health']"/>
   <set name="has_device" cib="resources//primitive[@class='stonith'][@type!='fence_watchdog']"/>
-  <set name="has_watchdog" cib="crm_config//nvpair[@name='stonith-watchdog-timeout'][@value!='0']"/>
+  <!-- The name of Pacemaker 3.0.2 takes precedence. A time that is not zero has another digit than 0. -->
+  <set name="has_watchdog" cib="crm_config//nvpair[translate(@value, '123456789', '') != @value][@name='fencing-watchdog-timeout' or
+    (@name='stonith-watchdog-timeout' and not(//crm_config//nvpair[@name='fencing-watchdog-timeout']))]"/>
   <set name="found_property_set" cib="crm_config/cluster_property_set[not(rule)][1]"/>
   <set name="property_set" value="cib-bootstrap-options"/>
   <set name="property_set" value="{found_property_set}" if="found_property_set"/>

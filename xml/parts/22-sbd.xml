@@ -31,7 +31,8 @@
   </resource>
   <step of="node" rank="30" uses="watchdog_settings" en="sbd with the watchdog; this restarts the cluster on the node" ja="sbd とウォッチドッグの設定 (ノードのクラスターを再起動する)"><![CDATA[
 need sbd 'the package sbd'
-if ! systemctl is-active --quiet sbd || ! cibadmin --query --xpath "//nvpair[@name='stonith-watchdog-timeout']" >/dev/null 2>&1; then
+timeout="//nvpair[@name='stonith-watchdog-timeout' or @name='fencing-watchdog-timeout']"
+if ! systemctl is-active --quiet sbd || ! cibadmin --query --xpath "$timeout" >/dev/null 2>&1; then
     # shellcheck disable=SC2086 # a list
     /usr/libexec/ocf-aws/watchdog prepare $watchdog_settings
 fi

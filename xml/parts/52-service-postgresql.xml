@@ -35,6 +35,13 @@
   </resource>
   <step of="node" rank="5" uses="programs"><![CDATA[
 need "$programs/pg_ctl" PostgreSQL
+]]></step>
+  <step of="node" rank="5" if="data=replication"><![CDATA[
+# Only the first node imports, and only once.
+if [ "$node" = "$first_node" ] && ! is_configured; then old_data=$import; else old_data=''; fi
+/usr/libexec/ocf-aws/postgresql can-replicate "$programs" "$old_data"
+]]></step>
+  <step of="node" rank="5"><![CDATA[
 for unit in $units; do
     served=$(directory_of "$unit") || cannot_look "$unit"
     [ -n "$served" ] || continue

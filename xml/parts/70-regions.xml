@@ -30,7 +30,9 @@
   <property name="no-quorum-policy" value="stop" if="!node_count=2 fencing=ec2"
     en="The side without the vote of the quorum device stops the service. That takes up to a minute: the token, the `sync_timeout` of the device (30 s), and the shutdown of the service."
     ja="クォーラムデバイスの票を得られなかった側は、サービスを停止する。token、デバイスの `sync_timeout` (30 秒)、サービスの停止処理を合わせて、最長で約 1 分かかる。"/>
-  <property name="concurrent-fencing" value="true" if="!node_count=2"
+  <!-- Pacemaker 3 has deprecated the property, and made true its default. -->
+  <set name="fences_concurrently" cib="crm_config[not(*/nvpair[@name='concurrent-fencing'])]/*/nvpair[@name='dc-version'][not(starts-with(@value, '2.'))]"/>
+  <property name="concurrent-fencing" value="true" if="!node_count=2 !fences_concurrently"
     en="Both nodes of a lost region are fenced at the same time. Pacemaker 3 does so by default."
     ja="失われたリージョンの 2 ノードを同時にフェンシングする。Pacemaker 3 では既定の動作である。"/>
   <default name="resource-stickiness" value="1000"/>

@@ -150,12 +150,16 @@ setting() {
     "$programs/postgres" -C "$1" -D "$data"
 }
 
-check_import() {
+check_import_version() {
     require_data_directory "$import"
-    require_apart "$import" "$data"
     has_version "$programs" "$(cat "$import/PG_VERSION")" ||
         fail "The data in $import is of PostgreSQL $(cat "$import/PG_VERSION"), but $programs has another version." \
             "Use the programs of that version, or run pg_upgrade first."
+}
+
+check_import() {
+    check_import_version
+    require_apart "$import" "$data"
 }
 
 # Fills $data with a copy of $import, and replaces the settings with which it could not replicate or would

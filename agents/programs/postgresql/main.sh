@@ -72,11 +72,11 @@ case $#:${1-} in
 1:prepare | 1:hand-over | [12]:switchover | 1:rejoin | 2:standby | [12]:resume | 1:migrate | 3:copy-data) ;;
 1:release | 1:take-over | 1:discard) ;;
 2:release | 2:take-over) [ "$2" = --force ] || usage ;;
-1:first | 1:stop | 1:guard | 1:begin | 1:probe | 1:watch | 1:unwatch) ;;
+[23]:can-replicate | 1:first | 1:stop | 1:guard | 1:begin | 1:probe | 1:watch | 1:unwatch) ;;
 *) usage ;;
 esac
 [ "$(id -u)" = 0 ] || fail "Run $0 as root."
-case $1 in copy-data | migrate) ;; *) read_settings ;; esac
+case $1 in can-replicate | copy-data | migrate) ;; *) read_settings ;; esac
 case $1 in prepare | hand-over | first | standby | discard) read_password ;; esac
 case $1 in
 release | take-over | discard | begin | probe | watch | unwatch)
@@ -88,6 +88,7 @@ resume | standby)
 esac
 case $1 in
 prepare) prepare ;;
+can-replicate) can_replicate "$2" "${3-}" ;;
 hand-over) hand_over ;;
 switchover) switchover "${2-}" ;;
 migrate) migrate ;;

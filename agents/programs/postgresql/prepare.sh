@@ -204,14 +204,25 @@ fill_empty_node() {
     if is_managed && cluster_runs; then crm_resource --resource db --node "$name" --refresh >/dev/null; fi
 }
 
+check_version() {
+    [ -x "$programs/pg_ctl" ] || fail "There is no $programs/pg_ctl. Install PostgreSQL, or correct programs= in $settings."
+    version=$("$programs/pg_ctl" --version | sed 's/^[^0-9]*\([0-9]*\).*/\1/')
+    [ "$version" -ge 15 ] || fail "$programs has PostgreSQL $version, but the replication needs 15 or later. Install a newer one."
+}
+
+# can_replicate PROGRAMS [IMPORT]: node.sh asks this before it stops the database that it will import.
+can_replicate() {
+    programs=$1 import=${2-}
+    check_version
+    [ -z "$import" ] || check_import_version
+}
+
 prepare() {
     run_alone
     check_settings
     name=$(own_name)
     [ -z "$remote" ] || primary_options="host=$(echo "$(other_addresses) $remote" | tr ' ' ,) $patience"
-    [ -x "$programs/pg_ctl" ] || fail "There is no $programs/pg_ctl. Install PostgreSQL, or correct programs= in $settings."
-    [ "$("$programs/pg_ctl" --version | sed 's/^[^0-9]*\([0-9]*\).*/\1/')" -ge 15 ] ||
-        fail "$programs has a PostgreSQL older than 15. Install a newer one."
+    check_version
     if is_empty "$data"; then
         fill_empty_node
     elif ! is_managed; then

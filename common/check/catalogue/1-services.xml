@@ -125,7 +125,7 @@
     <cause-ja>{resource} が {clone} の稼働系に追従しないため、クライアントが待機系に接続するおそれがあります</cause-ja>
     <remedy>add a colocation</remedy>
     <remedy-ja>同居制約を追加する</remedy-ja>
-    <command>pcs constraint colocation add {resource} with Promoted {clone} INFINITY</command>
+    <command>pcs constraint colocation add {resource} with Promoted {clone} score=INFINITY</command>
     <crmsh>crm configure colocation {resource}-with-promoted inf: {resource} {clone}:Promoted</crmsh>
     <page>decide/choosing.md#replicated-data</page>
   </finding>
@@ -142,7 +142,7 @@
     <cause-ja>{resource} はどのサービスにも結び付いていないため、{other} が移動しても追従しません</cause-ja>
     <remedy>if it is the address of {other}, add a colocation</remedy>
     <remedy-ja>{other} のアドレスであれば、同居制約を追加する</remedy-ja>
-    <command>pcs constraint colocation add {resource} with {other} INFINITY</command>
+    <command>pcs constraint colocation add {resource} with {other} score=INFINITY</command>
     <crmsh>crm configure colocation {resource}-with-{other} inf: {resource} {other}</crmsh>
     <page>set-up/cluster.md#groups</page>
   </finding>

@@ -121,7 +121,7 @@
     <cause-ja>{resource} がクローンでないため、1 台のノードしか監視していません</cause-ja>
     <remedy>run this command</remedy>
     <remedy-ja>次のコマンドを実行する</remedy-ja>
-    <command>pcs resource clone {resource} allow-unhealthy-nodes=true</command>
+    <command>pcs resource clone {resource} meta allow-unhealthy-nodes=true</command>
     <crmsh>crm configure clone {resource}-clone {resource} meta allow-unhealthy-nodes=true</crmsh>
     <page>reference/instance-health.md#example</page>
   </finding>
