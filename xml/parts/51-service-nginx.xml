@@ -3,6 +3,8 @@
   <option name="nginx_config" kind="path" argument="PATH" en="Its configuration on each node. Default: /etc/nginx/nginx.conf" ja="各ノードの設定ファイル。既定値は /etc/nginx/nginx.conf。"/>
   <set name="nginx_config" value="/etc/nginx/nginx.conf"/>
   <set name="port" value="80"/>
+  <add name="labels" value="httpd_config_t={nginx_config}"/>
+  <add name="labels" value="httpd_sys_content_t={directory}" if="data=disk"/>
   <add name="restarted" value="{prefix}service"/>
   <resource id="{prefix}service" agent="ocf:heartbeat:nginx" group="{group}" own="yes" en="The cluster starts nginx instead of systemd." ja="systemd に代わり、クラスターが nginx を起動する。">
     <param name="configfile" value="{nginx_config}" own="yes" en="This file must be the same on all nodes." ja="全ノードで同じ内容にする。"/>

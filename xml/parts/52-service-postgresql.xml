@@ -13,6 +13,11 @@
   <set name="used_ports" cib="resources//primitive[@type='pgsql' or @type='pgsqlms'][@id!='{prefix}postgres'][not(*/nvpair[@name='pgport'])]"/>
   <refuse if="data=disk used_ports port=5432" en="The database {used_ports} has port 5432 already; give another --port."
     ja="ポート 5432 は、データベース {used_ports} が使用しています。--port で別のポートを指定してください。"/>
+  <add name="labels" value="postgresql_log_t=/var/log/postgresql"/>
+  <add name="labels" value="postgresql_db_t={directory}/postgresql" if="data=disk"/>
+  <!-- The database reads its settings in the second directory, and removes a file in the third. -->
+  <add name="labels" if="data=replication"
+    value="postgresql_db_t={volume}/postgresql postgresql_db_t=/srv/postgresql-node postgresql_db_t=/srv/postgresql-state"/>
   <add name="restarted" value="{prefix}postgres" if="data=disk"/>
   <resource id="{prefix}postgres" agent="ocf:heartbeat:pgsql" group="{group}" if="data=disk"
     en="PostgreSQL runs on the active node only, and knows nothing of the replication."

@@ -5,6 +5,7 @@
   <set name="port" value="3306"/>
   <set name="address_rank" value="70"/>
   <set name="moves_beside" value="yes"/>
+  <add name="labels" value="mysqld_db_t={directory}/mariadb mysqld_etc_t={directory}/my.cnf mysqld_log_t=/var/log/{name}-mariadb.log"/>
   <add name="restarted" value="{prefix}mariadb"/>
   <resource id="{prefix}mariadb" agent="ocf:heartbeat:mysql" group="{group}"
     en="MariaDB runs on the active node only, and knows nothing of the replication." ja="MariaDB は稼働系ノードだけで動き、レプリケーションを意識しない。">

@@ -10,6 +10,7 @@
   <set name="data" value="disk"/>
   <set name="port" value="445"/>
   <set name="address_rank" value="70"/>
+  <add name="labels" value="samba_share_t={directory}/data samba_etc_t={directory}/smb.conf samba_var_t={directory}/samba"/>
   <add name="restarted" value="{prefix}samba"/>
   <password name="password"/>
   <resource id="{prefix}samba" agent="ocf:aws:generic-service" like="generic-service" group="{group}"

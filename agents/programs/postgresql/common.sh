@@ -60,6 +60,13 @@ remove_durably() {
     sync "${1%/*}"
 }
 
+# Gives the directories of the database the labels for which node.sh has added rules to SELinux.
+restore_labels() {
+    if command -v selinuxenabled >/dev/null && selinuxenabled; then
+        restorecon -R -i "$data" "$own" "$state"
+    fi
+}
+
 # Writes a line to a file of the user postgres. A line of the same length needs no free space.
 overwrite() {
     echo "$2" | as_postgres dd of="$1" conv=notrunc,fsync status=none

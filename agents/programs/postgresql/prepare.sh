@@ -105,6 +105,7 @@ build_data() {
     record_prepared
     data=$complete
     finish_directory "$data"
+    restore_labels
     sync_set_up
 }
 

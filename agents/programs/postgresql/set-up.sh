@@ -110,6 +110,7 @@ write_own_settings() {
     printf '*:*:*:replicator:%s\n' "$(printf %s "$password" | sed 's/[\\:]/\\&/g')" >"$own/pgpass"
     chown postgres: "$own"/*
     chmod 600 "$own"/*
+    restore_labels
 }
 
 # Starts the database with options of postgres, and shows the reason of a failure. The logging collector
