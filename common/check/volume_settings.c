@@ -226,7 +226,8 @@ volume_settings_check(const struct cib *c, struct findings *ret)
         } else if (resource_has_type(c, all[i], "Filesystem") && !has_drbd) {
             check_filesystem(c, all, all[i], ret);
         }
-        for (const struct known_data *d = known_service_of(c, all[i])->data; d->volume != NULL; d++) {
+        for (const struct known_data *d = known_service_of(c, all[i])->data; d->volume != NULL;
+             d++) {
             check_database(c, all, all[i], d, ret);
         }
     }

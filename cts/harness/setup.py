@@ -3,6 +3,7 @@
 
 import contextlib
 import random
+import re
 import shlex
 import subprocess
 from collections.abc import Callable, Iterator
@@ -138,7 +139,8 @@ class Operator:
         self._key = self._key or administrator(self.lab)
         return self.run(self.desk, "env", *self._key, "sh", f"{name}/aws.sh", *options)
 
-    def run_on_nodes(self, name: str, form: str) -> None:
+    def run_on_nodes(self, name: str, form: str) -> str:
+        """Run node.sh and cluster.sh, and return the output of cluster.sh."""
         for node in self.nodes:
             self.run(node, "sh", f"{name}/node.sh")
         first = self.nodes[0]
@@ -154,7 +156,7 @@ class Operator:
             if must_stretch:
                 until(lambda: script.done() or is_loaded(), SCRIPT_S, "the configuration", 5)
                 machines.stretch_cluster(self.lab, first)
-            script.result()
+            return script.result()
 
     def protect(self, name: str, form: str, *options: str) -> None:
         """Go from the options to a cluster without problems."""
@@ -188,6 +190,33 @@ class Operator:
             run = workstation.start("--disrupt", "--yes", f"--case={case}", *options)
             assert run.finish() == 0
             assert run.played()
+
+
+def complaints(output: str) -> list[str]:
+    """Return the lines in which pcs, crmsh or a tool of Pacemaker finds fault with something."""
+    return re.findall(r"^.*(?:warning|error|deprecat).*$", output, re.IGNORECASE | re.MULTILINE)
+
+
+def served_by(lab: Lab, client: str, url: str) -> str:
+    """Wait until a URL answers, and return the answer: the name of a node."""
+    curl = ["curl", "-sf", "--max-time", "2", url]
+    return until(lambda: lab.exec(client, *curl, check=False).stdout.strip(), 120, url, 1)
+
+
+def succeeds(lab: Lab, command: str) -> bool:
+    return lab.exec("client", "sh", "-c", command, check=False).returncode == 0
+
+
+def create_table(operator: Operator, follower: str, address: str) -> tuple[str, str]:
+    """Return the commands with which the client writes a row to PostgreSQL, and reads all."""
+    lab = operator.lab
+    schema = "CREATE USER shop PASSWORD 'secret'; CREATE TABLE t (n bigint); GRANT ALL ON t TO shop"
+    as_postgres = ["runuser", "-u", "postgres", "--", "psql", "-h", "/tmp", "-c"]
+    lab.exec(operator.active(follower), *as_postgres, schema)
+    psql = f"timeout 5 psql 'host={address} dbname=postgres user=shop password=secret' -qAtc"
+    read = f"{psql} 'SELECT n FROM t'"
+    until(lambda: succeeds(lab, read), 120, read, 1)
+    return f'{psql} "INSERT INTO t VALUES ($n)"', read
 
 
 def write(command: str) -> str:

@@ -11,6 +11,7 @@ from collections.abc import Callable, Generator, Iterator
 from pathlib import Path
 
 import pytest
+from harness import package
 from harness.agent_runner import BUILD
 from harness.clusters import logged_lab
 from harness.lab_names import lab_name, remove_left
@@ -21,6 +22,11 @@ from lab.handle import Lab
 # Each pytest process has its own lab.
 LAB_NAME = lab_name(os.environ.get("PYTEST_XDIST_WORKER", "main"))
 IN_USE = BUILD / "check" / "in-use"
+
+
+def pytest_addoption(parser: pytest.Parser) -> None:
+    text = "give the nodes of labs the programs of `make deb`, instead of those of the build"
+    parser.addoption("--from-package", action="store_true", help=text)
 
 
 def pytest_sessionstart(session: pytest.Session) -> None:
@@ -56,9 +62,11 @@ def pytest_itemcollected(item: pytest.Item) -> None:
 
 
 @pytest.fixture(scope="session")
-def agents(tmp_path_factory: pytest.TempPathFactory) -> Path:
+def agents(tmp_path_factory: pytest.TempPathFactory, pytestconfig: pytest.Config) -> Path:
     """Copy the agents to be tested, so that a build cannot replace them in the cluster."""
     place = tmp_path_factory.mktemp("build")
+    if pytestconfig.getoption("--from-package"):
+        return package.of_deb(place)
     for programs in ("fence", "bin", "libexec", "provider"):
         shutil.copytree(BUILD / programs, place / programs)
     return with_resource_usage(BUILD / "agents", place / "agents")

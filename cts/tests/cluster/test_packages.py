@@ -11,14 +11,13 @@ from pathlib import Path
 import pytest
 from harness import ready_configurations, release, services, setup, web_group
 from harness.lab_names import lab_name
+from harness.package import INSTALLED, PACKAGES, as_build
 from harness.service_watch import PATIENT_S, SETTLE_S, Watch
 from harness.web_group import ADDRESS, MONITOR_S
 from lab.handle import Lab
 from lab.state import REPOSITORY, until
 from lab.topology import SCENARIOS, WEB_PORT
 
-PACKAGES = REPOSITORY / "build" / "packages"
-INSTALLED = "usr/lib/ocf/resource.d/aws"
 PAGES = "usr/share/doc/ocf-aws"
 
 pytestmark = pytest.mark.long
@@ -109,12 +108,8 @@ def git_root(tmp_path):
 @pytest.mark.parametrize("source", ["root", "git_root"])
 def test_installed_programs_set_up_a_cluster_that_fails_over(source, request, tmp_path):
     root, drawn = request.getfixturevalue(source), setup.draw()
-    # The nodes see these directories at the same places again.
-    places = {"agents": INSTALLED, "provider": "usr/lib/ocf/resource.d/ocf-aws", "bin": "usr/bin"}
-    for name, place in (places | {"fence": "usr/sbin", "libexec": "usr/libexec/ocf-aws"}).items():
-        (root / place).rename(root / name)
     scenario = SCENARIOS["textbook"](2)
-    with setup.formed(lab_name("installed"), scenario, drawn, agents=root / "agents") as lab:
+    with setup.formed(lab_name("installed"), scenario, drawn, agents=as_build(root)) as lab:
         services.nginx(lab)
         operator = setup.Operator(lab)
         service = f"--service nginx --nginx-config /srv/nginx.conf --port {WEB_PORT}"

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""The pcs script, the file for crmsh and the XML of a ready configuration mean the same.
+"""The pcs script, the file for crmsh and the XML of a ready configuration mean the same,
+and load without a warning.
 
 The tools change a CIB in a file. test_sap_*.py load those of SAP, whose agents are not installed,
 and test_watchdog_page.py those for which pcs wants a running sbd.
@@ -8,7 +9,7 @@ and test_watchdog_page.py those for which pcs wants a running sbd.
 import xml.etree.ElementTree as ET
 
 import pytest
-from harness import ready_configurations, release
+from harness import ready_configurations, release, setup
 from harness.lab_names import lab_name
 from harness.multi_region import SCENARIOS, SCRIPT_S, _meaning, of_file
 from lab.handle import Lab
@@ -32,7 +33,7 @@ LOAD = {
         }
         . "$0.sh"
     """,
-    "crm": 'CIB_file=/tmp/cib.xml crm --force configure load update "$0-crmsh.conf"',
+    "crm": 'CIB_file=/tmp/cib.xml crm configure load update "$0-crmsh.conf"',
 }
 
 
@@ -46,13 +47,16 @@ def lab(agents):
 @pytest.mark.parametrize("name", NAMES)
 def test_form_means_what_the_xml_means(lab, name, tool):
     empty = ET.fromstring(lab.exec("n1", "cibadmin", "--empty").stdout)
+    empty.set("have-quorum", "1")
     for node in ET.parse(SCENARIOS / f"{name}.xml").iterfind(".//nodes/node"):
         ET.SubElement(empty.find(".//nodes"), "node", node.attrib)
     lab.exec("n1", "sh", "-c", 'printf %s "$0" >/tmp/cib.xml', ET.tostring(empty).decode())
     # The scripts that releases have installed serve both regions.
     shared = name.removesuffix("-tokyo") if tool == "pcs" else name
     arguments = [] if shared == name else ["tokyo"]
-    lab.exec("n1", "sh", "-ec", LOAD[tool], str(SCENARIOS / shared), *arguments, timeout_s=SCRIPT_S)
+    load = ["sh", "-ec", LOAD[tool], str(SCENARIOS / shared), *arguments]
+    done = lab.exec("n1", *load, timeout_s=SCRIPT_S)
+    assert not setup.complaints(done.stdout + done.stderr), done.stdout + done.stderr
     made = ET.fromstring(lab.exec("n1", "cat", "/tmp/cib.xml").stdout).find("configuration")
     assert _meaning(made) == of_file(name)
 
@@ -67,3 +71,19 @@ def test_script_of_the_last_release_can_still_read_drbd_sh(lab):
     assert members == ["filesystem", "postgres", "vip"]
     assert made.find(".//nvpair[@name='drbd_resource']").get("value") == "db"
     assert made.find(".//rsc_colocation[@rsc='db']").get("with-rsc") == "drbd-clone"
+
+
+@pytest.mark.parametrize(
+    ("edit", "said"),
+    [
+        ("s/heartbeat:nginx/heartbeat:none/", "the agent ocf:heartbeat:none is not installed"),
+        ("s/configfile/config/", "the agent ocf:heartbeat:nginx has no parameter config;"),
+    ],
+)
+def test_pcs_script_refuses_what_the_installed_agents_lack(lab, edit, said):
+    prepare = 'cd /tmp; cibadmin --empty | tee empty.xml >cib.xml; sed "$0" "$1" >edited.sh'
+    lab.exec("n1", "sh", "-ec", prepare, edit, str(SCENARIOS / "fence-aws.sh"))
+    done = lab.exec("n1", "sh", "-ec", LOAD["pcs"], "/tmp/edited", timeout_s=SCRIPT_S, check=False)
+    assert done.returncode == 1
+    assert said in done.stderr
+    lab.exec("n1", "cmp", "/tmp/empty.xml", "/tmp/cib.xml")

@@ -10,7 +10,7 @@ from harness.clusters import logged_lab
 from harness.ec2 import Ec2
 from harness.lab_names import lab_name
 from harness.manual import commands, instance, run
-from harness.setup import Operator, draw, formed
+from harness.setup import Operator, create_table, draw, formed, served_by, succeeds
 from lab import peered_vpcs
 from lab.state import until
 from lab.topology import CITIES, OSAKA, PUBLIC_IP, REGION, SCENARIOS, SECONDARY, VIP, WEB_PORT, ZONE
@@ -28,11 +28,6 @@ def job_server(port, directory="/tmp"):
     return ["--service", "scripts", "--start", start, "--stop", "true", "--check-url", check]
 
 
-def served_by(lab, client, url):
-    curl = ["curl", "-sf", "--max-time", "2", url]
-    return until(lambda: lab.exec(client, *curl, check=False).stdout.strip(), 120, url, 1)
-
-
 def state(operator):
     """Return the configuration of the cluster, and the calls that have started its resources."""
     first = operator.nodes[0]
@@ -41,16 +36,15 @@ def state(operator):
     return [operator.lab.exec(first, *query, path).stdout for path in ("//resources", starts)]
 
 
-@FORMS
-def test_web_server_behind_an_elastic_ip(form, agents, tmp_path):
+def test_web_server_behind_an_elastic_ip(agents, tmp_path):
     """System 3."""
     drawn = draw()
-    with formed(lab_name(f"eip{form}"), SCENARIOS["public"](2), drawn, agents=agents) as lab:
+    with formed(lab_name("setupeip"), SCENARIOS["public"](2), drawn, agents=agents) as lab:
         services.nginx(lab)
         operator = Operator(lab)
         options = f"""--service nginx --nginx-config /srv/nginx.conf --port {WEB_PORT}
             --elastic-ip {PUBLIC_IP} --clients 0.0.0.0/0"""
-        operator.protect(drawn.name, form, *options.split())
+        operator.protect(drawn.name, "crm", *options.split())
         url = f"http://{PUBLIC_IP}:{WEB_PORT}/"
         assert served_by(lab, "outside", url) == operator.active(f"{drawn.name}-eip")
         operator.accept(tmp_path, "client", f"--connect={PUBLIC_IP}:{WEB_PORT}")
@@ -146,22 +140,6 @@ def form_by_pcs(lab):
     pcsd.start(lab, *nodes)
     create = f"pcs host auth -u hacluster {listed}\npcs cluster setup db {listed} --enable --start"
     run(lab, next(iter(nodes)), create, answers=f"{pcsd.PASSWORD}\n")
-
-
-def create_table(operator, follower, address):
-    """Return the commands with which the client writes a row, and reads all."""
-    lab = operator.lab
-    schema = "CREATE USER shop PASSWORD 'secret'; CREATE TABLE t (n bigint); GRANT ALL ON t TO shop"
-    as_postgres = ["runuser", "-u", "postgres", "--", "psql", "-h", "/tmp", "-c"]
-    lab.exec(operator.active(follower), *as_postgres, schema)
-    psql = f"timeout 5 psql 'host={address} dbname=postgres user=shop password=secret' -qAtc"
-    read = f"{psql} 'SELECT n FROM t'"
-    until(lambda: succeeds(lab, read), 120, read, 1)
-    return f'{psql} "INSERT INTO t VALUES ($n)"', read
-
-
-def succeeds(lab, command):
-    return lab.exec("client", "sh", "-c", command, check=False).returncode == 0
 
 
 def test_replication_on_two_nodes(agents, tmp_path):

@@ -176,6 +176,28 @@ def test_shellcheck_accepts_each_script(written):
     assert done.returncode == 0, done.stdout
 
 
+@pytest.mark.parametrize(
+    ("service", "wanted"),
+    [
+        ("postgresql", {"postgresql_db_t=/data/postgresql"}),
+        ("mariadb", {"mysqld_db_t=/data/mariadb", "mysqld_etc_t=/data/my.cnf"}),
+        ("samba", {"samba_share_t=/data/data", "samba_etc_t=/data/smb.conf"}),
+        ("nginx", {"httpd_sys_content_t=/data"}),
+        ("nfs", set()),
+        ("scripts", set()),
+    ],
+)
+def test_disk_is_labelled_between_filling_and_unmounting(service, wanted, tmp_path):
+    """test_setup_node_script.py runs the steps that turn `labels` into rules of SELinux."""
+    options = options_of(service, "disk", "ec2", ["--ip"])
+    assert setup(tmp_path, options, "--directory", "/data", "--import", "/old").returncode == 0
+    labels = re.findall(r"^labels='?([^'\n]*)", (tmp_path / "node.sh").read_text(), re.MULTILINE)
+    assert set(" ".join(labels).split()) >= wanted
+    before, label, after = (tmp_path / "cluster.sh").read_text().partition("restorecon -R")
+    assert label and 'umount "$directory"' in after
+    assert "$directory/" in before and "$directory/" not in after
+
+
 def test_sheets_have_each_setting_with_a_reason(written):
     for file in written.glob("*.xml"):
         sheets = [(written / file.stem / name).read_text() for name in ("sheet.md", "sheet.ja.md")]
@@ -302,7 +324,7 @@ def test_commands_stay_text(tmp_path):
     assert setup(tmp_path, options, "--start", text).returncode == 0
     assert ET.parse(tmp_path / "cluster.xml").find(".//nvpair[@name='start']").get("value") == text
     # The function shows the words that pcs would get.
-    script = 'pcs() { printf "%s\\n" "$@"; }; . ./cluster.pcs'
+    script = 'pcs() { printf "%s\\n" "$@"; }; cibadmin() { :; }; . ./cluster.pcs'
     words = subprocess.check_output(["sh", "-c", script], cwd=tmp_path, text=True)
     assert f"start={text}" in words.splitlines()
     assert not (tmp_path / "x").exists()
