@@ -401,7 +401,8 @@ ready_configurations_lack_nothing(void **state)
     if (glob(pattern, 0, NULL, &files) != 0) {
         fail_msg("no file matches %s", pattern);
     }
-    fake_program("cibadmin", "sed -n '/<configuration>/,/<.configuration>/p' \"$READY_FILE\"");
+    fake_program("cibadmin",
+                 "sed -n 's/^ *//; /<configuration>/,/<.configuration>/p' \"$READY_FILE\"");
     fake_program("corosync-quorumtool",
                  "grep -q stonith-watchdog \"$READY_FILE\" && " DEVICE " && exit\n"
                  "[ $(grep -c '<node ' \"$READY_FILE\") -gt 2 ] || " TWO_NODES);
