@@ -216,10 +216,10 @@ def test_every_api_refuses_and_then_throttles(
         assert [use for use in uses if use.least < 0 or use.per_s > use.limit.rate] == []
         reasons = _degraded(cluster)
         print(f"{kind}: {reasons}")
-        assert all(
-            reasons[agent].startswith("unknown if clients served, up here")
-            for agent in _asking(cluster, MONITOR_S)
-        )
+        for agent in _asking(cluster, MONITOR_S):
+            # Pacemaker keeps the first reason. That monitor may still have reached some regions.
+            note = "" if agent == "transit-gateway-vip" else ", up here"
+            assert reasons[agent].startswith(f"unknown if clients served{note}")
     cluster.lab.clear_faults()
     _check_nothing_happened(cluster, watches)
 
