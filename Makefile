@@ -471,7 +471,7 @@ QUICK = cts/tests/cluster/test_pacemaker_scenarios.py::test_node_killed cts/test
 # deps first, in a make of its own: what follows looks at what it installs.
 check: deps
 	$(SUBMAKE) tests all man
-	$(CHECK) --mark "basic and not long" $(PYTEST) $(TESTS)
+	$(CHECK) --mark basic $(PYTEST) $(TESTS)
 
 # Most of these tests have no cluster, so more of them can run at once.
 .PHONY: check-thorough

@@ -57,7 +57,7 @@ def pytest_collection() -> Generator[None, object, object]:
 
 
 def pytest_itemcollected(item: pytest.Item) -> None:
-    if item.path.parent.name == "unit":
+    if item.path.parent.name == "unit" and item.get_closest_marker("long") is None:
         item.add_marker(pytest.mark.basic)
 
 

@@ -11,12 +11,9 @@ from harness.setup import Operator, create_table, draw, formed, served_by, succe
 from lab.state import until
 from lab.topology import SCENARIOS, WEB_PORT
 
-pytestmark = [
-    pytest.mark.long,
-    pytest.mark.own_lab,
-    pytest.mark.parametrize("form", ["pcs", "crm"]),
-    pytest.mark.parametrize("nodes", [2, 3]),
-]
+pytestmark = [pytest.mark.long, pytest.mark.own_lab]
+
+CASES = [(2, "pcs"), (2, "crm"), (3, "pcs"), (3, "crm")]
 
 
 @pytest.fixture
@@ -25,9 +22,9 @@ def drawn(nodes):
 
 
 @pytest.fixture
-def operator(drawn, nodes, agents):
+def operator(drawn, nodes, agents, worker_id):
     scenario = SCENARIOS["three-zones"](nodes)
-    with formed(lab_name("setupmain"), scenario, drawn, agents=agents) as lab:
+    with formed(lab_name(f"setup_{worker_id}"), scenario, drawn, agents=agents) as lab:
         yield Operator(lab)
 
 
@@ -46,6 +43,9 @@ def wait_recovered(operator, lost):
         status.wait_for(operator.lab, node, None)
 
 
+@pytest.mark.parametrize(
+    ("nodes", "form"), [pytest.param(*CASES[0], marks=pytest.mark.basic), *CASES[1:]]
+)
 def test_nginx(operator, drawn, form):
     lab, url = operator.lab, f"http://{drawn.ip}:{WEB_PORT}/"
     services.nginx(lab)
@@ -57,6 +57,7 @@ def test_nginx(operator, drawn, form):
     wait_recovered(operator, active)
 
 
+@pytest.mark.parametrize(("nodes", "form"), CASES)
 def test_postgresql(operator, drawn, form):
     lab, vip = operator.lab, f"{drawn.name}-vip"
     protect(operator, drawn, form, "--service postgresql --data replication")
