@@ -94,7 +94,8 @@ add_resource(struct buf *b, const struct xml_node *n)
     add_pairs(b, NEXT_LINE " meta", SELECT(n, "meta"));
     if (xml_attribute(n, "clone") != NULL) {
         BUF_CAT(b, "\n\nclone ", id, "-clone ", id);
-        add_pairs(b, NEXT_LINE " meta", SELECT(n, "clone-meta"));
+        add_pairs(b, NEXT_LINE " meta",
+                  SELECT(n, "clone-meta[not(@after-crmsh) or /plan/@example != '']"));
     }
 }
 

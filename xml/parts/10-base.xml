@@ -130,7 +130,7 @@
   <resource id="health" agent="ocf:aws:instance-health" clone="yes" rank="95" if="!has_health"
     en="Each node checks for `ocf-aws status` whether it could take over, and watches the events that AWS announces."
     ja="各ノードが、引き継げる状態かどうかを `ocf-aws status` のために確認し、AWS が予告するイベントを監視する。">
-    <clone-meta name="allow-unhealthy-nodes" value="true"
+    <clone-meta name="allow-unhealthy-nodes" value="true" after-crmsh="yes"
       en="The resource stays on a node with an event, so that it notices when the event is over."
       ja="イベントの終了を検知できるように、イベントのあるノードでもこのリソースは停止しない。"/>
     <op name="start" timeout="60s"/>

@@ -40,6 +40,12 @@ pcs) sh cluster.pcs ;;
 crm) crm configure load update cluster.crm ;;
 xml) cibadmin --modify --allow-create --scope configuration --xml-file cluster.xml ;;
 esac
+]]></step>
+  <step of="cluster" rank="88" if="!has_health"><![CDATA[
+# crmsh before 4.6 does not know this attribute and would warn, so cluster.crm lacks it.
+[ "$form" != crm ] || crm_resource --resource health-clone --meta --set-parameter allow-unhealthy-nodes --parameter-value true
+]]></step>
+  <step of="cluster" rank="88"><![CDATA[
 crm_resource --wait --timeout=15min || fail "the cluster has $name, but is still starting it; see: ocf-aws status"
 ]]></step>
   <step of="cluster" rank="90"><![CDATA[
