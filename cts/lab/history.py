@@ -21,6 +21,8 @@ from lab.node import LIKE_HOST, path_in
 
 # "Nov 21 20:05:20.123 n1 pacemaker-controld  [31] (function) \tnotice: text"
 _LOG_LINE = re.compile(r"(\w{3} \d\d [\d:]{8}\.\d{3}) (\S+) \S+\s*\[\d+\] \(\w+\)\s+\w+: (.*)")
+# Pacemaker 3 has other capitals in these results.
+_SPELLING = re.compile(r"(Result of \w+ operation for \S+ on \S+: )(OK|Not running)\b")
 _OPERATION = re.compile(r"Result of (start|stop) operation for (\S+) on (\S+): (\w+)")
 _REQUESTED = re.compile(r"Requesting local execution of (\w+) operation for (\S+) on (\S+)")
 _DISCARDED = re.compile(r"Discarding attempt to perform action (\w+) on (\S+) in state")
@@ -353,7 +355,8 @@ def _log(lab: Lab, relevant: re.Pattern[str] = _TOLD) -> Iterator[tuple[float, s
     lines = []
     for name in lab.topology.nodes:
         for line in _lines_of(lab, name):
-            found = _LOG_LINE.match(line) if relevant.search(line) else None
+            spelt = _SPELLING.sub(lambda result: result[1] + result[2].lower(), line)
+            found = _LOG_LINE.match(spelt) if relevant.search(spelt) else None
             if found:
                 stamp, node, text = found.groups()
                 lines.append((_wall(stamp, now) + to_monotonic, node, text))

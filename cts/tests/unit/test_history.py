@@ -76,6 +76,15 @@ def test_hibernated_node_resumes_with_its_resources(
     assert bool(history.active_on_several(history.active_periods(lab, "vip"))) == several
 
 
+@pytest.mark.parametrize("result", ["stop: ok", "stop: OK", "probe: Not running (why)"])
+def test_results_of_pacemaker_2_and_3_end_a_start(tmp_path: Path, result: str) -> None:
+    now = time.monotonic() - 100
+    ended = "Result of {} operation for vip on n1: {}".format(*result.split(": "))
+    lab = recorded(tmp_path, [(now + 10, "n1", REQUESTED), (now + 20, "n1", ended)], [])
+    (held,) = history.active_periods(lab, "vip")
+    assert round(held.ended - now) == 20
+
+
 def test_refused_start_does_not_count(tmp_path: Path) -> None:
     """A node that must join again refuses the start."""
     now = time.monotonic() - 100
