@@ -164,7 +164,7 @@ check_ready(struct fake *f, const char *settings, const char *change)
         "$S/watchdog-corosync.conf >corosync/corosync.conf\n"
         "if [ $nodes = 3 ]; then " NO_QUORUM_DEVICE THIRD_NODE " fi\n"
         "[ $next_level_after = 0 ] || with=-ec2\n"
-        "sed -n '/<configuration>/,/<.configuration>/p' $S/watchdog$with.xml >cib.xml\n"
+        "sed -n 's/^ *//; /<configuration>/,/<.configuration>/p' $S/watchdog$with.xml >cib.xml\n"
         "sed -i \"/no-quorum-policy/s/stop/$no_quorum_policy/\" cib.xml\n"
         "put() { sed -i \"s/\\(name=.$1. value=.\\)[0-9]*/\\1$2/\" cib.xml; }\n"
         "put stonith-watchdog-timeout $stonith_watchdog_timeout\n"
