@@ -11,7 +11,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
-from lab import clock, cluster, lifecycle, netns, node, power, tables, volume, watchdog
+from lab import clock, cluster, incidents, lifecycle, netns, node, power, tables, volume, watchdog
 from lab.aws.client import PREDECESSORS, Control, ControlError
 from lab.aws.instance_events import KINDS as EVENT_KINDS
 from lab.handle import Lab
@@ -249,7 +249,16 @@ def _fault_add(arguments: argparse.Namespace) -> None:
         region=arguments.region,
         param=arguments.param,
         match=dict(arguments.match),
+        lists=arguments.lists,
+        percent=arguments.percent,
     )
+
+
+def _incident(arguments: argparse.Namespace) -> None:
+    state, _ = _running(arguments)
+    incident = incidents.INCIDENTS[arguments.name]
+    incident.begin(Control(state.dir))
+    print(f"{incident.story}\nSource: {incident.source}\n'fault clear' ends the incident.")
 
 
 def _fault_list(arguments: argparse.Namespace) -> None:
@@ -567,10 +576,14 @@ def _parser() -> argparse.ArgumentParser:
         metavar="PARAMETER=VALUE",
         help="only for requests with this parameter, such as RouteTableId=rtb-...",
     )
+    fault_add.add_argument("--lists", action="store_true", help="only Describe calls without ids")
+    fault_add.add_argument("--percent", type=int, default=100, help="only this share of requests")
     fault.add_parser("list", help="show the active faults").set_defaults(run=_fault_list)
     fault_clear = fault.add_parser("clear", help="remove one fault, or all")
     fault_clear.set_defaults(run=_fault_clear)
     fault_clear.add_argument("id", nargs="?", type=int, metavar="ID", help="number in 'fault list'")
+    incident = add("incident", _incident, "add the faults of an incident that AWS has had")
+    incident.add_argument("name", choices=incidents.INCIDENTS)
 
     event = commands.add_parser(
         "event", help="announce an event in the metadata of an instance, or withdraw it"

@@ -359,7 +359,7 @@ class Lab:
         return found | {("imds", ""): counts[netns.METADATA_ADDRESSES[0]]}
 
     def fault(self, service: str, kind: str, **more: Any) -> int:
-        """Add a fault rule: action, count, node, region, param, match; returns its id."""
+        """Add a fault rule with the fields of lab.aws.faults.Rule; returns its id."""
         return self.control.add_fault(service, kind, **more)["id"]
 
     def clear_faults(self, rule_id: int | None = None) -> None:

@@ -48,6 +48,16 @@ def host_name(node: str) -> str:
     return node if len(node) <= _MAX_HOST_NAME else node.partition(".")[0]
 
 
+def hide_hosts(state: State, name: str, hidden: set[str]) -> None:
+    """Comment out exactly these names in the /etc/hosts of a node."""
+    # The file is mounted in the node, so it must be changed in place.
+    with (state.node(name) / "hosts").open("r+") as file:
+        lines = [line.removeprefix("#") for line in file]
+        file.seek(0)
+        file.writelines(f"#{line}" if line.split()[-1] in hidden else line for line in lines)
+        file.truncate()
+
+
 def prepare(state: State, topology: Topology) -> None:
     """Write the files that replace the host's inside the nodes."""
     hosts = ["127.0.0.1 localhost", "::1 localhost ip6-localhost"]

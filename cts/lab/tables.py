@@ -240,6 +240,8 @@ def faults(rules: list[dict[str, Any]]) -> str:
     for rule in rules:
         action = f":{rule['action']}" if rule["action"] else ""
         match = "".join(f" {key}={value}" for key, value in rule["match"].items())
+        match += " lists" if rule["lists"] else ""
+        match += f" {rule['percent']}%" if rule["percent"] < 100 else ""
         rows.append(
             [
                 rule["id"],

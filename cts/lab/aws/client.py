@@ -75,7 +75,7 @@ class Control:
         return self._call("GET", "/faults")
 
     def add_fault(self, service: str, kind: str, **selectors: Any) -> dict[str, Any]:
-        """Add a fault rule; selectors are action, count, node, region, param and match."""
+        """Add a fault rule; selectors are the fields of faults.Rule."""
         return self._call("POST", "/faults", {"service": service, "kind": kind, **selectors})
 
     def clear_faults(self, rule_id: int | None = None) -> None:

@@ -130,9 +130,17 @@ class Daemon:
             block=block,
             unblock=unblock,
             gate_imds=lambda node, closed: self.imds[node].gate(closed),
+            hide_names=None if self._standalone else self._hide_names,
         )
 
     # Functions of the rest of the lab.
+
+    def _hide_names(self, name: str, hidden: bool) -> None:
+        from lab import node
+        from lab.state import State
+
+        names = {host for endpoint in self.context.endpoints for host in endpoint.names}
+        node.hide_hosts(State(self.topology["name"]), name, names if hidden else set())
 
     def _make_dataplane(self) -> Any:
         from lab.dataplane import DataPlane

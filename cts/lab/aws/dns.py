@@ -323,7 +323,7 @@ class Resolver:
         effect = self._context.faults.take("dns", None, action, node, {})
         if effect.kind == "hang":
             return None
-        if effect.kind == "servfail":
+        if effect.kind in ("servfail", "down"):
             reply = request.reply(ra=1)
             reply.header.rcode = RCODE.SERVFAIL
             return reply

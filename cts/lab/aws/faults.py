@@ -9,6 +9,8 @@ from __future__ import annotations
 
 import itertools
 import math
+import random
+import re
 import threading
 from collections.abc import Callable, Iterable
 from dataclasses import asdict, dataclass, field
@@ -57,7 +59,10 @@ _ONLY_ACTION = {
     "protected": "ChangeResourceRecordSets",
 }
 IMDS_KINDS = {*WIRE_KINDS, "hang", "slow", "stale", "e503", "e401", "e403", "norole"}
-DNS_KINDS = {"hang", "servfail"}
+# `down` is `servfail`, also for the names of AWS's endpoints, which are otherwise in /etc/hosts.
+DNS_KINDS = {"hang", "servfail", "down"}
+# A parameter that names an object, such as RouteTableId.1. A filter does not count.
+_NAMES_OBJECT = re.compile(r"\w+(Ids?|Ip)(\.1)?")
 BOMBS = ("entity", "nesting", "wide")
 _DEFAULT_MEGABYTES = 100
 
@@ -68,6 +73,11 @@ class FaultError(ValueError):
 
 def _refuse(name: str, value: object, allowed: str) -> FaultError:
     return FaultError(f"{name}: {value!r} is invalid; allowed: {allowed}")
+
+
+def is_list(action: str, params: Iterable[str]) -> bool:
+    """Return whether a request to EC2 searches for objects instead of naming them."""
+    return action.startswith("Describe") and not any(map(_NAMES_OBJECT.fullmatch, params))
 
 
 @dataclass
@@ -82,6 +92,8 @@ class Rule:
     region: str | None = None
     param: Any = None
     match: dict[str, str] = field(default_factory=dict)
+    lists: bool = False  # only Describe calls that name no object
+    percent: int = 100  # the share of the matching requests that is affected
     id: int = 0
     hits: int = 0
 
@@ -98,6 +110,8 @@ class Rule:
         if self.kind == "norole" and "/latest/meta-data/iam" not in action:
             return False
         if self.kind in _ONLY_ACTION and action != _ONLY_ACTION[self.kind]:
+            return False
+        if self.lists and not is_list(action, params):
             return False
         return (
             self.action in (None, action)
@@ -156,7 +170,8 @@ class FaultTable:
 
     Rules may name `nodes` and `endpoints`. The callbacks are `block` (node, addresses, "refuse" or
     "drop") and `unblock` (node, addresses); without them rules for AWS's endpoints cannot be of
-    these kinds. `gate_imds` is called for each node with whether its metadata port must be closed.
+    these kinds. `gate_imds` is called for each node with whether its metadata port must be closed,
+    and `hide_names` with whether the names of the endpoints must not resolve there.
     """
 
     def __init__(
@@ -167,6 +182,7 @@ class FaultTable:
         block: Callable[[str, list[str], str], None] | None = None,
         unblock: Callable[[str, list[str]], None] | None = None,
         gate_imds: Callable[[str, bool], None] | None = None,
+        hide_names: Callable[[str, bool], None] | None = None,
     ) -> None:
         self._nodes = list(nodes)
         self._endpoints = endpoints
@@ -174,6 +190,9 @@ class FaultTable:
         self._block = block or _nothing
         self._unblock = unblock or _nothing
         self._gate_imds = gate_imds or _nothing
+        self._hide_names = hide_names or _nothing
+        self._hidden: set[str] = set()
+        self._chance = random.Random(0)
         self._rules: list[Rule] = []
         self._blocked: set[_Blocked] = set()
         self._closed: set[str] = set()
@@ -243,6 +262,8 @@ class FaultTable:
                     continue
                 if not rule.selects(service, region, action, node, params):
                     continue
+                if rule.percent < 100 and self._chance.randrange(100) >= rule.percent:
+                    continue
                 if rule.kind == HELD:
                     effect.held.append(rule.id)
                 elif rule.kind in MODIFIERS:
@@ -279,7 +300,7 @@ class FaultTable:
         return MODIFIERS[rule.kind] if rule.param is None else float(rule.param)
 
     def _apply_wire(self) -> None:
-        """Apply the rules to packet filters and metadata ports."""
+        """Apply the rules to packet filters, metadata ports and host names."""
         wanted: set[_Blocked] = set()
         closed: set[str] = set()
         with self._lock:
@@ -310,11 +331,17 @@ class FaultTable:
         for node in closed ^ self._closed:
             self._gate_imds(node, node in closed)
         self._closed = closed
+        down = {rule.node for rule in rules if rule.kind == "down"}
+        hidden = {node for node in self._nodes if down & {None, node}}
+        for node in hidden ^ self._hidden:
+            self._hide_names(node, node in hidden)
+        self._hidden = hidden
 
     def _parse(self, document: Any) -> Rule:
         if not isinstance(document, dict):
             raise FaultError(f"a fault rule must be an object, not {document!r}")
-        fields = ("service", "action", "kind", "count", "node", "region", "param", "match")
+        fields = ["service", "action", "kind", "count", "node", "region", "param", "match"]
+        fields += ["lists", "percent"]
         for name in document:
             if name not in fields:
                 raise _refuse("field", name, ", ".join(fields))
@@ -330,6 +357,7 @@ class FaultTable:
             raise _refuse("service", service, f"{', '.join(only)} for {kind}")
         rule = Rule(service, kind)
         self._parse_selectors(rule, document)
+        self._parse_share(rule, document.get("lists", False), document.get("percent", 100))
         self._parse_param(rule, document.get("param"))
         return rule
 
@@ -363,6 +391,18 @@ class FaultTable:
                 raise _refuse("kind", rule.kind, "other kinds where the lab has no namespaces")
         rule.action, rule.count, rule.match = action, count, match
         rule.node, rule.region = node, region
+
+    @staticmethod
+    def _parse_share(rule: Rule, lists: Any, percent: Any) -> None:
+        if not isinstance(lists, bool) or (lists and rule.service != "ec2"):
+            raise _refuse("lists", lists, "false, or true for ec2")
+        if type(percent) is not int or not 1 <= percent <= 100:
+            raise _refuse("percent", percent, "an integer from 1 to 100")
+        if (lists or percent < 100) and rule.kind in (*WIRE_KINDS, "badcert", "down"):
+            raise _refuse("kind", rule.kind, "kinds that act on single requests")
+        if rule.kind == "down" and (rule.action or rule.count):
+            raise _refuse("kind", rule.kind, "servfail, with an action or a count")
+        rule.lists, rule.percent = lists, percent
 
     @staticmethod
     def _parse_param(rule: Rule, param: Any) -> None:
