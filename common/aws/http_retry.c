@@ -28,6 +28,16 @@
 #define PAUSE_MAX_MS       5000
 #define DOUBLINGS_MAX      5 /* after this many doublings, every pause has reached its limit */
 
+static void (*watcher)(void *arg, const struct err *e);
+static void *watcher_arg;
+
+void
+http_retry_watch(void (*see)(void *arg, const struct err *e), void *arg)
+{
+    watcher = see;
+    watcher_arg = arg;
+}
+
 void
 http_job_add_header(struct http_job *job, const char *name, const char *value)
 {
@@ -88,6 +98,9 @@ plan_retry(const struct http_retry_ops *ops, struct http_job *job)
     log_debug("attempt %u failed: %s; retrying in %llu ms", job->attempts, job->error.text,
               (unsigned long long)pause_ms);
     job->due_ms = deadline_now_ms(job->deadline) + pause_ms;
+    if (watcher != NULL) {
+        watcher(watcher_arg, &job->error);
+    }
     return true;
 }
 

@@ -116,6 +116,22 @@ take_repair(struct overview *o, const char *node, const char *resource, const st
     }
 }
 
+static void
+take_awaited(struct overview *o, const char *node, const char *resource,
+             const struct xml_node *pair)
+{
+    const struct xml_node *start = xml_select(
+        o->cib->status, "node_state[@uname='%s']/" PENDING_STARTS "[../@id='%s']", node, resource);
+    OCF_FINDINGS struct findings list = {0};
+    struct finding *f = start == NULL ? NULL : read_finding(o, node, pair, &list);
+
+    if (f != NULL && finding_get_number(f, "at") > cib_number(start, "last-rc-change")) {
+        finding_set(f, "resource", resource);
+        finding_set(f, "destination", node);
+        findings_merge(&o->findings, &list);
+    }
+}
+
 /* These attributes have texts for crm_mon, which are passed on as they are. */
 static void
 take_text(struct overview *o, const char *node, const char *name, const char *value)
@@ -156,6 +172,7 @@ check_attributes(struct overview *o, const char *node)
         const char *value = cib_attribute(pairs[i], "value");
         const char *monitor = after(name, FAULT_ATTRIBUTE_PREFIX);
         const char *repaired = after(name, REPAIRED_ATTRIBUTE_PREFIX);
+        const char *starting = after(name, AWAITED_ATTRIBUTE_PREFIX);
 
         if (value[0] == '\0') {
             continue;
@@ -164,6 +181,8 @@ check_attributes(struct overview *o, const char *node)
             take_fault(o, node, monitor, pairs[i]);
         } else if (repaired != NULL) {
             take_repair(o, node, repaired, pairs[i]);
+        } else if (starting != NULL) {
+            take_awaited(o, node, starting, pairs[i]);
         } else {
             take_text(o, node, name, value);
         }

@@ -13,6 +13,16 @@
 #define FAULT_ATTRIBUTE_PREFIX    "#aws-fault-"    /* followed by RESOURCE#INTERVAL, in ms */
 #define REPAIRED_ATTRIBUTE_PREFIX "#aws-repaired-" /* followed by RESOURCE; the last repair */
 
+/*
+ * Followed by RESOURCE; the last error that a start has waited for. This attribute is private,
+ * because a change of the CIB would hold up all other recoveries until the start has ended. It is
+ * never deleted, and counts only while the start that has set it is pending.
+ */
+#define AWAITED_ATTRIBUTE_PREFIX "aws-awaited-"
+
+/* XPath of the pending starts of our agents, below a <node_state>. */
+#define PENDING_STARTS "lrm/*/*[@provider='aws']/lrm_rsc_op[@operation='start'][@op-status=-1]"
+
 /*! \brief Add the finding for the fault of a monitor. */
 void faults_add(struct findings *list, enum clients clients, const struct err *e);
 

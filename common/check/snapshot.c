@@ -4,6 +4,7 @@
 
 #include "base/array.h"
 #include "base/text.h"
+#include "check/faults.h"
 #include "cluster/node_attribute.h"
 
 #include <stdio.h>
@@ -102,6 +103,19 @@ take_remote_copies(struct snapshot *s, struct deadline d)
     }
 }
 
+static void
+take_awaited_errors(struct snapshot *s, struct deadline d)
+{
+    OCF_FREE const struct xml_node **all = xml_select_all(s->cib.status, "*/" PENDING_STARTS "/..");
+    struct private_attribute a = {.cib = &s->cib};
+
+    for (size_t i = 0; all[i] != NULL; i++) {
+        (void)snprintf(a.name, sizeof(a.name), AWAITED_ATTRIBUTE_PREFIX "%s",
+                       cib_attribute(all[i], "id"));
+        take_attribute(s, a.name, d, add_to_cib, &a);
+    }
+}
+
 int
 snapshot_take(struct deadline d, struct snapshot *ret, struct err *e)
 {
@@ -110,6 +124,7 @@ snapshot_take(struct deadline d, struct snapshot *ret, struct err *e)
     ret->quorum = quorum_read(d);
     take_attribute(ret, REPORT_ATTRIBUTE, d, take_report, ret);
     take_remote_copies(ret, d);
+    take_awaited_errors(ret, d);
     ret->at_s = (uint64_t)deadline_wall_s(d);
     return 0;
 }

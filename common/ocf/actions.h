@@ -66,6 +66,9 @@ void ocf_update_fault(const struct ocf_ctx *ctx, int exit_code);
 /*! \brief Publish that this monitor has repaired the fault \p why. */
 void ocf_show_repair(const struct ocf_ctx *ctx, const struct err *why);
 
+/*! \brief Publish the error that this start is waiting for. */
+void ocf_show_awaited(const struct ocf_ctx *ctx, const struct err *why);
+
 /*! \brief A short time for setting a node attribute, even after the deadline of a monitor. */
 struct deadline ocf_attribute_deadline(const struct ocf_ctx *ctx);
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* Show the fault of a monitor to `ocf-aws status` for as long as it lasts; see check/faults.h. */
+/* Show the lasting fault of a monitor or start to `ocf-aws status`; see check/faults.h. */
 #include "base/log.h"
 #include "check/faults.h"
 #include "cluster/node_attribute.h"
@@ -12,7 +12,8 @@
 /* With the interval, the name of the state entry that has the value of the attribute. */
 #define KEY "fault"
 
-#define SHOW_MS 300
+#define SHOW_MS         300
+#define SHOW_AWAITED_MS 1000
 
 /* Each change runs the scheduler, and a text may differ in each monitor. */
 #define REWRITE_S 60
@@ -116,6 +117,26 @@ ocf_update_fault(const struct ocf_ctx *ctx, int exit_code)
         show_fault(ctx);
     } else if (exit_code == PCMK_OCF_OK) {
         hide_fault(ctx);
+    }
+}
+
+void
+ocf_show_awaited(const struct ocf_ctx *ctx, const struct err *why)
+{
+    uint64_t limit_ms = MIN(SHOW_AWAITED_MS, deadline_left_ms(ctx->deadline));
+    const struct deadline d = deadline_in(&clock_system, NULL, limit_ms, ctx->deadline.cancel_fd);
+    OCF_BUF struct buf text = BUF_INIT(NODE_DATA_MAX);
+    OCF_FINDINGS struct findings list = {0};
+    struct finding *f = FINDING(&list, "start-waits", "destination", "", "at",
+                                NUMBER((uint64_t)deadline_wall_s(ctx->deadline)));
+    char name[NODE_ATTRIBUTE_MAX];
+    struct err e = {0};
+
+    finding_set_error(f, NULL, why);
+    finding_write(f, &text);
+    (void)snprintf(name, sizeof(name), AWAITED_ATTRIBUTE_PREFIX "%s", ctx->instance);
+    if (ocf_is_run_by_cluster() && node_attribute_set_data(name, buf_str(&text), true, d, &e) < 0) {
+        log_debug("%s is not set: %s", name, e.text);
     }
 }
 

@@ -12,6 +12,7 @@
  *   any other            recently accepted    wait (rule 6)
  *   any other            any other            write: acquire_if_due() (rules 5 and 7)
  */
+#include "aws/http_retry.h"
 #include "base/log.h"
 #include "ocf/actions.h"
 #include "ocf/region_guard.h"
@@ -28,6 +29,14 @@
 
 #define RELOAD_UNKNOWN_MS 15000 /* maximum time of a reload while AWS does not answer */
 
+/* A start shows its error to `ocf-aws status` after this time, and then at this interval. */
+#define SHOW_ERROR_MS 10000
+
+struct waiting {
+    const struct ocf_ctx *ctx;
+    uint64_t shown_ms; /* at first, when the start began */
+};
+
 /* The progress of a start or a reload. */
 struct start {
     enum ocf_acquired last; /* the result of the last call of acquire() */
@@ -39,6 +48,19 @@ struct start {
     uint64_t pause_ms;
     unsigned n_confirmed; /* number of extra reads after an error that may be stale */
 };
+
+/* `arg` is a struct waiting, or NULL for a reload. */
+static void
+show_error_if_due(void *arg, const struct err *e)
+{
+    struct waiting *w = arg;
+
+    if (w != NULL && e->code < 0 &&
+        deadline_now_ms(w->ctx->deadline) - w->shown_ms >= SHOW_ERROR_MS) {
+        ocf_show_awaited(w->ctx, e);
+        w->shown_ms = deadline_now_ms(w->ctx->deadline);
+    }
+}
 
 /*
  * Whether an error is permanent, so that waiting would not help. The start then fails at once, and
@@ -172,7 +194,7 @@ act_on(struct ocf_ctx *ctx, struct start *s, const struct ocf_probe *p, struct e
  * Probe and acquire until everything is active. Returns 0, or an error. Stores the reason in *why.
  */
 static int
-start_until_active(struct ocf_ctx *ctx, struct err *why)
+start_until_active(struct ocf_ctx *ctx, struct waiting *w, struct err *why)
 {
     struct start s = {.begun_ms = deadline_now_ms(ctx->deadline), .pause_ms = POLL_FIRST_MS};
     int rc = 0;
@@ -202,6 +224,7 @@ start_until_active(struct ocf_ctx *ctx, struct err *why)
             return end_waiting(ctx, &s, -ERR_DEADLINE, why);
         }
         TRY(act_on(ctx, &s, &p, why));
+        show_error_if_due(w, p.state == OCF_UNKNOWN ? why : &s.last_error);
         rc = s.pause_ms == 0 ? 0 : deadline_sleep(ctx->deadline, s.pause_ms);
         if (rc < 0) {
             return end_waiting(ctx, &s, rc, why);
@@ -230,8 +253,12 @@ ocf_start(struct ocf_ctx *ctx)
 {
     struct err why = {0};
     uint64_t begun_ms = deadline_now_ms(ctx->deadline);
-    int rc = start_until_active(ctx, &why);
+    struct waiting w = {.ctx = ctx, .shown_ms = begun_ms};
+    int rc = 0;
 
+    http_retry_watch(show_error_if_due, &w);
+    rc = start_until_active(ctx, &w, &why);
+    http_retry_watch(NULL, NULL);
     if (rc < 0) {
         /* Other errors explain a timeout by themselves, for example "HOST does not answer". */
         bool is_late = rc == -ERR_DEADLINE && err_class(why.code) == ERR_CLASS_NOT_FOUND;
@@ -272,7 +299,7 @@ ocf_reload(struct ocf_ctx *ctx)
     } else {
         ctx->deadline = whole;
     }
-    if (start_until_active(ctx, &why) < 0) {
+    if (start_until_active(ctx, NULL, &why) < 0) {
         ocf_report(ctx, LOG_WARNING, CLIENTS_UNKNOWN, "not reloaded", &why);
     } else {
         check_traffic(ctx);

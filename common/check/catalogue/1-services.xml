@@ -30,6 +30,16 @@
     <remedy-ja>完了を待つ</remedy-ja>
     <command>crm_resource --wait</command>
   </finding>
+  <finding id="start-waits" scope="resource" severity="error">
+    <cause>the start of {resource} on {destination} waits; its error at {at:time}: {error}</cause>
+    <cause-ja>{destination} での {resource} の起動が完了しません。{at:time} 時点のエラー: {error}</cause-ja>
+    <remedy>{advice}</remedy>
+    <remedy-ja>{advice}</remedy-ja>
+    <command>{command}</command>
+    <details>The start retries until its timeout, and goes on by itself when the error ends.</details>
+    <details-ja>起動はタイムアウトまで再試行され、エラーが解消すれば自動的に続行されます。</details-ja>
+    <page>decide/limits.md#real-incidents</page>
+  </finding>
   <finding id="service-disabled" scope="resource" severity="warning">
     <cause>{resource} is stopped, because its target-role is Stopped</cause>
     <cause-ja>target-role が Stopped のため、{resource} は停止しています</cause-ja>
