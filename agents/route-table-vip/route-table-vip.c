@@ -6,6 +6,7 @@
 #include "check/check.h"
 #include "route_tables.h"
 #include "vip/forwarding.h"
+#include "vip/unseen_routes.h"
 
 static const struct param rows[] = {
     {.name = "ip",
@@ -131,6 +132,7 @@ check_traffic(struct ocf_ctx *ctx, struct ocf_probe *ret)
     if (ctx->operation != OCF_OP_MONITOR) {
         route_tables_warn(ctx);
     }
+    unseen_routes_note(ctx);
     route_check_traffic(ctx, &p->routes, &p->vip.addresses, &p->nic, ret);
     forwarding_check(ctx, &gateway, ret);
 }
@@ -162,6 +164,9 @@ preflight(struct ocf_ctx *ctx)
         }
         link_try(ctx, LINK_TAKE);
         route_preflight_eni(ctx, &p->routes, p->nic.eni_id, vip_preflight_is_here(ctx, &p->vip));
+    }
+    if (rc == 0 && p->route_tables.n == 0) {
+        node_interfaces_remember(ctx, p->nic.vpc_id);
     }
 }
 
@@ -204,6 +209,7 @@ main(int argc, char **argv)
         .acquire = acquire,
         .restore_local = restore_local,
         .release_local = release_local,
+        .write_deferred = unseen_routes_write,
         .check_traffic = check_traffic,
         .follow_connections = follow_connections,
         .preflight = preflight,

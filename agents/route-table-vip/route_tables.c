@@ -123,6 +123,22 @@ report_no_table(struct ocf_ctx *ctx, struct err *e)
     return err_prefix(e, "route_tables");
 }
 
+/* Search the VPC for the routes, and leave out foreign ones. Returns 0, READ_BY_ID or an error. */
+static int
+find_own_routes(struct ocf_ctx *ctx, const struct ec2_table_query *query,
+                struct ec2_route_tables *ret, struct err *e)
+{
+    struct route_table_vip *p = ctx->params;
+    int rc = known_ids_read_tables(ctx, *query, ret, e);
+    const struct foreign_routes_input input = {.session = &ctx->client.session,
+                                               .deadline = ctx->deadline,
+                                               .nic = &p->nic,
+                                               .addresses = &p->vip.addresses,
+                                               .is_read_by_id = rc == READ_BY_ID};
+
+    return rc < 0 ? rc : foreign_routes_separate(ctx, &p->foreign, &input, ret, e);
+}
+
 static int
 read_routes(struct ocf_ctx *ctx, struct err *e)
 {
@@ -135,6 +151,7 @@ read_routes(struct ocf_ctx *ctx, struct err *e)
     OCF_CLEANUP(ec2_route_tables_done) struct ec2_route_tables tables = {0};
     OCF_BUF struct buf found = KNOWN_ROUTES_EMPTY;
     struct aws_session *aws = NULL;
+    int rc = 0;
 
     for (size_t i = 0; i < p->cidr_routes.n && destinations.n < PARAM_LIST_MAX; i++) {
         destinations.items[destinations.n++] = p->cidr_routes.items[i];
@@ -142,19 +159,16 @@ read_routes(struct ocf_ctx *ctx, struct err *e)
     query.n_destinations = destinations.n;
     TRY(ocf_nic(ctx, p->vip.interface, &p->nic, e));
     TRY(ocf_aws(ctx, &aws, e));
-    if (ec2_describe_route_tables(aws, &query, &tables, ctx->deadline, e) < 0) {
-        return e->code == -ERR_NOT_FOUND ? report_no_table(ctx, e) : e->code;
-    }
-    if (p->route_tables.n == 0) {
-        const struct foreign_routes_input input = {.session = aws,
-                                                   .deadline = ctx->deadline,
-                                                   .nic = &p->nic,
-                                                   .addresses = &p->vip.addresses};
-
-        TRY(foreign_routes_separate(ctx, &p->foreign, &input, &tables, e));
+    rc = query.n_ids > 0 ? ec2_describe_route_tables(aws, &query, &tables, ctx->deadline, e)
+                         : find_own_routes(ctx, &query, &tables, e);
+    if (rc < 0) {
+        return rc == -ERR_NOT_FOUND ? report_no_table(ctx, e) : rc;
     }
     for (size_t i = 0; i < destinations.n; i++) {
         add_routes(ctx, &tables, &destinations.items[i], &found);
+    }
+    if (rc == READ_BY_ID && route_tables_check(ctx, e) < 0) {
+        return known_ids_await_list(ctx, e);
     }
     if (p->route_tables.n == 0) {
         add_lost_routes(ctx, p->nic.eni_id, &found, &destinations);

@@ -5,6 +5,8 @@
  */
 #include "assignment.h"
 
+#include "vip/known_ids.h"
+
 /*
  * EC2 refuses to assign an IPv6 address that another interface has, and does not say why. After a
  * refusal, a start waits REFUSED_MS and looks up the owner of the address again. It gives up after
@@ -79,12 +81,17 @@ read_owners(struct ocf_ctx *ctx, struct err *e)
 {
     struct secondary *s = ctx->params;
     const struct param_addresses *all = &s->vip.addresses;
-    struct aws_session *aws = NULL;
+    struct owners_query query = {.deadline = ctx->deadline,
+                                 .kind = KNOWN_IDS_OWNERS,
+                                 .vpc_id = s->nic.vpc_id,
+                                 .own_eni_id = s->nic.eni_id,
+                                 .addresses = all->items,
+                                 .n = all->n};
 
     TRY(ocf_nic(ctx, s->vip.interface, &s->nic, e));
-    TRY(ocf_aws(ctx, &aws, e));
-    TRY(ec2_find_address_owners(aws, s->nic.vpc_id, all->items, all->n, s->owners, ctx->deadline,
-                                e));
+    TRY(ocf_aws(ctx, &query.session, e));
+    /* A read by id may miss an owner. EC2 then refuses to assign the address; see call(). */
+    TRY(known_ids_read_owners(ctx, &query, s->owners, e));
     for (size_t i = 0; i < all->n; i++) {
         if (!is_own_primary(s, i)) {
             add_link(ctx, s, i);

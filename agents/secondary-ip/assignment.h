@@ -33,7 +33,8 @@ extern const struct link_ops assignment_links;
  * \param[in] s  s->owners must have been set by link_read()
  *
  * \return 0; -ERR_CONFLICT if an address belongs to an interface outside the cluster; -ERR_PARAM if
- *         it is the primary address of a node; other errors from ec2_find_address_owners()
+ *         it is the primary address of a node; -ERR_UNCERTAIN if only a list can tell whose it is;
+ *         other errors from ec2_find_address_owners()
  */
 int owners_check(struct ocf_ctx *ctx, const struct secondary *s, struct err *e) OCF_MUST_CHECK;
 

@@ -46,6 +46,11 @@ check_owner(const struct node_interfaces *m, const struct addr *a,
                        "ip=\"%s\" is the primary address of %s: use a secondary address", text,
                        owner->eni_id);
     }
+    if (!known && m->is_read_by_id) {
+        (void)known_ids_await_list(m->ctx, e);
+        e->code = -ERR_UNCERTAIN;
+        return e->code;
+    }
     if (!known) {
         log_warning("%s belongs to %s%s%s, which may be no cluster node: taking it", text,
                     owner->eni_id, of, owner->instance_id);
@@ -57,7 +62,7 @@ int
 owners_check(struct ocf_ctx *ctx, const struct secondary *s, struct err *e)
 {
     struct cluster_nodes nodes = {0};
-    struct node_interfaces m = {.nodes = &nodes};
+    struct node_interfaces m = {.ctx = ctx, .nodes = &nodes};
     struct err no_cluster = {0};
     int rc = 0;
 

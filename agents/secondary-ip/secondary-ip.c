@@ -2,6 +2,7 @@
 /* Moves a secondary private IP address by assigning it to the ENI of the active node. */
 #include "assignment.h"
 #include "check/check.h"
+#include "vip/node_interfaces.h"
 
 static const struct param rows[] = {
     {.name = "ip",
@@ -41,7 +42,10 @@ acquire(struct ocf_ctx *ctx, bool rewrite, struct err *e)
 {
     struct secondary *s = ctx->params;
 
-    if (owners_check(ctx, s, e) < 0 || vip_assign(ctx, &s->vip, &s->nic.link, e) < 0 ||
+    if (owners_check(ctx, s, e) < 0) {
+        return ocf_write_result(e->code);
+    }
+    if (vip_assign(ctx, &s->vip, &s->nic.link, e) < 0 ||
         replies_check_start(ctx, &s->vip.addresses, &s->nic, e) < 0) {
         return OCF_ACQUIRE_FAILED;
     }
@@ -125,6 +129,7 @@ preflight(struct ocf_ctx *ctx)
     if (link_try(ctx, LINK_RELEASE)) {
         link_try(ctx, LINK_EVICT); /* try unassigning from the other node's interface too */
     }
+    node_interfaces_remember(ctx, s->nic.vpc_id);
 }
 
 int

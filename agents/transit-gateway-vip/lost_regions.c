@@ -6,7 +6,8 @@
  *   1. A lost region never fails a start or stops the service. A start warns, and a monitor reports
  *      the resource as degraded. lost_regions_warn(), lost_regions_report()
  *   2. A start or reload defers all writes in a lost region. The same applies to a region that is
- *      reached or discovered only through a lost region. A monitor never defers a whole region.
+ *      reached or discovered only through a lost region, or that was read by id and so may have
+ *      more routes. A monitor never defers a whole region.
  *      Every action defers a single write that fails in another region. deferred.c stores the list
  *      of deferred writes. lost_regions_defer_writes()
  *   3. Before it makes the deferred writes, a monitor checks that the remaining regions answer and
@@ -123,7 +124,7 @@ lost_regions_defer_writes(const struct ocf_ctx *ctx, struct takeover *t)
     for (size_t i = 1; i < t->n_regions; i++) {
         const struct tgw_region *r = &t->regions[i];
 
-        if (r->answered && !t->has_undecided_routes[i]) {
+        if (r->answered && !t->has_undecided_routes[i] && r->list_error.code == 0) {
             continue;
         }
         for (size_t k = 0; k < n_before; k++) {

@@ -7,6 +7,7 @@
 
 #include "base/array.h"
 #include "base/fields.h"
+#include "vip/known_ids.h"
 
 #include <stdio.h>
 
@@ -22,6 +23,12 @@
  *   peering TGW REGION TGW REGION      a peering: its two TGWs, each with its region
  */
 #define REGIONS_KEY "tgw-regions"
+
+/* The kinds of known ids. */
+#define VPC_TABLES  "tables"
+#define TGW_TABLES  "tgw-tables"
+#define ATTACHMENTS "attachments"
+#define PEERINGS    "peerings"
 
 static const char *
 inventory_key(const struct tgw_region *r, char out[FIELD_MAX])
@@ -130,6 +137,45 @@ void
 region_cache_drop(const struct ocf_ctx *ctx, const struct tgw_region *r)
 {
     ocf_entry_drop(ctx, INVENTORY_KEY(r));
+}
+
+void
+region_cache_put_ids(const struct ocf_ctx *ctx, const struct tgw_region *r)
+{
+    OCF_EC2_IDS struct ec2_ids attachments = {0};
+    OCF_EC2_IDS struct ec2_ids peerings = {0};
+
+    if (r->inventory == TGW_INVENTORY_NEW) {
+        for (size_t i = 0; i < r->n_attachments; i++) {
+            ec2_ids_add(&attachments, r->attachments[i].id);
+            if (resource_id_is(r->attachments[i].resource_id, "tgw")) {
+                ec2_ids_add(&peerings, r->attachments[i].id);
+            }
+        }
+        known_ids_store(ctx, ATTACHMENTS, r->name, &attachments);
+        known_ids_store(ctx, PEERINGS, r->name, &peerings);
+        known_ids_store_tables(ctx, TGW_TABLES, r->name, &r->tgw_tables);
+    }
+    known_ids_store_tables(ctx, VPC_TABLES, r->name, &r->vpc_tables);
+}
+
+bool
+region_cache_get_ids(const struct ocf_ctx *ctx, const char *region, struct tgw_ids *ret)
+{
+    known_ids_load(ctx, VPC_TABLES, region, &ret->vpc_tables);
+    known_ids_load(ctx, TGW_TABLES, region, &ret->tgw_tables);
+    known_ids_load(ctx, ATTACHMENTS, region, &ret->attachments);
+    known_ids_load(ctx, PEERINGS, region, &ret->peerings);
+    return ret->vpc_tables.n + ret->tgw_tables.n > 0;
+}
+
+void
+region_cache_ids_done(struct tgw_ids *ids)
+{
+    ec2_ids_done(&ids->vpc_tables);
+    ec2_ids_done(&ids->tgw_tables);
+    ec2_ids_done(&ids->attachments);
+    ec2_ids_done(&ids->peerings);
 }
 
 struct param_ids

@@ -13,6 +13,7 @@
  *    The cache lets the agent reach these regions while that other region is down.
  *  - The inventory of each region: its TGW route tables, attachments and peerings, but no routes.
  *    With a cached inventory, a monitor needs only one round trip to read the routes.
+ *  - The ids in each region, for a start whose lists fail; see vip/known_ids.h.
  */
 
 #define REGION_CACHE_MAX_AGE_MS UINT64_C(300000) /* maximum age of a cached inventory */
@@ -37,5 +38,17 @@ void region_cache_put(const struct ocf_ctx *ctx, const struct tgw_region *r);
 
 /*! \brief Remove the cached inventory, so that the next action asks AWS again. */
 void region_cache_drop(const struct ocf_ctx *ctx, const struct tgw_region *r);
+
+/*! \brief Remember the ids of a region that was listed just now, with its foreign routes. */
+void region_cache_put_ids(const struct ocf_ctx *ctx, const struct tgw_region *r);
+
+/*!
+ * \brief In a start, load the ids of a region. Returns false if there are none
+ *
+ * \param[out] ret  must be empty; free with region_cache_ids_done()
+ */
+bool region_cache_get_ids(const struct ocf_ctx *ctx, const char *region, struct tgw_ids *ret);
+
+void region_cache_ids_done(struct tgw_ids *ids);
 
 #endif

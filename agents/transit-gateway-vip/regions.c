@@ -102,6 +102,9 @@ remember_regions(const struct ocf_ctx *ctx, struct takeover *t)
     struct param_ids now = {.n = 0};
     bool complete = regions_have_all_answered(t);
 
+    for (size_t i = 0; i < t->n_regions; i++) {
+        complete = complete && t->regions[i].list_error.code == 0;
+    }
     /* A start skips this step, because it makes a new list of deferred writes later. */
     if (t->deferred.undiscovered_regions && ctx->operation != OCF_OP_START) {
         if (!ocf_is_active_monitor(ctx)) {
@@ -144,6 +147,12 @@ prepare(struct ocf_ctx *ctx, const struct takeover *t, struct tgw_region *r)
             MIN(r->timeout_ms, deadline_left_ms(ctx->deadline) / DEFERRED_ROUND_TRIPS + 1);
     }
     r->answered = false;
+    if (r == &t->regions[0] && known_ids_are_preferred(ctx)) {
+        r->list_error = ctx->list_error;
+    } else if (r->list_error.code < 0) {
+        r->list_error = (struct err){0};
+        tgw_region_clear(r); /* the inventory may be incomplete */
+    }
     TRY(ocf_aws_in(ctx, r->name, &r->session, &r->error));
     r->tgw_session = r->session;
     if (tgw_role != NULL) {
@@ -212,10 +221,42 @@ separate_foreign_routes(struct ocf_ctx *ctx, struct takeover *t, struct tgw_regi
         .deadline = r->timeout_ms == 0 ? ctx->deadline : deadline_cap(ctx->deadline, r->timeout_ms),
         .nic = &t->nic,
         .addresses = &t->vip.addresses,
+        .is_read_by_id = r->list_error.code < 0,
         .is_own = is_own_route,
         .arg = &region};
+    int rc = foreign_routes_separate(ctx, &t->foreign, &input, &r->vpc_tables, &r->error);
 
-    r->answered = foreign_routes_separate(ctx, &t->foreign, &input, &r->vpc_tables, &r->error) == 0;
+    r->answered = rc >= 0;
+    if (rc == READ_BY_ID && r->list_error.code == 0) {
+        r->list_error = ctx->list_error;
+    }
+}
+
+/* Read regions, by their known ids if lists fail, and remember the ids that lists show. */
+static int
+read_due(struct ocf_ctx *ctx, struct takeover *t, struct tgw_region *const *due, size_t n)
+{
+    struct tgw_ids known[REGIONS_MAX] = {0};
+    const struct err *own_error = &t->regions[0].list_error;
+    bool had_failed = own_error->code < 0;
+    int rc = 0;
+
+    for (size_t i = 0; i < n; i++) {
+        due[i]->known = region_cache_get_ids(ctx, due[i]->name, &known[i]) ? &known[i] : NULL;
+    }
+    rc = tgw_read_regions(&ctx->client.session, due, n, t->vip.addresses.items, t->vip.addresses.n,
+                          ctx->deadline);
+    for (size_t i = 0; i < n; i++) {
+        due[i]->known = NULL;
+        region_cache_ids_done(&known[i]);
+        if (due[i]->answered && due[i]->list_error.code == 0) {
+            region_cache_put_ids(ctx, due[i]);
+        }
+    }
+    if (!had_failed && own_error->code < 0) {
+        known_ids_note_failure(ctx, own_error);
+    }
+    return rc;
 }
 
 int
@@ -230,8 +271,7 @@ regions_read(struct ocf_ctx *ctx, struct takeover *t, size_t from, size_t to, st
             due[n++] = &t->regions[i];
         }
     }
-    rc = tgw_read_regions(&ctx->client.session, due, n, t->vip.addresses.items, t->vip.addresses.n,
-                          ctx->deadline);
+    rc = read_due(ctx, t, due, n);
     for (struct tgw_region *r = &t->regions[from]; r < &t->regions[to]; r++) {
         for (size_t i = 0; t->named_regions.n == 0 && i < r->n_peerings; i++) {
             add_region(t, r->peerings[i].region[0]);
@@ -243,6 +283,8 @@ regions_read(struct ocf_ctx *ctx, struct takeover *t, size_t from, size_t to, st
         if (!r->answered) {
             log_info("%s: no answer: %s", r->name, r->error.text);
             tgw_region_clear(r);
+        } else if (r->list_error.code < 0) {
+            region_cache_drop(ctx, r); /* the monitor must list what the start has missed */
         } else if (r->inventory == TGW_INVENTORY_NEW) {
             region_cache_put(ctx, r);
         }

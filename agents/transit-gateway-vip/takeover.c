@@ -7,6 +7,7 @@
 
 #include "lost_regions.h"
 #include "plan.h"
+#include "vip/unseen_routes.h"
 
 static int
 read_links(struct ocf_ctx *ctx, struct err *e)
@@ -25,6 +26,9 @@ read_links(struct ocf_ctx *ctx, struct err *e)
         return err_prefix(e, "%s", t->regions[0].name);
     }
     plan_make(ctx, t);
+    if (t->regions[0].list_error.code < 0 && takeover_check(ctx, e) < 0) {
+        return known_ids_await_list(ctx, e);
+    }
     return 0;
 }
 
@@ -72,6 +76,21 @@ takeover_probe(struct ocf_ctx *ctx, struct ocf_probe *p)
             p->state = OCF_DEGRADED;
         }
     }
+}
+
+void
+takeover_write_deferred(struct ocf_ctx *ctx, struct ocf_probe *p)
+{
+    struct takeover *t = ctx->params;
+    struct err ignored;
+
+    if (lost_regions_check_no_takeover(ctx, t, &ignored) == 0) {
+        unseen_routes_write(ctx, p);
+    }
+    if (t->has_written) {
+        lost_regions_report(ctx, t, p);
+    }
+    lost_regions_write_deferred(ctx, p);
 }
 
 int

@@ -49,4 +49,7 @@ enum ocf_acquired takeover_acquire(struct ocf_ctx *ctx, bool rewrite, struct err
 /*! \brief Free the memory of struct takeover. Implements done() of struct ocf_agent. */
 void takeover_done(struct ocf_ctx *ctx);
 
+/*! \brief Write what the start could not: first in this node's region, then in the others. */
+void takeover_write_deferred(struct ocf_ctx *ctx, struct ocf_probe *p);
+
 #endif

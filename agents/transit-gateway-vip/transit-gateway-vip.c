@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* Moves an IP address between regions by changing routes of VPCs and Transit Gateways. */
 #include "check/check.h"
-#include "lost_regions.h"
 #include "ocf/region_guard.h"
 #include "plan.h"
 #include "return_path.h"
 #include "takeover.h"
 #include "vip/attachment_subnets.h"
+#include "vip/unseen_routes.h"
 
 #define FOREIGN_ADVICE "if its subnets must reach this resource, point it to a transit gateway"
 
@@ -152,6 +152,7 @@ check_traffic(struct ocf_ctx *ctx, struct ocf_probe *ret)
     if (ctx->operation != OCF_OP_MONITOR) {
         foreign_routes_warn(ctx, &t->foreign, FOREIGN_ADVICE);
     }
+    unseen_routes_note(ctx);
     route_check_traffic(ctx, &t->routes, &t->vip.addresses, &t->nic, ret);
 }
 
@@ -205,6 +206,9 @@ preflight(struct ocf_ctx *ctx)
     check_attachments(ctx, t);
     link_try(ctx, LINK_TAKE);
     route_preflight_eni(ctx, &t->routes, t->nic.eni_id, vip_preflight_is_here(ctx, &t->vip));
+    if (t->regions[0].answered) {
+        node_interfaces_remember(ctx, t->nic.vpc_id);
+    }
 }
 
 static bool
@@ -272,7 +276,7 @@ main(int argc, char **argv)
         .acquire = acquire,
         .restore_local = restore_local,
         .release_local = release_local,
-        .write_deferred = lost_regions_write_deferred,
+        .write_deferred = takeover_write_deferred,
         .check_traffic = check_traffic,
         .follow_connections = follow_connections,
         .preflight = preflight,

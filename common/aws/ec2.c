@@ -9,6 +9,7 @@
 #include "base/text.h"
 
 #include <stdio.h>
+#include <sys/param.h>
 
 #define ROUTES_MAX      1200 /* routes per table (AWS allows at most 1000) */
 #define DESTINATION_MAX 64   /* maximum number of destinations in a filter; EC2 accepts 200 */
@@ -22,6 +23,34 @@ ec2_add_filter(struct aws_call *c, unsigned number, const char *name, const char
 {
     aws_call_param(c, name, "Filter.%u.Name", number);
     aws_call_param(c, value, "Filter.%u.Value.1", number);
+}
+
+void
+ec2_ids_add(struct ec2_ids *ids, const char *id)
+{
+    bool is_new = id[0] != '\0';
+
+    for (size_t i = 0; is_new && i < ids->n; i++) {
+        is_new = strcmp(ids->items[i], id) != 0;
+    }
+    if (is_new) {
+        ids->items = must_have(reallocarray(ids->items, ids->n + 1, AWS_ID_MAX));
+        (void)snprintf(ids->items[ids->n++], AWS_ID_MAX, "%s", id);
+    }
+}
+
+void
+ec2_ids_done(struct ec2_ids *ids)
+{
+    free(ids->items);
+    *ids = (struct ec2_ids){0};
+}
+
+bool
+ec2_may_answer_by_id(int code)
+{
+    return err_class(code) == ERR_CLASS_TRANSIENT || err_class(code) == ERR_CLASS_THROTTLED ||
+           code == -ERR_DEADLINE;
 }
 
 void
@@ -240,11 +269,56 @@ read_table(const struct xml_node *item, const struct ec2_table_query *q,
 
 /* A query with many ids is split into several calls. Return the number of ids for the next call. */
 static size_t
-ids_of_page(const struct ec2_table_query *q, const struct ec2_pages *p)
+ids_of_page(const struct ec2_pages *p, size_t n_ids)
 {
-    size_t left = q->n_ids - p->n_ids_read;
+    return p->n_suspects > 0 ? (p->n_suspects + 1) / 2 : MIN(n_ids - p->n_ids_read, p->size);
+}
 
-    return left < p->size ? left : p->size;
+void
+ec2_pages_ask_ids(const struct ec2_pages *p, struct aws_call *c, const char *name,
+                  const char (*ids)[AWS_ID_MAX], size_t n_ids)
+{
+    /* Omit MaxResults: most EC2 Describe calls reject it when ids are given. */
+    for (size_t i = 0; i < ids_of_page(p, n_ids); i++) {
+        aws_call_param(c, ids[p->n_ids_read + i], "%s.%zu", name, i + 1);
+    }
+    if (p->token[0] != '\0') {
+        aws_call_param(c, p->token, "NextToken");
+    }
+}
+
+static void
+pass_ids(struct ec2_pages *p, size_t n_ids)
+{
+    size_t n = ids_of_page(p, n_ids);
+
+    p->n_ids_read += n;
+    p->n_suspects -= MIN(n, p->n_suspects);
+    p->ended = p->n_ids_read == n_ids;
+}
+
+int
+ec2_pages_next_ids(struct ec2_pages *p, const struct aws_call *c, size_t n_ids, struct err *e)
+{
+    TRY(ec2_pages_next(p, c, e));
+    if (p->ended) {
+        pass_ids(p, n_ids);
+    }
+    return 0;
+}
+
+bool
+ec2_pages_skip_deleted(struct ec2_pages *p, size_t n_ids, const struct err *e)
+{
+    if (n_ids == 0 || e->code != -ERR_NOT_FOUND) {
+        return false;
+    }
+    p->token[0] = '\0';
+    p->n_suspects = ids_of_page(p, n_ids);
+    if (p->n_suspects == 1) {
+        pass_ids(p, n_ids);
+    }
+    return true;
 }
 
 void
@@ -252,17 +326,12 @@ ec2_init_describe_route_tables(struct aws_call *c, const struct ec2_table_query 
                                const struct ec2_pages *pages)
 {
     aws_call_init(c, &ec2_service, "DescribeRouteTables");
+    c->timeout_ms = q->page_ms;
     if (q->n_ids == 0) {
         add_filters(c, q);
         ec2_pages_ask(pages, c);
-        return;
-    }
-    /* Omit MaxResults: most EC2 Describe calls reject it when ids are given. */
-    for (size_t i = 0; i < ids_of_page(q, pages); i++) {
-        aws_call_param(c, q->ids[pages->n_ids_read + i], "RouteTableId.%zu", i + 1);
-    }
-    if (pages->token[0] != '\0') {
-        aws_call_param(c, pages->token, "NextToken");
+    } else {
+        ec2_pages_ask_ids(pages, c, "RouteTableId", q->ids, q->n_ids);
     }
 }
 
@@ -329,12 +398,7 @@ ec2_read_route_tables(const struct aws_call *c, const struct ec2_table_query *q,
             return aws_invalid_reply(e, (enum err_code) - rc, "%s: %s", c->action, err_text(rc));
         }
     }
-    TRY(ec2_pages_next(pages, c, e));
-    if (pages->ended) {
-        pages->n_ids_read += ids_of_page(q, pages);
-        pages->ended = pages->n_ids_read == q->n_ids;
-    }
-    return 0;
+    return ec2_pages_next_ids(pages, c, q->n_ids, e);
 }
 
 int
@@ -350,7 +414,9 @@ ec2_describe_route_tables(struct aws_session *s, const struct ec2_table_query *q
         ec2_init_describe_route_tables(&c, query, &pages);
         if (aws_call_all(s, &c, 1, d) == 0) {
             TRY(ec2_read_route_tables(&c, query, &all, &pages, e));
-        } else if (!ec2_pages_begin_again(&pages, &c.error)) {
+        } else if (!(query->skips_deleted &&
+                     ec2_pages_skip_deleted(&pages, query->n_ids, &c.error)) &&
+                   !ec2_pages_begin_again(&pages, &c.error)) {
             *e = c.error;
             return e->code;
         }

@@ -28,6 +28,22 @@ void ec2_ask_dry_run(struct aws_call *c, bool dry_run);
 /*! \brief Clear the error "DryRunOperation": EC2 answers a successful dry run with this error. */
 void ec2_settle_dry_run(struct err *e);
 
+/* The ids of objects that an earlier list has shown. Some may have been deleted since. */
+struct ec2_ids {
+    char (*items)[AWS_ID_MAX];
+    size_t n;
+};
+
+/*! \brief Add an id, unless it is "" or already there. */
+void ec2_ids_add(struct ec2_ids *ids, const char *id);
+
+void ec2_ids_done(struct ec2_ids *ids);
+
+#define OCF_EC2_IDS OCF_CLEANUP(ec2_ids_done)
+
+/*! \brief Whether a read by id may succeed after a list has failed with this error. */
+bool ec2_may_answer_by_id(int code);
+
 #define EC2_TARGET_MAX 96   /* size of a route's target: an id, or the ARN of a core network */
 #define EC2_TABLES_MAX 1000 /* tables per region; the default quota is 200 for each VPC */
 
@@ -87,6 +103,8 @@ struct ec2_table_query {
     /* Read exactly the tables with these ids. If NULL, vpc_id and subnet_id select the tables. */
     const char (*ids)[AWS_ID_MAX];
     size_t n_ids;
+    bool skips_deleted; /* an id that EC2 does not know is no error */
+    uint64_t page_ms;   /* time limit for each call; 0: only the deadline */
     /*
      * Read only the table that is associated with this subnet. "" selects the main table of the
      * VPC, and NULL selects all tables. This member is ignored if `ids` is set.
@@ -144,7 +162,8 @@ bool ec2_copy_id(const struct xml_node *item, const char *name, const char *pref
 struct ec2_pages {
     unsigned size;             /* maximum number of items in a page; 0: no limit */
     char token[EC2_TOKEN_MAX]; /* NextToken for the next page; "" for the first page */
-    size_t n_ids_read;         /* how many of the table ids in the query have been read */
+    size_t n_ids_read;         /* how many of the ids in the query have been read */
+    size_t n_suspects;         /* one of the next so many ids does not exist; 0 if none is known */
     unsigned n_read;           /* number of pages read */
     bool token_refused;        /* EC2 has refused a token, so the pages are read a second time */
     bool ended;                /* all pages have been read */
@@ -173,6 +192,23 @@ int ec2_pages_next(struct ec2_pages *p, const struct aws_call *c, struct err *e)
  * \return true when the pages must be read again from the first page; false for any other error
  */
 bool ec2_pages_begin_again(struct ec2_pages *p, const struct err *e) OCF_MUST_CHECK;
+
+/*! \brief Add the next ids to a call, as NAME.1 and so on. Use it instead of ec2_pages_ask(). */
+void ec2_pages_ask_ids(const struct ec2_pages *p, struct aws_call *c, const char *name,
+                       const char (*ids)[AWS_ID_MAX], size_t n_ids);
+
+/*! \brief As ec2_pages_next(), and go on to the next of \p n_ids ids, which may be 0. */
+int ec2_pages_next_ids(struct ec2_pages *p, const struct aws_call *c, size_t n_ids,
+                       struct err *e) OCF_MUST_CHECK;
+
+/*!
+ * \brief After a failed call with ids, search for an id that does not exist, and skip it
+ *
+ * EC2 refuses the whole call for one such id. Each further call halves the ids in question.
+ *
+ * \return false if the call has failed for another reason
+ */
+bool ec2_pages_skip_deleted(struct ec2_pages *p, size_t n_ids, const struct err *e) OCF_MUST_CHECK;
 
 /*! \brief Set up the call for one page of ec2_describe_route_tables(). */
 void ec2_init_describe_route_tables(struct aws_call *c, const struct ec2_table_query *query,

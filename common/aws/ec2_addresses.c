@@ -157,3 +157,30 @@ ec2_find_address_owners(struct aws_session *s, const char *vpc_id, const struct 
     }
     return rc;
 }
+
+int
+ec2_find_address_owners_among(struct aws_session *s, const struct ec2_ids *enis,
+                              const struct addr *addrs, size_t n, struct ec2_address_owner *ret,
+                              struct deadline d, struct err *e)
+{
+    OCF_FREE struct ec2_address_owner *found = NEW(struct ec2_address_owner, n);
+    struct ec2_pages pages = EC2_PAGES(ADDR_LIST_MAX);
+
+    while (pages.n_ids_read < enis->n) {
+        OCF_AWS_CALL struct aws_call c;
+
+        aws_call_init(&c, &ec2_service, "DescribeNetworkInterfaces");
+        ec2_pages_ask_ids(&pages, &c, "NetworkInterfaceId", enis->items, enis->n);
+        if (aws_call_all(s, &c, 1, d) == 0) {
+            for (size_t i = 0; i < ARRAY_LEN(families); i++) {
+                TRY(read_owners(&c, &families[i], addrs, n, found, e));
+            }
+            TRY(ec2_pages_next_ids(&pages, &c, enis->n, e));
+        } else if (!ec2_pages_skip_deleted(&pages, enis->n, &c.error)) {
+            *e = c.error;
+            return e->code;
+        }
+    }
+    memcpy(ret, found, n * sizeof(*ret));
+    return 0;
+}

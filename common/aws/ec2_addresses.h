@@ -60,4 +60,13 @@ int ec2_find_address_owners(struct aws_session *s, const char *vpc_id, const str
                             size_t n, struct ec2_address_owner *ret, struct deadline d,
                             struct err *e) OCF_MUST_CHECK;
 
+/*!
+ * \brief As ec2_find_address_owners(), but read only the ENIs with the given ids
+ *
+ * Deleted ENIs are skipped. An address without an owner may belong to an ENI that was not read.
+ */
+int ec2_find_address_owners_among(struct aws_session *s, const struct ec2_ids *enis,
+                                  const struct addr *addrs, size_t n, struct ec2_address_owner *ret,
+                                  struct deadline d, struct err *e) OCF_MUST_CHECK;
+
 #endif

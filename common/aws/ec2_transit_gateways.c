@@ -16,6 +16,7 @@
 #define PEERINGS_MAX    500  /* peerings per region, ten times AWS's quota for one TGW */
 #define ROUTES_MAX      64   /* routes to the queried destinations in one table */
 #define INVENTORY_PAGE  500  /* page size (MaxResults) for all lists; AWS accepts 5 to 1,000 */
+#define IDS_PAGE        200  /* ids in one call */
 
 enum list_kind { LIST_VPC_TABLES, LIST_TGW_TABLES, LIST_ATTACHMENTS, LIST_PEERINGS, LIST_ROUTES };
 
@@ -26,6 +27,7 @@ struct list {
     const struct addr_list *wanted; /* keep only routes to these addresses, unless NULL */
     struct ec2_table_query query;   /* for LIST_VPC_TABLES, the query to send */
     struct ec2_route_table *table;  /* for LIST_ROUTES, the table to read */
+    struct ec2_ids ids; /* read instead of the list, unless empty; the region owns them */
     struct ec2_pages pages;
     struct err error; /* why the last answer could not be read */
 };
@@ -178,14 +180,16 @@ static const struct {
     const char *action;
     const char *element; /* name of the list in the answer */
     int (*read_item)(const struct xml_node *n, const struct list *l);
+    const char *ids_name; /* the parameter for a read by id */
 } kinds[] = {
     [LIST_TGW_TABLES] = {"DescribeTransitGatewayRouteTables", "transitGatewayRouteTables",
-                         read_table},
+                         read_table, "TransitGatewayRouteTableIds"},
     [LIST_ATTACHMENTS] = {"DescribeTransitGatewayAttachments", "transitGatewayAttachments",
-                          read_attachment},
+                          read_attachment, "TransitGatewayAttachmentIds"},
     [LIST_PEERINGS] = {"DescribeTransitGatewayPeeringAttachments",
-                       "transitGatewayPeeringAttachments", read_peering},
-    [LIST_ROUTES] = {"SearchTransitGatewayRoutes", "routeSet", read_route},
+                       "transitGatewayPeeringAttachments", read_peering,
+                       "TransitGatewayAttachmentIds"},
+    [LIST_ROUTES] = {"SearchTransitGatewayRoutes", "routeSet", read_route, NULL},
 };
 
 static int
@@ -212,8 +216,8 @@ read_page(const struct aws_call *c, void *arg)
 
     if (l->kind == LIST_VPC_TABLES) {
         (void)!ec2_read_route_tables(c, &l->query, &l->region->vpc_tables, &l->pages, &l->error);
-    } else if (read_items(c, l, &l->error) == 0 && ec2_pages_next(&l->pages, c, &l->error) == 0 &&
-               l->pages.ended &&
+    } else if (read_items(c, l, &l->error) == 0 &&
+               ec2_pages_next_ids(&l->pages, c, l->ids.n, &l->error) == 0 && l->pages.ended &&
                xml_is(xml_root(c->answer, NULL), "additionalRoutesAvailable", "true")) {
         (void)err_set(&l->error, ERR_TOO_BIG, "%s: more routes than one answer can have",
                       c->action);
@@ -232,6 +236,43 @@ init_search(struct aws_call *c, const char *table_id, const char *filter,
     }
 }
 
+/* Discard the items read so far. VPC route tables can stay, because ec2.c skips duplicates. */
+static void
+discard_items(const struct list *l)
+{
+    if (l->kind == LIST_TGW_TABLES) {
+        l->region->tgw_tables.n = 0;
+    } else if (l->kind == LIST_ATTACHMENTS) {
+        l->region->n_attachments = 0;
+    } else if (l->kind == LIST_PEERINGS) {
+        l->region->n_peerings = 0;
+    }
+}
+
+static bool
+can_switch_to_ids(const struct list *l)
+{
+    return l->region->known != NULL && l->kind != LIST_ROUTES && l->ids.n == 0;
+}
+
+/* Replace a list by a read of the known ids. The list ends at once if it has always been empty. */
+static void
+switch_to_ids(struct list *l)
+{
+    const struct tgw_ids *known = l->region->known;
+    const struct ec2_ids of_kind[LIST_ROUTES + 1] = {[LIST_VPC_TABLES] = known->vpc_tables,
+                                                     [LIST_TGW_TABLES] = known->tgw_tables,
+                                                     [LIST_ATTACHMENTS] = known->attachments,
+                                                     [LIST_PEERINGS] = known->peerings};
+
+    discard_items(l);
+    l->ids = of_kind[l->kind];
+    l->query.ids = l->ids.items;
+    l->query.n_ids = l->ids.n;
+    l->pages = EC2_PAGES(l->kind == LIST_VPC_TABLES ? EC2_TABLES_PAGE : IDS_PAGE);
+    l->pages.ended = l->ids.n == 0;
+}
+
 static void
 ask_for_page(struct aws_call *c, struct list *l)
 {
@@ -240,16 +281,22 @@ ask_for_page(struct aws_call *c, struct list *l)
     } else if (l->kind == LIST_ROUTES) {
         init_search(c, l->table->id, "route-search.exact-match", l->wanted->items, l->wanted->n);
         ec2_pages_ask(&l->pages, c);
+    } else if (l->ids.n > 0) {
+        aws_call_init(c, &ec2_service, kinds[l->kind].action);
+        ec2_pages_ask_ids(&l->pages, c, kinds[l->kind].ids_name, l->ids.items, l->ids.n);
     } else {
         aws_call_init(c, &ec2_service, kinds[l->kind].action);
         ec2_add_filter(c, 1, "state", "available");
         ec2_pages_ask(&l->pages, c);
     }
-    if (l->kind == LIST_ATTACHMENTS) {
+    if (l->kind == LIST_ATTACHMENTS && l->ids.n == 0) {
         aws_call_param(c, "modifying", "Filter.1.Value.2");
     }
     c->session = l->kind == LIST_VPC_TABLES ? l->region->session : l->region->tgw_session;
     c->timeout_ms = l->region->timeout_ms;
+    if (c->timeout_ms == 0 && can_switch_to_ids(l)) {
+        c->timeout_ms = c->session->attempt_ms;
+    }
     c->read = read_page;
     c->arg = l;
 }
@@ -264,18 +311,37 @@ begin_again(struct list *l, const struct err *e)
     if (l->kind == LIST_ROUTES || !ec2_pages_begin_again(&l->pages, e)) {
         return false;
     }
-    /* Discard the items read so far. VPC route tables can stay, because ec2.c skips duplicates. */
-    if (l->kind == LIST_TGW_TABLES) {
-        l->region->tgw_tables.n = 0;
-    } else if (l->kind == LIST_ATTACHMENTS) {
-        l->region->n_attachments = 0;
-    } else if (l->kind == LIST_PEERINGS) {
-        l->region->n_peerings = 0;
-    }
+    discard_items(l);
     return true;
 }
 
+/* After a failed call, go on with the known ids if that might help. */
+static bool
+go_on_by_id(struct list *l, const struct err *e)
+{
+    bool has_answered = e->code == -ERR_SERVICE || e->code == -ERR_THROTTLED;
+
+    if (can_switch_to_ids(l) && ec2_may_answer_by_id(e->code) &&
+        (has_answered || l->region->timeout_ms == 0)) {
+        l->region->list_error = *e;
+        switch_to_ids(l);
+        return true;
+    }
+    return ec2_pages_skip_deleted(&l->pages, l->ids.n, e);
+}
+
 /* --- all regions ----------------------------------------------------------------------------- */
+
+static void
+open_list(struct reading *r, struct list l)
+{
+    if (l.region->list_error.code < 0 && can_switch_to_ids(&l)) {
+        switch_to_ids(&l);
+    }
+    if (!l.pages.ended) {
+        ARRAY_PUSH(&r->lists, &r->n_lists, &l);
+    }
+}
 
 /* Queue a copy of `l` for each address family that has destinations. */
 static void
@@ -286,7 +352,7 @@ open_for_families(struct reading *r, struct list l)
         l.query.destinations = l.wanted->items;
         l.query.n_destinations = l.wanted->n;
         if (l.wanted->n > 0) {
-            ARRAY_PUSH(&r->lists, &r->n_lists, &l);
+            open_list(r, l);
         }
     }
 }
@@ -326,7 +392,7 @@ begin_region(struct reading *r, struct tgw_region *region)
     }
     region->inventory = TGW_INVENTORY_NEW;
     for (l.kind = LIST_TGW_TABLES; l.kind <= LIST_PEERINGS; l.kind++) {
-        ARRAY_PUSH(&r->lists, &r->n_lists, &l);
+        open_list(r, l);
     }
 }
 
@@ -349,7 +415,7 @@ read_pages(struct reading *r, struct aws_session *s, struct deadline d)
         struct list *l = &r->lists[i];
         const struct err *e = &calls[i].error;
 
-        if (l->region->error.code == 0 && !begin_again(l, e)) {
+        if (l->region->error.code == 0 && !begin_again(l, e) && !go_on_by_id(l, e)) {
             if (e->code == -ERR_TOO_BIG && n > 1) {
                 r->one_by_one = true;
             } else {
@@ -413,6 +479,9 @@ tgw_read_regions(struct aws_session *s, struct tgw_region *const *regions, size_
     for (size_t i = 0; i < n; i++) {
         if (rc < 0) {
             (void)err_of(&regions[i]->error, rc);
+        } else if (regions[i]->list_error.code < 0 &&
+                   deadline_has_cut_short(d, regions[i]->error.code)) {
+            regions[i]->error = regions[i]->list_error;
         }
         regions[i]->answered = regions[i]->error.code == 0;
     }

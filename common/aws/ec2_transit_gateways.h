@@ -48,6 +48,14 @@ enum tgw_inventory {
     TGW_INVENTORY_NEW,     /* the last tgw_read_regions() has read the inventory */
 };
 
+/* The ids to read if the lists of a region fail. */
+struct tgw_ids {
+    struct ec2_ids vpc_tables;
+    struct ec2_ids tgw_tables;
+    struct ec2_ids attachments;
+    struct ec2_ids peerings; /* the attachments that lead to another TGW */
+};
+
 /*
  * A region: its API sessions, its inventory, and its routes to a set of destinations.
  */
@@ -56,6 +64,17 @@ struct tgw_region {
     struct aws_session *session;     /* for VPC calls; the caller owns both sessions */
     struct aws_session *tgw_session; /* for TGW calls, which need the TGW owner's account */
     uint64_t timeout_ms;             /* time limit for each call, or 0 for no limit */
+    /*
+     * If not NULL, a list that has failed for one attempt's time is replaced by a read of these
+     * ids. A region with a timeout gets no second chance after silence, because it is probably
+     * lost.
+     */
+    const struct tgw_ids *known;
+    /*
+     * Why the last read has used `known`, so that objects may be missing; code 0 if it has not. If
+     * the caller leaves an error here, the next read tries no list.
+     */
+    struct err list_error;
 
     bool answered;    /* the last read has succeeded */
     struct err error; /* why the last read has failed */

@@ -28,6 +28,9 @@
  *                                  see vip/tickler.h
  *   tickling AGENT RESOURCE        see vip/tickler.c
  *   known-routes AGENT RESOURCE    see vip/known_routes.h
+ *   known-ids KIND PLACE AGENT RESOURCE
+ *                                  see vip/known_ids.h
+ *   started-by-id AGENT RESOURCE   see vip/unseen_routes.h
  *   lost-routes AGENT RESOURCE     see vip/known_routes.h
  *   parameters AGENT RESOURCE      see OCF_PARAMS_KEY in ocf/actions.h
  *   unknown-since AGENT RESOURCE   monotonic time in ms of the first failure to reach AWS

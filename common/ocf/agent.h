@@ -137,6 +137,8 @@ struct ocf_ctx {
     struct cache cache;
     struct aws_client client;
     struct links links;
+    struct err list_error; /* why this start has read by id, or code 0; see vip/known_ids.h */
+    uint64_t list_error_ms;
     enum ocf_state monitored;  /* the state that ocf_monitor() has found */
     uint64_t grace_ms;         /* how long after its deadline a monitor may set a node attribute */
     struct findings *findings; /* of validate-all; NULL in all other actions */

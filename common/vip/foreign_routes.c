@@ -152,9 +152,9 @@ rivals_of(const struct survey *s, const struct ec2_route *route)
 static int
 judge_interface(struct survey *s, const char *vpc_id, const struct ec2_route *r, struct err *e)
 {
-    bool is_own_vpc = strcmp(vpc_id, s->in->nic->vpc_id) == 0;
+    bool sees_rivals = strcmp(vpc_id, s->in->nic->vpc_id) == 0 && !s->in->is_read_by_id;
 
-    if (is_own_vpc && (r->blackhole || is_for_address(s, r)) && !rivals_of(s, r).exist) {
+    if (sees_rivals && (r->blackhole || is_for_address(s, r)) && !rivals_of(s, r).exist) {
         return 0;
     }
     read_nodes(s);
@@ -162,10 +162,10 @@ judge_interface(struct survey *s, const char *vpc_id, const struct ec2_route *r,
         return 0;
     }
     TRY(find_interfaces(s, vpc_id, e));
-    if (leads_to_node(s, r) || (is_own_vpc && r->blackhole && !rivals_of(s, r).include_node)) {
+    if (leads_to_node(s, r) || (sees_rivals && r->blackhole && !rivals_of(s, r).include_node)) {
         return 0;
     }
-    if (!are_all_nodes_known(&s->interfaces)) {
+    if (!s->interfaces.is_read_by_id && !are_all_nodes_known(&s->interfaces)) {
         log_info("%s may belong to no cluster node, but counts as one", r->target);
         return 0;
     }
@@ -195,6 +195,9 @@ judge(struct survey *s, const struct ec2_route_table *table, const struct ec2_ro
         rc = judge_interface(s, table->vpc_id, r, e);
     }
     TRY(rc);
+    if (rc == 1 && (s->in->is_read_by_id || s->interfaces.is_read_by_id)) {
+        return rc; /* the verdict is not kept, because a list may change it */
+    }
     verdict.is_foreign = rc == 1;
     (void)snprintf(verdict.eni_id, sizeof(verdict.eni_id), "%s", r->target);
     ARRAY_PUSH(&s->f->verdicts, &s->f->n_verdicts, &verdict);
@@ -267,7 +270,7 @@ foreign_routes_separate(struct ocf_ctx *ctx, struct foreign_routes *f,
                        .f = f,
                        .in = in,
                        .tables = tables,
-                       .interfaces = {.nodes = &f->nodes},
+                       .interfaces = {.ctx = ctx, .nodes = &f->nodes},
                        .vpc_id = ""};
 
     forget_region(f, in->session->region);
@@ -275,7 +278,7 @@ foreign_routes_separate(struct ocf_ctx *ctx, struct foreign_routes *f,
         TRY(list_foreign(&s, &tables->tables[i], e));
     }
     remove_listed(f, tables);
-    return 0;
+    return in->is_read_by_id || s.interfaces.is_read_by_id ? READ_BY_ID : 0;
 }
 
 int

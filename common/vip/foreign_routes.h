@@ -24,6 +24,9 @@
  *      identify the nodes.
  *
  * Rules 2, 3 and 5 settle the usual failover without a request.
+ *
+ * Rules 3 and 5 need all tables, so they do not apply after a read by id (vip/known_ids.h). If the
+ * interfaces of the nodes were read by id, all others are left alone until lists return.
  */
 
 struct foreign_route {
@@ -50,6 +53,7 @@ struct foreign_routes_input {
     struct deadline deadline;
     const struct instance_nic *nic;
     const struct param_addresses *addresses; /* the virtual IP addresses */
+    bool is_read_by_id;                      /* the VPC may have more tables */
     /* Returns true for a route that the agent knows to be the resource's own. May be NULL. */
     bool (*is_own)(const struct ec2_route_table *table, const struct ec2_route *route,
                    const void *arg);
@@ -62,7 +66,8 @@ struct foreign_routes_input {
  *
  * A table without a remaining route is removed. Rules 3 and 5 apply only in this node's VPC.
  *
- * \return 0; an error of DescribeNetworkInterfaces other than a denial
+ * \return 0; READ_BY_ID if the tables or the interfaces were; an error of DescribeNetworkInterfaces
+ *         other than a denial
  */
 int foreign_routes_separate(struct ocf_ctx *ctx, struct foreign_routes *f,
                             const struct foreign_routes_input *in, struct ec2_route_tables *tables,

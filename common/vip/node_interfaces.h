@@ -2,15 +2,17 @@
 #ifndef OCF_AWS_NODE_INTERFACES_H
 #define OCF_AWS_NODE_INTERFACES_H
 
-#include "aws/ec2_addresses.h"
 #include "cluster/cluster_nodes.h"
+#include "vip/known_ids.h"
 
 /* Finds out whether a network interface in a VPC belongs to a node of this cluster. */
 
 struct node_interfaces {
+    struct ocf_ctx *ctx;
     const struct cluster_nodes *nodes;
     /* items[i] has the address that Corosync uses for nodes->items[i]; empty if none was found. */
     struct ec2_address_owner items[ADDR_LIST_MAX];
+    bool is_read_by_id; /* so a node without an item may still be in the VPC */
 };
 
 /*!
@@ -22,6 +24,9 @@ struct node_interfaces {
  */
 int node_interfaces_find(struct node_interfaces *m, struct aws_session *s, const char *vpc_id,
                          struct deadline d, struct err *e) OCF_MUST_CHECK;
+
+/*! \brief For preflight(): look the interfaces up, so that a later start knows their ids. */
+void node_interfaces_remember(struct ocf_ctx *ctx, const char *vpc_id);
 
 /*!
  * \brief Check whether an interface is known to belong to a node

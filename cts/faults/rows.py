@@ -329,8 +329,9 @@ ROWS = [
         Rule(API, "throttle"),
         "throttles this account",
         "use longer monitor intervals",
-        # With pauses of 0.25, 0.5 and 1 s on average there are four attempts.
-        max_attempts=8,
+        # With pauses of 0.25, 0.5 and 1 s on average there are four attempts. A start backs off
+        # twice, for its list and for its read by id, and makes six.
+        max_attempts=12,
     ),
     _temporary("T3", "500, 503 and 500", Rule(API, "mix", count=3)),
     _permanent("T3-500", "500 for ever", Rule(API, "e500"), *_AWS),

@@ -115,3 +115,30 @@ def test_address_behind_another_instance_degrades_only_the_monitor(cloud: Ec2, a
     assert (seen.code, cloud.writes(seen), says in seen.stderr) == (DEGRADED, [], True)
     found = cloud.targets()
     assert [found[table] for table in PRIVATE] == [cloud.eni("n2"), cloud.eni("client")]
+
+
+@pytest.mark.parametrize("agent", ["route-table-vip", "transit-gateway-vip"])
+def test_route_that_was_given_away_is_left_alone_without_lists(cloud: Ec2, agent: str) -> None:
+    vip = Runner(cloud.lab, agent, ip=VIP)
+    vip.clean()
+    assert vip("n2", "validate-all", depth=10).code == OK
+    cloud.set_route("private-c", cloud.eni("client"))
+    cloud.lab.fault("ec2", "e503", lists=True)
+    assert vip.start("n2", api_timeout="2s", timeout_ms=60000).code == OK
+    cloud.lab.clear_faults()
+    assert vip.monitor("n2").code == DEGRADED
+    found = cloud.targets()
+    assert [found[table] for table in PRIVATE] == [cloud.eni("n2"), cloud.eni("client")]
+
+
+def test_only_interface_in_the_known_tables_is_not_taken_for_the_owner(cloud: Ec2) -> None:
+    """The table that leads to the real owner is new, so a read by id misses it."""
+    vip = Runner(cloud.lab, "route-table-vip", ip=VIP)
+    vip.clean()
+    cloud.change_route("Delete", "private-a")
+    assert vip("n2", "validate-all", depth=10).code == OK
+    cloud.set_route("private-a", cloud.eni("n1"))
+    cloud.set_route("private-c", cloud.eni("client"))
+    cloud.lab.fault("ec2", "e503", lists=True)
+    waited = vip.start("n2", api_timeout="1s", timeout_ms=5000, grace_ms=60000)
+    assert (waited.code, cloud.writes(waited)) == (FAILED, [])

@@ -1,0 +1,91 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Complete a takeover that had to do without lists. */
+#include "vip/unseen_routes.h"
+
+#include "base/log.h"
+
+#include <stdio.h>
+
+#define KEY         "started-by-id" /* never change this name, see base/state.h */
+#define LINE_FORMAT "%s %s\n"
+
+void
+unseen_routes_note(const struct ocf_ctx *ctx)
+{
+    OCF_BUF struct buf seen = BUF_INIT(CACHE_ENTRY_MAX);
+
+    if (ctx->operation != OCF_OP_START) {
+        return;
+    }
+    if (ctx->list_error.code == 0) {
+        ocf_entry_drop(ctx, KEY);
+        return;
+    }
+    for (size_t i = 0; i < ctx->links.n; i++) {
+        const struct link *l = &ctx->links.items[i];
+
+        if (l->fit == LINK_RIGHT) {
+            buf_addf(&seen, LINE_FORMAT, l->container, CIDR_TEXT(&l->address));
+        }
+    }
+    ocf_entry_put(ctx, KEY, &seen); /* without the entry, a monitor reports the routes as drift */
+}
+
+static bool
+is_owed(const struct link *l, const struct buf *seen)
+{
+    char line[AWS_ID_MAX + ADDR_TEXT_MAX + 1];
+
+    if (l->fit == LINK_RIGHT || l->manual || l->deferrable) {
+        return false;
+    }
+    (void)snprintf(line, sizeof(line), LINE_FORMAT, l->container, CIDR_TEXT(&l->address));
+    return strstr(buf_str(seen), line) == NULL;
+}
+
+/* Write the links that are owed, and mark them as right if AWS has accepted all writes. */
+static enum ocf_acquired
+write_owed(struct ocf_ctx *ctx, const struct buf *seen, struct err *e)
+{
+    struct link *all = ctx->links.items;
+    const size_t n = ctx->links.n;
+    OCF_FREE bool *was_manual = NEW(bool, n);
+    enum ocf_acquired result = OCF_ACQUIRE_NOTHING;
+
+    for (size_t i = 0; i < n; i++) {
+        was_manual[i] = all[i].manual;
+        all[i].manual = !is_owed(&all[i], seen);
+    }
+    result = link_take(ctx, false, e);
+    for (size_t i = 0; i < n; i++) {
+        if (result == OCF_ACQUIRE_ACCEPTED && !all[i].manual) {
+            all[i].fit = LINK_RIGHT;
+        }
+        all[i].manual = was_manual[i];
+    }
+    return result;
+}
+
+void
+unseen_routes_write(struct ocf_ctx *ctx, struct ocf_probe *p)
+{
+    OCF_BUF struct buf seen = BUF_INIT(CACHE_ENTRY_MAX);
+    enum ocf_acquired result = OCF_ACQUIRE_NOTHING;
+    struct err e = {0};
+
+    if (p->state == OCF_UNKNOWN || !ocf_entry_get(ctx, KEY, &seen)) {
+        return;
+    }
+    if (p->state == OCF_DEGRADED) {
+        result = write_owed(ctx, &seen, &e);
+    }
+    if (result > OCF_ACQUIRE_ACCEPTED) {
+        ocf_warn(ctx, "takeover not completed", &e);
+        return;
+    }
+    if (result == OCF_ACQUIRE_ACCEPTED) {
+        log_notice("monitor: moved the routes that the start could not list");
+        p->state = link_state(ctx, &p->why);
+    }
+    ocf_entry_drop(ctx, KEY);
+}
