@@ -707,6 +707,11 @@ bench-fencing: deps
 	$(SUBMAKE) all
 	$(PYTHON_RUN) -m tools.fencing
 
+.PHONY: bench-incidents
+bench-incidents: deps
+	$(SUBMAKE) all
+	$(PYTHON_RUN) -m tools.incidents $(if $(INCIDENT),--incident $(INCIDENT))
+
 .PHONY: watchdog
 watchdog: deps
 	$(SUBMAKE) all
