@@ -66,9 +66,12 @@ static void
 probe(struct ocf_ctx *ctx, struct ocf_probe *ret)
 {
     const struct route_table_vip *p = ctx->params;
+    const struct deadline whole = ctx->deadline;
 
     ret->local = vip_look(ctx, &p->vip, &ret->why);
+    ctx->deadline = unseen_routes_probe_deadline(ctx);
     link_probe(ctx, false, ret);
+    ctx->deadline = whole;
     vip_conclude(ctx, &p->vip, ret);
 }
 

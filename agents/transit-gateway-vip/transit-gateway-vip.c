@@ -74,9 +74,12 @@ static void
 probe(struct ocf_ctx *ctx, struct ocf_probe *ret)
 {
     const struct takeover *t = ctx->params;
+    const struct deadline whole = ctx->deadline;
 
     ret->local = vip_look(ctx, &t->vip, &ret->why);
+    ctx->deadline = unseen_routes_probe_deadline(ctx);
     takeover_probe(ctx, ret);
+    ctx->deadline = whole;
     vip_conclude(ctx, &t->vip, ret);
 }
 

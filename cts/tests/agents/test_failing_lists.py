@@ -4,7 +4,7 @@
 from collections.abc import Callable, Iterator
 
 import pytest
-from harness.agent_runner import Outcome, Runner
+from harness.agent_runner import INTERVAL_MS, Runner
 from harness.ec2 import ROUTE, Ec2
 from harness.lab_names import lab_name
 from harness.ocf import DEGRADED, FAILED, OK
@@ -45,13 +45,16 @@ def standby(cloud: Ec2, agent: str, ip: str = VIP) -> Runner:
     return runner
 
 
-def take_over(runner: Runner, kind: str = "e503", api_timeout: str = "2s") -> Outcome:
+def take_over(runner: Runner, kind: str = "e503", api_timeout: str = "2s") -> None:
     runner.lab.fault("ec2", kind, lists=True)
     started = runner.start("n2", api_timeout=api_timeout, timeout_ms=LONG_MS)
-    runner.lab.clear_faults()
     assert started.code == OK, started.stderr
+    # The service may wait for the first monitor, which must end without a list.
+    first = runner.begin("n2", "monitor", interval_ms=INTERVAL_MS, timeout_ms=2 * LONG_MS)
+    until(first.ended, LONG_MS / 1000, "the first monitor to end")
+    assert runner.end(first).code == (OK if runner.agent == "secondary-ip" else DEGRADED)
+    runner.lab.clear_faults()
     assert "reading by id" in runner.log("n2")
-    return started
 
 
 @pytest.mark.parametrize("kind", ["throttle", "hang"])
