@@ -66,7 +66,8 @@ struct aws_session {
     struct recorder *recorder; /* NULL: calls are not recorded */
     uint64_t attempt_ms;       /* timeout of one attempt */
     int64_t skew_s; /* how many seconds AWS's clock is ahead of this host; see clock_skew_get() */
-    bool skew_corrected; /* `skew_s` has been corrected, and no request has used it yet */
+    bool skew_corrected;   /* `skew_s` has been corrected, and no request has used it yet */
+    bool avoids_id_filter; /* see ec2_describe_instances() */
 };
 
 #define AWS_FORM_MAX   65536
@@ -99,7 +100,12 @@ struct aws_call {
      * callback, the answer is kept until aws_call_done().
      */
     void (*read)(const struct aws_call *c, void *arg);
-    void *arg;                   /* second argument of the function `read` */
+    /*!
+     * Optional callback after an attempt that AWS has failed or has not answered in time. It may
+     * replace `body`, so that the next attempt asks the same question in another form.
+     */
+    void (*rephrase)(struct aws_call *c, void *arg);
+    void *arg;                   /* second argument of the callbacks */
     struct xml_document *answer; /* out: parsed answer; NULL after an error or if `read` is set */
     size_t n_nodes;              /* out: upper bound for the number of XML nodes in the answer */
     struct err error;            /* out: code 0 when the call has succeeded */

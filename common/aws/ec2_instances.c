@@ -147,6 +147,12 @@ add_instance(const struct xml_node *item, const struct ec2_instance_query *query
     return 0;
 }
 
+static bool
+is_by_id(const struct ec2_instance_query *query)
+{
+    return query->n_values > 0 && !query->is_broad && strcmp(query->filter, EC2_FILTER_ID) == 0;
+}
+
 /* A query by id has no page size, so that one request answers it in an account of any size. */
 static unsigned
 page_size(const struct ec2_instance_query *query)
@@ -154,7 +160,7 @@ page_size(const struct ec2_instance_query *query)
     if (query->n_values == 0 || query->is_broad) {
         return LIST_PAGE;
     }
-    return strcmp(query->filter, EC2_FILTER_ID) == 0 ? 0 : SEARCH_PAGE;
+    return is_by_id(query) ? 0 : SEARCH_PAGE;
 }
 
 static int
@@ -174,18 +180,49 @@ read_page(const struct aws_call *c, const struct ec2_instance_query *query,
     return set == NULL ? -ERR_MALFORMED : 0;
 }
 
+/* The state of one struct ec2_instance_read. */
+struct progress {
+    struct ec2_instance_read *read;
+    struct ec2_pages pages;
+    bool passes_ids; /* the request has InstanceId parameters instead of a filter */
+};
+
 static void
-ask_page(const struct ec2_instance_read *r, const struct ec2_pages *pages, struct aws_call *ret)
+make_request(const struct progress *p, struct aws_call *ret)
 {
+    const struct ec2_instance_query *query = &p->read->query;
+
     aws_call_init(ret, &ec2_service, "DescribeInstances");
-    ret->session = r->session;
-    if (r->query.n_values > 0) {
-        aws_call_param(ret, r->query.filter, "Filter.1.Name");
+    if (query->n_values > 0 && !p->passes_ids) {
+        aws_call_param(ret, query->filter, "Filter.1.Name");
     }
-    for (size_t i = 0; i < r->query.n_values; i++) {
-        aws_call_param(ret, r->query.values[i], "Filter.1.Value.%zu", i + 1);
+    for (size_t i = 0; i < query->n_values; i++) {
+        aws_call_param(ret, query->values[i], "%s.%zu",
+                       p->passes_ids ? "InstanceId" : "Filter.1.Value", i + 1);
     }
-    ec2_pages_ask(pages, ret);
+    ec2_pages_ask(&p->pages, ret);
+}
+
+static void
+change_form(struct aws_call *c, void *arg)
+{
+    struct progress *p = arg;
+    struct aws_call other;
+
+    p->passes_ids = !p->passes_ids;
+    c->session->avoids_id_filter = p->passes_ids;
+    make_request(p, &other);
+    buf_done(&c->body);
+    c->body = other.body;
+}
+
+static void
+ask_page(struct progress *p, struct aws_call *ret)
+{
+    make_request(p, ret);
+    ret->session = p->read->session;
+    ret->rephrase = is_by_id(&p->read->query) ? change_form : NULL;
+    ret->arg = p;
 }
 
 static int
@@ -209,23 +246,23 @@ take_page(struct ec2_instance_read *r, struct ec2_pages *pages, const struct aws
     return ec2_pages_next(pages, c, &r->error);
 }
 
-void
-ec2_describe_instances_together(struct ec2_instance_read *reads, size_t n, uint64_t page_ms,
-                                struct deadline d)
+static void
+read_all_pages(struct ec2_instance_read *reads, size_t n, uint64_t page_ms, struct deadline d)
 {
-    OCF_FREE struct ec2_pages *pages = NEW(struct ec2_pages, n);
+    OCF_FREE struct progress *all = NEW(struct progress, n);
     OCF_FREE struct aws_call *calls = NEW(struct aws_call, n);
 
     for (size_t i = 0; i < n; i++) {
-        pages[i] = EC2_PAGES(page_size(&reads[i].query));
+        all[i].read = &reads[i];
+        all[i].pages = EC2_PAGES(page_size(&reads[i].query));
+        all[i].passes_ids = is_by_id(&reads[i].query) && reads[i].session->avoids_id_filter;
     }
     for (;;) {
         size_t n_calls = 0;
 
         for (size_t i = 0; i < n; i++) {
-            if (!pages[i].ended) {
-                ask_page(&reads[i], &pages[i], &calls[n_calls]);
-                calls[n_calls++].arg = &reads[i];
+            if (!all[i].pages.ended) {
+                ask_page(&all[i], &calls[n_calls++]);
             }
         }
         if (n_calls == 0) {
@@ -234,13 +271,59 @@ ec2_describe_instances_together(struct ec2_instance_read *reads, size_t n, uint6
         (void)!aws_call_all(calls[0].session, calls, n_calls,
                             page_ms == 0 ? d : deadline_cap(d, page_ms));
         for (size_t i = 0; i < n_calls; i++) {
-            struct ec2_instance_read *r = calls[i].arg;
+            struct progress *p = calls[i].arg;
 
-            if (take_page(r, &pages[r - reads], &calls[i]) < 0) {
-                ec2_instance_list_done(&r->found);
-                pages[r - reads].ended = true;
+            if (take_page(p->read, &p->pages, &calls[i]) < 0) {
+                ec2_instance_list_done(&p->read->found);
+                p->pages.ended = true;
             }
             aws_call_done(&calls[i]);
+        }
+    }
+}
+
+static bool
+has_unknown_id(const struct ec2_instance_read *r)
+{
+    return strcmp(r->error.aws_code, "InvalidInstanceID.NotFound") == 0 ||
+           strcmp(r->error.aws_code, "InvalidInstanceID.Malformed") == 0;
+}
+
+/* One unknown id fails a whole request with InstanceId parameters, so ask for each id alone. */
+static void
+read_each_id(struct ec2_instance_read *r, uint64_t page_ms, struct deadline d)
+{
+    size_t n = r->query.n_values;
+    OCF_FREE struct ec2_instance_read *each = NEW(struct ec2_instance_read, n);
+
+    for (size_t i = 0; i < n; i++) {
+        each[i] = (struct ec2_instance_read){.session = r->session, .query = r->query};
+        each[i].query.values += i;
+        each[i].query.n_values = 1;
+    }
+    read_all_pages(each, n, page_ms, d);
+    r->error = (struct err){0};
+    for (size_t i = 0; i < n; i++) {
+        if (each[i].error.code == 0) {
+            ec2_instance_list_merge(&r->found, &each[i].found);
+        } else if (!has_unknown_id(&each[i])) {
+            r->error = each[i].error;
+        }
+        ec2_instance_list_done(&each[i].found);
+    }
+    if (r->error.code < 0) {
+        ec2_instance_list_done(&r->found);
+    }
+}
+
+void
+ec2_describe_instances_together(struct ec2_instance_read *reads, size_t n, uint64_t page_ms,
+                                struct deadline d)
+{
+    read_all_pages(reads, n, page_ms, d);
+    for (size_t i = 0; i < n; i++) {
+        if (is_by_id(&reads[i].query) && has_unknown_id(&reads[i])) {
+            read_each_id(&reads[i], page_ms, d);
         }
     }
 }

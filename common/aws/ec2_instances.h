@@ -78,9 +78,11 @@ const struct ec2_listed_instance *ec2_find_instance(const struct ec2_instance_li
 /*!
  * \brief Read instances with DescribeInstances, following pagination
  *
- * Instances are always selected with a filter, even when their ids are known. EC2 allows twice as
- * many requests per second with a filter as with the InstanceId parameter, and a filter tolerates
- * unknown ids.
+ * Instances are selected with a filter, even when their ids are known. EC2 allows twice as many
+ * requests per second with a filter as with the InstanceId parameter, and a filter tolerates
+ * unknown ids. In an outage, however, EC2 may answer only requests that pass ids. A query by id
+ * therefore changes between the two forms after each failed attempt, and the session keeps the last
+ * form. The result is the same in both forms.
  *
  * \param[out] ret  untouched on failure; free with ec2_instance_list_done()
  *

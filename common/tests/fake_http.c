@@ -97,6 +97,7 @@ fits(const struct fake_rule *rule, const struct fake_request *q)
     return (rule->method == NULL || strcmp(rule->method, q->method) == 0) &&
            (rule->url == NULL || strstr(q->url, rule->url) != NULL) &&
            (rule->body == NULL || strstr(q->body, rule->body) != NULL) &&
+           (rule->action == NULL || strstr(q->body, rule->action) != NULL) &&
            (rule->header == NULL || has_header_part(q, rule->header));
 }
 

@@ -33,6 +33,7 @@ struct fake_rule {
     const char *method;
     const char *url;    /* a part of the URL */
     const char *body;   /* a part of the body */
+    const char *action; /* another part of the body, for the name of the API action */
     const char *header; /* a part of one header line */
     unsigned times;     /* number of requests that use the rule; 0 means 1 */
 

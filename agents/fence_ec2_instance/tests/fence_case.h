@@ -25,9 +25,9 @@
 
 /* Members of a rule. */
 #define SHOWS(part, instances) .body = (part), .status = 200, .answer = ANSWER(instances)
-#define IS(id, state)                                                                              \
-    SHOWS("Filter.1.Name=instance-id&Filter.1.Value.1=" id, INSTANCE(id, state, ""))
-#define NOBODY SHOWS("Action=DescribeInstances", "")
+/* The id may be in a filter or in the parameter InstanceId. */
+#define IS(id, state) .action = "DescribeInstances", SHOWS(".1=" id, INSTANCE(id, state, ""))
+#define NOBODY        SHOWS("Action=DescribeInstances", "")
 #define FAILS(action, status_, code)                                                               \
     .body = "Action=" action, .status = (status_), .answer = FAKE_EC2_ERROR(code, "m")
 #define DENIES(action) FAILS(action, 403, "UnauthorizedOperation")
@@ -70,7 +70,7 @@ struct fence_case {
     bool by_pacemaker;
     bool waits; /* afterwards do the work of the background process */
     struct cluster_nodes nodes;
-    struct fake_rule script[10];
+    struct fake_rule script[12];
     int code;
     const char *says[4]; /* parts of the messages */
     const char *never_says;

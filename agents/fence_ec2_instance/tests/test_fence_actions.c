@@ -164,13 +164,14 @@ off_ended_by_a_signal_fails(void **state)
         f, &(struct fence_case){.options = DO("off"), FAILED, .says = {"ended by a signal"}});
 }
 
-/* The fault for requests with a certain text in their body. */
+/* The fault for requests about an instance. `action` may be NULL. */
 static struct fake_rule
-fault_of(const struct fake_rule *fault, const char *body, unsigned times)
+fault_of(const struct fake_rule *fault, const char *action, const char *id, unsigned times)
 {
     struct fake_rule ret = *fault;
 
-    ret.body = body;
+    ret.action = action;
+    ret.body = id;
     ret.times = times;
     return ret;
 }
@@ -194,15 +195,15 @@ off_outlasts_each_fault_that_ends(void **state)
     for (size_t i = 0; i < ARRAY_LEN(faults); i++) {
         const struct fence_case cases[] = {
             {"a fault that ends", DO("off"),
-             .script = {fault_of(&faults[i], "Value.1=" OWN, 3),
-                        fault_of(&faults[i], "Action=StopInstances", 3),
-                        fault_of(&faults[i], "Value.1=" TARGET, 3),
+             .script = {fault_of(&faults[i], "DescribeInstances", OWN, 3),
+                        fault_of(&faults[i], "StopInstances", TARGET, 3),
+                        fault_of(&faults[i], "DescribeInstances", TARGET, 3),
                         OWN_KEEPS_RUNNING,
                         {STOP_FINDS(TARGET, "stopped"), ALWAYS},
                         {IS(TARGET, "running"), .times = 20},
                         {IS(TARGET, "stopped"), ALWAYS}}},
             {"a fault that lasts", DO("off") THERE,
-             .script = {OWN_KEEPS_RUNNING, fault_of(&faults[i], "=" TARGET, FAKE_ALWAYS)}, FAILED,
+             .script = {OWN_KEEPS_RUNNING, fault_of(&faults[i], NULL, TARGET, FAKE_ALWAYS)}, FAILED,
              .says = {"still trying: ", "pcs stonith confirm n2"}},
         };
 

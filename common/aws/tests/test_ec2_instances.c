@@ -61,6 +61,38 @@ ec2_describe_instances_reads_every_state(void **state)
     assert_null(strstr(f->requests[0].body, "MaxResults"));
 }
 
+/* A filter ignores an unknown id, while the parameter InstanceId fails the whole request. */
+static void
+ec2_describe_instances_skips_unknown_ids_without_a_filter(void **state)
+{
+#define REFUSES(part, status_, code)                                                               \
+    {                                                                                              \
+        .body = (part), .status = (status_), .answer = FAKE_EC2_ERROR(code, "m")                   \
+    }
+#define ONE_IS_KNOWN                                                                               \
+    REFUSES("InstanceId.2=", 400, "InvalidInstanceID.NotFound"),                                   \
+    {                                                                                              \
+        .body = "InstanceId.1=" ID, .status = 200,                                                 \
+        .answer = ANSWER(RESERVATION(INSTANCE(ID, "running", "")), "")                             \
+    }
+    static const char *const ids[] = {OTHER, ID};
+    static const struct ec2_instance_query query = {
+        .filter = EC2_FILTER_ID, .values = ids, .n_values = 2};
+    OCF_EC2_INSTANCES struct ec2_instance_list found = {0};
+    struct fake *f = *state;
+    struct deadline d = fake_deadline(f, 30000);
+    struct err e = {0};
+
+    FAKE_SCRIPT(f, REFUSES("Filter", 503, "Unavailable"), ONE_IS_KNOWN,
+                REFUSES("InstanceId.1=" OTHER, 400, "InvalidInstanceID.NotFound"));
+    assert_int_equal(ec2_describe_instances(&f->session, &query, &found, d, &e), 0);
+    assert_int_equal(found.n, 1);
+    assert_string_equal(found.items[0].id, ID);
+    /* No other error means that the instance is unknown. */
+    FAKE_SCRIPT(f, ONE_IS_KNOWN, REFUSES("InstanceId.1=" OTHER, 403, "UnauthorizedOperation"));
+    assert_int_equal(ec2_describe_instances(&f->session, &query, &found, d, &e), -ERR_DENIED);
+}
+
 #define INTERFACES                                                                                 \
     "<item><instanceId>" ID "</instanceId><instanceState><name>running</name></instanceState>"     \
     "<vpcId>vpc-0123456789abcdef0</vpcId><tagSet>" TAG(                                            \
@@ -195,6 +227,7 @@ main(void)
 {
     const struct CMUnitTest tests[] = {
         FAKE_TEST(ec2_describe_instances_reads_every_state),
+        FAKE_TEST(ec2_describe_instances_skips_unknown_ids_without_a_filter),
         FAKE_TEST(ec2_describe_instances_reads_addresses_and_a_tag),
         FAKE_TEST(ec2_stop_and_start_send_the_documented_parameters),
         FAKE_TEST(ec2_describe_instances_reads_all_pages),

@@ -180,6 +180,16 @@ def test_search_of_a_large_account_outlasts_api_timeout(machines: Lab, cloud: Ec
     assert machines.instance_state(TARGET) == "stopped"
 
 
+def test_off_passes_ids_while_filters_fail(machines: Lab) -> None:
+    by_filter = {"Filter.1.Name": "instance-id"}
+    machines.fault("ec2", "e503", action="DescribeInstances", match=by_filter)
+    done = fence(machines, "off", "--power-timeout=60")
+    assert done.returncode == OK, done.stderr
+    assert machines.instance_state(TARGET) == "stopped"
+    unknown = machines.exec(NODE, AGENT, "-o", "status", "-n", "i-0123456789abcdef0", check=False)
+    assert "does not exist in region" in unknown.stderr
+
+
 def test_off_repeats_requests_that_failed(machines: Lab) -> None:
     for kind in ("reset", "throttle", "expired"):
         machines.fault("ec2", kind, count=2)
