@@ -27,6 +27,12 @@ is_living(const struct identity_instance *i)
 }
 
 static bool
+is_on(const struct identity_instance *i)
+{
+    return is_living(i) && i->state != EC2_INSTANCE_STOPPED;
+}
+
+static bool
 is_holder(const struct identity_instance *i)
 {
     return is_living(i) && i->n_addresses > 0;
@@ -46,36 +52,47 @@ is_in_recorded_vpc(const struct identity_facts *f, const struct identity_instanc
            (f->own_vpc[0] == '\0' || is_same_vpc(f->own_vpc, f->own_recorded_vpc));
 }
 
-/* What the record and the operator's names say, whoever has the address. */
+/* The instances of the record and of the operator's names. NULL: EC2 lists none. */
 struct names {
-    const struct identity_instance *recorded;   /* NULL if EC2 does not list it */
-    const struct identity_instance *terminated; /* a named instance that is terminated, or NULL */
-    bool is_map_unlisted; /* the mapped instance is long gone, or in another region or account */
+    const struct identity_instance *recorded;
+    const struct identity_instance *named; /* a living one, if there is one */
 };
 
 static struct names
 read_names(const struct identity_facts *f)
 {
-    struct names ret = {.is_map_unlisted = f->has_map};
+    struct names ret = {0};
 
     for (const struct identity_instance *i = f->instances; i < f->instances + f->n; i++) {
         ret.recorded = i->is_recorded ? i : ret.recorded;
-        ret.terminated = i->is_named && !is_living(i) ? i : ret.terminated;
-        ret.is_map_unlisted = ret.is_map_unlisted && !i->is_named;
+        ret.named = i->is_named && (ret.named == NULL || is_living(i)) ? i : ret.named;
     }
     return ret;
 }
 
-/* --- with a holder -------------------------------------------------------------------------- */
+/* Whether an instance other than `chosen` is recorded or named, and passes `test`. */
+static bool
+has_rival(const struct identity_facts *f, const struct identity_instance *chosen,
+          bool (*test)(const struct identity_instance *))
+{
+    for (const struct identity_instance *i = f->instances; i < f->instances + f->n; i++) {
+        if (i != chosen && (i->is_recorded || i->is_named) && test(i)) {
+            return true;
+        }
+    }
+    return false;
+}
 
-/* Rule 1. */
+/* --- the address ---------------------------------------------------------------------------- */
+
+/* Rules 1 and 5. */
 static bool
 holder_counts(const struct identity_facts *f, const struct identity_instance *holder)
 {
     bool is_named_vpc = false;
     bool overlaps = false;
 
-    if (is_in_own_vpc(f, holder)) {
+    if (is_in_own_vpc(f, holder) || (holder->is_recorded && is_in_recorded_vpc(f, holder))) {
         return true;
     }
     for (const struct identity_instance *i = f->instances; i < f->instances + f->n; i++) {
@@ -96,61 +113,63 @@ holder_counts(const struct identity_facts *f, const struct identity_instance *ho
             (is_named_vpc || is_same_vpc(f->recorded_vpc, holder->vpc_id)));
 }
 
-/* The holders that count. */
-struct holders {
-    size_t n;
-    const struct identity_instance *chosen; /* NULL if there is none, or no way to choose */
-};
-
-/*
- * Of several holders, the recorded one is chosen, unless the operator has named only another one.
- * Two holders in one VPC have one Corosync link each, and neither is chosen.
- */
-static struct holders
-find_holders(const struct identity_facts *f)
+/* Rule 1. Two holders in one VPC have one Corosync link each, and either may be the node. */
+static const struct identity_instance *
+choose_holder(const struct identity_facts *f)
 {
     const struct identity_instance *recorded = read_names(f).recorded;
     bool is_recorded_best = recorded != NULL && is_holder(recorded) && holder_counts(f, recorded);
-    struct holders ret = {0};
+    const struct identity_instance *last = NULL;
+    size_t n = 0;
 
     for (const struct identity_instance *i = f->instances; i < f->instances + f->n; i++) {
         if (!is_holder(i) || !holder_counts(f, i)) {
             continue;
         }
-        ret.n++;
-        ret.chosen = i;
+        n++;
+        last = i;
         if (is_recorded_best && i != recorded) {
             is_recorded_best =
                 (recorded->is_named || !i->is_named) && !is_same_vpc(i->vpc_id, recorded->vpc_id);
         }
     }
-    if (ret.n > 1) {
-        ret.chosen = is_recorded_best ? recorded : NULL;
+    if (is_recorded_best) {
+        return recorded;
     }
-    return ret;
+    return n == 1 ? last : NULL;
 }
 
-/* Whether a search can no longer change the verdict. Fencing then needs only one request. */
+/* The first sign of rule 2. A node that cannot read its own instance records no address either. */
 static bool
-is_settled(const struct identity_facts *f, const struct identity_instance *holder)
+record_denies_address(const struct identity_facts *f)
 {
-    if (holder == NULL || holder->n_addresses < f->n_addresses) {
-        return false;
-    }
-    if (is_in_own_vpc(f, holder)) {
-        return holder->is_recorded || holder->is_named;
-    }
-    return holder->is_recorded && is_in_recorded_vpc(f, holder) &&
-           (holder->is_named || !f->has_tag);
+    const struct identity_instance *recorded = read_names(f).recorded;
+
+    return f->is_recorded_without_address && (recorded == NULL || !is_holder(recorded));
+}
+
+/* Rule 2. One sign is no proof, because a detached interface gives the same sign. */
+static bool
+may_be_tunnel(const struct identity_facts *f)
+{
+    return record_denies_address(f) || f->own_network == IDENTITY_NETWORK_OVERLAY;
 }
 
 /* Rule 2. */
 static bool
+are_holders_strangers(const struct identity_facts *f)
+{
+    const struct identity_instance *recorded = read_names(f).recorded;
+
+    return record_denies_address(f) &&
+           (f->own_network == IDENTITY_NETWORK_OVERLAY || (recorded != NULL && is_on(recorded)));
+}
+
+/* Rule 3. */
+static bool
 is_holder_the_node(const struct identity_facts *f, const struct identity_instance *holder)
 {
     const struct names names = read_names(f);
-    bool is_inherited = is_copy(f) && names.recorded != NULL && is_living(names.recorded) &&
-                        !is_in_own_vpc(f, names.recorded);
     const char *last_vpc = f->recorded_vpc[0] == '\0' && names.recorded != NULL
                                ? names.recorded->vpc_id
                                : f->recorded_vpc;
@@ -161,101 +180,136 @@ is_holder_the_node(const struct identity_facts *f, const struct identity_instanc
     if (holder->is_recorded || holder->is_named) {
         return holder->is_recorded || !has_moved;
     }
-    return f->search == IDENTITY_SEARCH_DONE && (!f->has_record || is_inherited) &&
-           names.terminated == NULL && !names.is_map_unlisted;
+    return f->search == IDENTITY_SEARCH_DONE && !f->has_record && !f->has_map &&
+           names.named == NULL;
 }
 
-/* --- without a holder ----------------------------------------------------------------------- */
+/* --- the record and the names --------------------------------------------------------------- */
 
-/* Whether the node may be a holder that does not count, or one that no search has shown. */
+/* Rule 4a. The holder may be a successor that nobody has recorded yet. */
 static bool
-may_have_holder(const struct identity_facts *f)
+may_have_other_holder(const struct identity_facts *f, const struct identity_instance *chosen)
 {
-    bool has_other = false;
+    bool is_overlay = f->own_network == IDENTITY_NETWORK_OVERLAY;
 
-    if (f->n_addresses == 0 || f->own_network == IDENTITY_NETWORK_OVERLAY) {
+    if (f->n_addresses == 0 || are_holders_strangers(f)) {
         return false;
     }
     for (const struct identity_instance *i = f->instances; i < f->instances + f->n; i++) {
-        has_other = has_other || is_holder(i);
+        if (i != chosen && is_holder(i) &&
+            (holder_counts(f, i) || !(f->is_address_recorded || is_overlay))) {
+            return true;
+        }
     }
-    return f->search != IDENTITY_SEARCH_DONE || (has_other && !f->is_address_recorded);
+    return f->search != IDENTITY_SEARCH_DONE && !is_holder(chosen) &&
+           (f->is_address_recorded || !is_overlay);
 }
 
-/* Whether the instance would have the node's address if it were the node. */
+/* Rule 4c. */
 static bool
-would_be_holder(const struct identity_facts *f, const struct identity_instance *i)
+misses_address(const struct identity_facts *f, const struct identity_instance *i)
 {
-    return f->is_address_recorded ||
-           (f->n_addresses > 0 && f->own_network == IDENTITY_NETWORK_EC2 && is_in_own_vpc(f, i));
+    bool is_neighbour =
+        f->n_addresses > 0 && f->own_network == IDENTITY_NETWORK_EC2 && is_in_own_vpc(f, i);
+
+    return !is_holder(i) && (f->is_address_recorded || (is_neighbour && !record_denies_address(f)));
 }
 
-/*
- * Rule 3. An instance that EC2 does not list proves nothing, because it may run in a region or an
- * account that the fence device does not ask.
- */
+/* Rules 4 and 5. Returns NULL if they accept no instance. */
 static const struct identity_instance *
-find_terminated(const struct identity_facts *f)
+choose_by_name(const struct identity_facts *f)
 {
     const struct names names = read_names(f);
-    const struct identity_instance *last = f->has_record ? names.recorded : names.terminated;
+    const struct identity_instance *i = f->has_record ? names.recorded : names.named;
 
-    if (last == NULL || is_living(last) || f->search != IDENTITY_SEARCH_DONE) {
+    if (i == NULL || (is_copy(f) && !is_in_own_vpc(f, i)) ||
+        (is_holder(i) && !holder_counts(f, i)) || may_have_other_holder(f, i)) {
         return NULL;
     }
-    return names.is_map_unlisted && !f->is_address_recorded ? NULL : last;
-}
+    if (is_living(i)) {
+        /* A stopped instance that has lost the address is usually a predecessor. */
+        bool may_be_detached = i->is_recorded && is_on(i);
 
-static struct identity
-decide_without_holder(const struct identity_facts *f)
-{
-    struct identity refusal = {is_copy(f) ? IDENTITY_COPY : IDENTITY_UNKNOWN, NULL, NULL};
-    const struct identity_instance *found = NULL;
-    size_t n_living = 0;
-
-    for (const struct identity_instance *i = f->instances; i < f->instances + f->n; i++) {
-        if ((i->is_recorded || i->is_named) && !is_copy(f)) {
-            refusal.verdict = IDENTITY_DISPUTED;
-        }
-        if ((i->is_recorded || i->is_named) && is_living(i) && !would_be_holder(f, i)) {
-            found = i;
-            n_living++;
-        }
+        return has_rival(f, i, is_living) || (misses_address(f, i) && !may_be_detached) ? NULL : i;
     }
-    if (may_have_holder(f)) {
-        return refusal;
+    if (has_rival(f, i, is_on) || f->search != IDENTITY_SEARCH_DONE) {
+        return NULL;
     }
-    if (n_living == 0) {
-        found = is_copy(f) ? NULL : find_terminated(f);
-        return found == NULL ? refusal : (struct identity){IDENTITY_GONE, found, NULL};
-    }
-    /* Rule 4. */
-    if (n_living > 1 || (f->has_record && !found->is_recorded) || is_holder(found) ||
-        (is_copy(f) && !is_in_own_vpc(f, found))) {
-        return refusal;
-    }
-    return (struct identity){IDENTITY_FOUND, found, NULL};
+    /* An instance that EC2 does not list may run in a region or account that is not asked. */
+    return f->has_map && names.named == NULL && !f->is_address_recorded ? NULL : i;
 }
 
 /* --- the rule ------------------------------------------------------------------------------- */
 
+static bool
+has_all_addresses(const struct identity_facts *f, const struct identity_instance *i)
+{
+    return is_holder(i) && i->n_addresses == f->n_addresses;
+}
+
+/* Whether a search can no longer change the verdict for `i`. Fencing then needs only one read. */
+static bool
+is_settled(const struct identity_facts *f, const struct identity_instance *i)
+{
+    if (may_be_tunnel(f)) {
+        return are_holders_strangers(f) && !f->has_tag;
+    }
+    return has_all_addresses(f, i) &&
+           (is_in_own_vpc(f, i) ||
+            (i->is_recorded && is_in_recorded_vpc(f, i) && (i->is_named || !f->has_tag)));
+}
+
+/* Rule 6. */
+static bool
+is_accepted_after_failure(const struct identity_facts *f, const struct identity_instance *i)
+{
+    return i->is_recorded &&
+           (has_all_addresses(f, i) || (is_on(i) && (i->is_named || !f->has_tag)));
+}
+
+/* The kind of a refusal only selects the message. */
+static enum identity_verdict
+classify_refusal(const struct identity_facts *f)
+{
+    const struct names names = read_names(f);
+
+    for (const struct identity_instance *i = f->instances; i < f->instances + f->n; i++) {
+        if (is_holder(i) && holder_counts(f, i)) {
+            return IDENTITY_DISPUTED;
+        }
+    }
+    if (is_copy(f)) {
+        return IDENTITY_COPY;
+    }
+    return names.recorded != NULL || names.named != NULL ? IDENTITY_DISPUTED : IDENTITY_UNKNOWN;
+}
+
 struct identity
 identity_decide(const struct identity_facts *f)
 {
-    const struct holders holders = find_holders(f);
-    struct identity ret = {IDENTITY_DISPUTED, NULL, holders.chosen};
+    const struct identity_instance *holder = choose_holder(f);
+    const struct identity_instance *node =
+        holder != NULL && !may_be_tunnel(f) && is_holder_the_node(f, holder) ? holder
+                                                                             : choose_by_name(f);
+    struct identity ret = {.instance = node,
+                           .holder = may_be_tunnel(f) && holder != node ? NULL : holder};
 
-    if (f->search == IDENTITY_SEARCH_PENDING && !is_settled(f, holders.chosen)) {
-        return (struct identity){IDENTITY_NEEDS_SEARCH, NULL, NULL};
+    if (f->search == IDENTITY_SEARCH_PENDING && (node == NULL || !is_settled(f, node))) {
+        return (struct identity){.verdict = IDENTITY_NEEDS_SEARCH};
     }
-    if (holders.n == 0) {
-        ret = decide_without_holder(f);
-    } else if (holders.chosen != NULL && is_holder_the_node(f, holders.chosen)) {
-        ret = (struct identity){IDENTITY_FOUND, holders.chosen, holders.chosen};
+    if (f->search == IDENTITY_SEARCH_FAILED &&
+        (node == NULL || !is_accepted_after_failure(f, node))) {
+        return (struct identity){.verdict = IDENTITY_NEEDS_SEARCH};
     }
-    if ((ret.instance != NULL && ret.instance->is_own) ||
-        (ret.holder != NULL && ret.holder->is_own)) {
-        return (struct identity){IDENTITY_OWN, NULL, NULL};
+    if ((node != NULL && node->is_own) || (ret.holder != NULL && ret.holder->is_own)) {
+        return (struct identity){.verdict = IDENTITY_OWN};
     }
+    if (node == NULL) {
+        ret.verdict = classify_refusal(f);
+    } else {
+        ret.verdict = is_living(node) ? IDENTITY_FOUND : IDENTITY_GONE;
+    }
+    ret.may_record = ret.holder != NULL && (f->own_network != IDENTITY_NETWORK_UNKNOWN ||
+                                            holder == node || !has_rival(f, holder, is_on));
     return ret;
 }

@@ -6,20 +6,41 @@
 
 /*
  * The rule that says which EC2 instance is a cluster node. There are three witnesses: the instance
- * that has the node's Corosync address (the holder), the instance that was recorded while the node
- * was a member, and the instances that the operator has named by pcmk_host_map or by a tag.
+ * that has one of the node's Corosync addresses (a holder), the instance that was recorded while
+ * the node was a member, and the instances that the operator has named by pcmk_host_map or a tag.
+ * An instance lives until it is terminated, and is on unless it is stopped or terminated. If no
+ * rule accepts an instance, none is the node.
  *
- *   1. A holder in this node's VPC excludes all others. A holder elsewhere counts only in the VPC
- *      of the record or of a named instance, because unrelated VPCs use the same addresses.
- *   2. The holder is the node if it is recorded or named. It is also the node if there is no record
- *      and no named instance has been terminated.
- *   3. Without a holder the node is gone if its recorded instance, or else a named one, is
- *      terminated.
- *   4. If EC2 does not know the address, as with an overlay network, NAT or Pacemaker Remote, the
- *      node is the only living instance that is recorded or named.
+ *   1. Unrelated VPCs use the same addresses. A holder counts in this node's VPC, and the recorded
+ *      instance counts in its recorded VPC. Without a holder in this node's VPC, so does a holder
+ *      in the VPC of the record or of a named instance. Of holders in different VPCs the recorded
+ *      one is chosen, unless only another one is named. Two holders in one VPC cancel each other.
+ *   2. An address may belong to a tunnel or to NAT. There are two signs: neither the record nor the
+ *      recorded instance has an address of the node, and this node's instance lacks its own. With
+ *      either sign rule 3 is skipped. With both, or with the first while the recorded instance is
+ *      on, all holders are strangers and are ignored. A record of version 0.2.0 is no sign.
+ *   3. The chosen holder is the node if it is recorded; if it is named, and in this node's VPC or
+ *      that of the record, if any; or if the search shows that it is the only witness.
+ *   4. Otherwise the node is the recorded instance, or without a record the named one. If that is
+ *      terminated, the node is gone. Each of these facts forbids the verdict:
+ *        a. Another holder counts, or the instance is no holder and the search is missing. If no
+ *           address is recorded, a holder in any VPC is enough; but with the second sign of rule 2,
+ *           only one that is known and counts.
+ *        b. Another named instance lives. Against a terminated record, it must be on.
+ *        c. The instance lives, and lacks an address that it should have: by the record, or as a
+ *           neighbour of this node with no sign of rule 2. A recorded instance that is on may
+ *           lack it, because its interface may be detached.
+ *        d. The instance is terminated, and either the search is missing, or no address is
+ *           recorded and the map names an instance that EC2 does not list.
  *   5. A node that is recorded in another VPC is a copy. Its addresses, records and maps name the
- *      original cluster, so it accepts no instance outside its own VPC.
- *   6. In all other cases the witnesses disagree, and no instance is the node.
+ *      original cluster, so it accepts no instance outside its own VPC. Unless its records show
+ *      that it is no copy, a node accepts no holder in a VPC where another instance has its own
+ *      address. No node accepts its own instance for another node.
+ *   6. A search that has failed may yet show another witness. Until then only the recorded instance
+ *      is accepted: if it has all addresses, or if it is on and does not lack the tag.
+ *   7. A node records itself from its own metadata. Others record the chosen holder of a member if
+ *      it is the node, or if there is no sign of rule 2. A node that cannot look for the second
+ *      sign does not overrule a recorded or named instance that is on.
  */
 
 /* An instance that EC2 lists. The caller owns the strings. */
@@ -38,7 +59,8 @@ struct identity_instance {
 enum identity_search {
     IDENTITY_SEARCH_PENDING,
     IDENTITY_SEARCH_DONE,
-    IDENTITY_SEARCH_DENIED,
+    IDENTITY_SEARCH_DENIED, /* by IAM, so waiting would not help */
+    IDENTITY_SEARCH_FAILED,
 };
 
 /* Whether EC2 lists the Corosync address of the node that asks as an address of its instance. */
@@ -59,6 +81,7 @@ struct identity_facts {
     bool has_record;
     const char *recorded_vpc; /* "" without a record, and for a record of version 0.2.0 */
     bool is_address_recorded; /* the recorded instance had one of today's Corosync addresses */
+    bool is_recorded_without_address; /* the record has a VPC and no address */
     bool has_map;
     bool has_tag;
 
@@ -82,8 +105,8 @@ enum identity_verdict {
 struct identity {
     enum identity_verdict verdict;
     const struct identity_instance *instance; /* NULL unless the node is found or gone */
-    /* The holder by rule 1, or NULL. While the node is a member, this instance is the node. */
-    const struct identity_instance *holder;
+    const struct identity_instance *holder;   /* the holder by rules 1 and 2, or NULL */
+    bool may_record; /* rule 7: while the node is a member, `holder` is the node */
 };
 
 /*! \brief Apply the rule. The result depends on the facts alone. */

@@ -104,7 +104,7 @@ node_record_member(struct cluster_nodes *nodes, const struct own_instance *own,
     const struct ec2_listed_instance *holder = q->holder;
     struct record r = {0};
 
-    if (holder == NULL || node == own->node || !node->is_member ||
+    if (!q->may_record || node == own->node || !node->is_member ||
         holder->state != EC2_INSTANCE_RUNNING) {
         return false;
     }

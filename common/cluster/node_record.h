@@ -15,6 +15,8 @@ void node_record_own(struct cluster_nodes *nodes, struct own_instance *own, stru
 /*!
  * \brief Record the holder of another node's address, if that node is a member and answers
  *
+ * Rule 7 of identity.h says which holders may be recorded.
+ *
  * \return whether the record has changed
  */
 bool node_record_member(struct cluster_nodes *nodes, const struct own_instance *own,

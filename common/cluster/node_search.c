@@ -3,6 +3,7 @@
 #include "cluster/node_search.h"
 
 #include "base/array.h"
+#include "base/log.h"
 
 #include <stdio.h>
 #include <sys/param.h>
@@ -84,6 +85,8 @@ decide(const struct node_search *s, struct node_query *q, enum identity_search s
         .recorded_vpc = has_record ? node->vpc_id : "",
         .is_address_recorded = has_record && addr_is_among(&node->recorded_address, node->addresses,
                                                            node->n_addresses),
+        .is_recorded_without_address =
+            has_record && node->vpc_id[0] != '\0' && node->recorded_address.family == 0,
         .has_map = q->mapped[0] != '\0',
         .has_tag = uses_tag(s, q),
         .own_vpc = s->own->vpc_id,
@@ -98,6 +101,7 @@ decide(const struct node_search *s, struct node_query *q, enum identity_search s
     q->verdict = result.verdict;
     q->instance = result.instance == NULL ? NULL : &s->found.items[result.instance - all];
     q->holder = result.holder == NULL ? NULL : &s->found.items[result.holder - all];
+    q->may_record = result.may_record;
 }
 
 /* --- requests ------------------------------------------------------------------------------- */
@@ -199,8 +203,11 @@ ask_by_id(struct node_search *s, const struct node_query *queries, size_t n, str
         add_value(&ids, queries[i].node->instance);
         add_value(&ids, queries[i].mapped);
     }
-    /* The search by address finds this node too, so its id alone is not worth a request. */
-    for (size_t i = 0; i < n_own && (ids.n > 0 || n_own > 1); i++) {
+    /*
+     * This node's id alone is worth no request if complete_own() can make up for it. The search by
+     * address usually finds this node too, but not in a tunnel.
+     */
+    for (size_t i = 0; i < n_own && (ids.n > 0 || n_own > 1 || s->own->session == NULL); i++) {
         add_value(&ids, own[i]);
     }
     return ask(s, EC2_FILTER_ID, &ids, d, e);
@@ -257,11 +264,17 @@ decide_all(const struct node_search *s, struct node_query *queries, size_t n,
     }
 }
 
+static bool
+is_own_missing(const struct node_search *s)
+{
+    return !s->own->is_listed && s->own->session == s->session;
+}
+
 /* Read this node's instance if no answer has listed it, because the rule needs its VPC. */
 static int
 complete_own(const struct node_search *s, struct deadline d, struct err *e)
 {
-    if (s->own->is_listed || s->own->session != s->session) {
+    if (!is_own_missing(s)) {
         return 0;
     }
     return own_instance_read(s->own, s->page_ms == 0 ? d : deadline_cap(d, s->page_ms), e);
@@ -276,6 +289,26 @@ search(struct node_search *s, struct node_query *queries, size_t n, struct deadl
     TRY(complete_own(s, d, e));
     decide_all(s, queries, n, IDENTITY_SEARCH_PENDING);
     return ask_by_tag(s, queries, n, d, e);
+}
+
+/* Apply the rule to the instances that were read by id. Returns whether it finds all nodes. */
+static bool
+decide_without_search(const struct node_search *s, struct node_query *queries, size_t n,
+                      const struct err *failure)
+{
+    bool is_denied = err_class(failure->code) == ERR_CLASS_DENIED;
+
+    if (failure->code == -ERR_CANCELLED || is_own_missing(s)) {
+        return false;
+    }
+    decide_all(s, queries, n, is_denied ? IDENTITY_SEARCH_DENIED : IDENTITY_SEARCH_FAILED);
+    for (size_t i = 0; i < n; i++) {
+        if (queries[i].verdict != IDENTITY_FOUND) {
+            return false;
+        }
+    }
+    log_info("the instances were read by id, because the search fails: %s", failure->text);
+    return true;
 }
 
 int
@@ -294,16 +327,10 @@ node_search_run(struct node_search *s, struct node_query *queries, size_t n, str
         decide_all(s, queries, n, IDENTITY_SEARCH_DONE);
         return 0;
     }
-    if (was_read && err_class(rc) == ERR_CLASS_DENIED) {
-        decide_all(s, queries, n, IDENTITY_SEARCH_DENIED);
-        rc = 0;
-        for (size_t i = 0; i < n; i++) {
-            rc = queries[i].verdict == IDENTITY_FOUND ? rc : failure.code;
-        }
+    if (was_read && decide_without_search(s, queries, n, &failure)) {
+        return 0;
     }
-    if (rc < 0) {
-        *e = failure;
-    }
+    *e = failure;
     return rc;
 }
 
@@ -381,11 +408,6 @@ node_search_explain(const struct node_search *s, const struct node_query *q, str
         return err_advise(e, "if %s is %s, run pcs node attribute %s " CLUSTER_NODE_INSTANCE "=%s",
                           name, q->holder->id, name, q->holder->id);
     }
-    if (q->node->instance[0] == '\0') {
-        return err_advise(e, "correct pcmk_host_map or the tag");
-    }
-    return err_advise(e,
-                      "correct pcmk_host_map or the tag, or delete a wrong record with pcs node "
-                      "attribute %s " CLUSTER_NODE_INSTANCE "=",
-                      name);
+    /* Deleting the record is no remedy, because it would leave a stranger as the only witness. */
+    return err_advise(e, "correct pcmk_host_map or the tag, and run ocf-aws check on %s", name);
 }

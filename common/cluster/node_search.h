@@ -15,6 +15,7 @@ struct node_query {
     enum identity_verdict verdict;
     const struct ec2_listed_instance *instance; /* see struct identity */
     const struct ec2_listed_instance *holder;
+    bool may_record;
 };
 
 /*! \brief Set up a query. \p plug may be NULL, and is ignored unless it is an instance id. */
@@ -42,7 +43,8 @@ void node_search_done(struct node_search *s);
  * \brief Decide which instances \p n nodes are
  *
  * The instances whose ids are known are read first, because a search by address or tag is slow in
- * an account with many instances. Usually that one request settles all verdicts.
+ * an account with many instances. Usually that one request settles all verdicts. If the search
+ * fails, its error is returned unless the rule finds all nodes among the instances that were read.
  *
  * \return 0, also if a verdict is a refusal; errors as ec2_describe_instances()
  */

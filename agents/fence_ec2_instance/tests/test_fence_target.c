@@ -47,6 +47,9 @@ static struct cluster_node upgraded[] = {N1_IN(FAKE_VPC), {NODE_N2(OLD), .is_mem
 static struct cluster_node far[] = {N1_IN(FAKE_VPC), {NODE_N2(OLD), WAS_IN(OTHER_VPC)}};
 static struct cluster_node copied[] = {N1_IN(OTHER_VPC),
                                        {NODE_N2(OLD), WAS_IN(OTHER_VPC), .is_member = true}};
+static struct cluster_node tunnelled[] = {
+    {"n1", OWN, {IPV4(127, 0, 0, 1)}, 1, FAKE_VPC, {0}, 1, true},
+    {NODE_N2(OLD), .vpc_id = FAKE_VPC, .is_member = true}};
 static struct cluster_node remote[] = {N1_IN(FAKE_VPC), {.name = "n2"}};
 
 #define IN(cluster)     .by_pacemaker = true, .nodes = {cluster, 2}
@@ -56,7 +59,7 @@ static struct cluster_node remote[] = {N1_IN(FAKE_VPC), {.name = "n2"}};
 #define GONE(id)        INSTANCE(id, "terminated", "")
 #define THERE           .url = "ec2." REMOTE
 
-/* The scripts have all requests: one comes before the stop, unless the map is wrong. */
+/* The scripts have all requests: usually one comes before the stop. */
 static void
 node_in_the_same_vpc_is_found_by_its_address(void **state)
 {
@@ -71,14 +74,14 @@ node_in_the_same_vpc_is_found_by_its_address(void **state)
         {"a record and another id", OFF(OLD), IN(recorded), READS, .says = {WRONG_MAP(OLD)}},
         {"a record and another tag", OFF("n2") "tag=x", IN(recorded), READS,
          .says = {"lacks the tag x=n2"}},
-        {"another id", OFF(OLD), IN(unknown),
-         .script = {OWN_ID, {SHOWS(BY_ID OLD, N1 STRANGER)}, SEARCHES}, .says = {WRONG_MAP(OLD)}},
-        {"the own id", OFF(OWN), IN(unknown), .script = {OWN_RUNS, SEARCHES},
-         .says = {WRONG_MAP(OWN)}},
+        {"a record and the own id", OFF(OWN), IN(recorded), READS, .says = {WRONG_MAP(OWN)}},
         {"the tag is on a predecessor", OFF("n2") "tag=x", IN(unknown),
          .script = {OWN_ID, {SHOWS("tag%3Ax", COPY_OF_N2("stopped"))}, SEARCHES}},
         {"skip_race_check", OFF("n2") "skip_race_check=1", IN(unknown),
-         .script = {OWN_ID, IMDS_GIVES("/latest/meta-data/mac", FAKE_MAC), IMDS_GIVES_IDS,
+         .script = {OWN_ID,
+                    IMDS_GIVES("/latest/meta-data/mac", FAKE_MAC),
+                    IMDS_GIVES_IDS,
+                    {SHOWS(BY_ID OWN, N1)},
                     SEARCHES}},
     };
 
@@ -149,6 +152,12 @@ no_other_instance_is_stopped(void **state)
         {"this node is a copy", OFF(OLD), IN(copied),
          .script = {OWN_ID, {SHOWS(BY_ID OLD, N1 STRANGER)}, {SHOWS(OF_BOTH, N1 STRANGER)}}, FAILED,
          .says = {"this node is a copy from " OTHER_VPC, "cibadmin --delete-all"}},
+        {"a stranger has the address in the VPC of a copy", OFF(OLD), IN(copied),
+         .script = {OWN_ID, {SHOWS(BY_ID OLD, N1 STRANGER)}, {SHOWS(OF_BOTH, N1 N2 STRANGER)}},
+         FAILED, .says = {"is uncertain", "pcs stonith confirm n2"}},
+        {"the same after the records were deleted", OFF(OLD), IN(unknown),
+         .script = {OWN_ID, {SHOWS(BY_ID OLD, N1 STRANGER)}, {SHOWS(OF_BOTH, N1 N2 STRANGER)}},
+         FAILED, .says = {"is uncertain", "pcs stonith confirm n2"}},
         {"the own instance", OFF(OWN), IN(remote), .script = {OWN_RUNS}, FAILED, .says = {NOT_N2}},
         {"nothing is known", OFF("n2"), IN(unknown),
          .script = {OWN_ID, {SHOWS(OF_BOTH, N1 STRANGER)}}, FAILED,
@@ -161,6 +170,92 @@ no_other_instance_is_stopped(void **state)
          .script = {OWN_ID,
                     {SHOWS(BY_ID TARGET "&", N1 N2 COPY_OF_N2("stopped"))},
                     {IS(TARGET, "running")}}},
+    };
+
+    (void)state;
+    fence_cases_run(cases, ARRAY_LEN(cases));
+}
+
+#define WITHOUT_ADDRESS(id) INSTANCE(id, "running", HAS(FAKE_VPC, "10.0.9.9", ""))
+
+static void
+node_with_a_detached_interface_is_found_by_its_record(void **state)
+{
+#define IS_DETACHED                                                                                \
+    OWN_ID,                                                                                        \
+    {                                                                                              \
+        SHOWS(BY_ID OLD "&", N1 WITHOUT_ADDRESS(OLD))                                              \
+    }
+    static const struct fence_case cases[] = {
+        {"a map", OFF(OLD), IN(replaced),
+         .script = {IS_DETACHED, {SHOWS(OF_BOTH, N1)}, IS_STOPPED(OLD)}},
+        {"no map", OFF("n2"), IN(replaced),
+         .script = {IS_DETACHED, {SHOWS(OF_BOTH, N1)}, IS_STOPPED(OLD)}},
+        {"the interface may be on a successor", OFF(OLD), IN(replaced),
+         .script = {IS_DETACHED, {SHOWS(OF_BOTH, N1 N2)}}, FAILED, .says = {"is uncertain"}},
+    };
+
+    (void)state;
+    fence_cases_run(cases, ARRAY_LEN(cases));
+}
+
+/* The node is OLD, and TARGET has got the address that the node has in the tunnel. */
+static void
+holder_of_a_tunnel_address_is_neither_stopped_nor_recorded(void **state)
+{
+#define SHOWS_TUNNEL SHOWS("Action=DescribeInstances", WITHOUT_ADDRESS(OWN) WITHOUT_ADDRESS(OLD) N2)
+    static const struct fence_case cases[] = {
+        {"monitor", "action=monitor", IN(tunnelled), .script = {OWN_ID, {SHOWS_TUNNEL, ALWAYS}},
+         .changes = ""},
+        {"off", OFF("n2"), IN(tunnelled), .script = {OWN_ID, {SHOWS_TUNNEL}, IS_STOPPED(OLD)}},
+        {"version 0.3.0 has recorded the holder", OFF(OLD), IN(recorded),
+         .script = {OWN_ID, {SHOWS_TUNNEL, ALWAYS}}, FAILED, .says = {"run ocf-aws check on n2"}},
+        {"no record, and skip_race_check", OFF("n2") "skip_race_check=1", IN(unknown),
+         .script = {OWN_ID,
+                    IMDS_GIVES("/latest/meta-data/mac", FAKE_MAC),
+                    IMDS_GIVES_IDS,
+                    {SHOWS(BY_ID OWN, WITHOUT_ADDRESS(OWN))},
+                    {SHOWS(OF_BOTH, N2)}},
+         FAILED, .says = {"run ocf-aws check on n2"}},
+    };
+
+    (void)state;
+    fence_cases_run(cases, ARRAY_LEN(cases));
+}
+
+static void
+recorded_instance_is_read_by_id_when_lists_fail(void **state)
+{
+#define PASSES(id) "DescribeInstances&Version=2016-11-15&InstanceId.1=" id
+#define LISTS_FAIL                                                                                 \
+    OWN_ID,                                                                                        \
+    {                                                                                              \
+        FAILS("DescribeInstances&Version=2016-11-15&Filter", 503, "Unavailable"), ALWAYS           \
+    }
+#define BRIEFLY OFF("n2") "power_timeout=20"
+    static const struct fence_case cases[] = {
+        {"errors", OFF("n2"), IN(recorded),
+         .script = {LISTS_FAIL, {SHOWS(PASSES(TARGET), N1 N2)}, IS_STOPPED(TARGET)},
+         .sends = "Filter.1.Name", .n_sent = 1},
+        {"no answers", OFF("n2"), IN(recorded),
+         .script = {OWN_ID,
+                    {.body = "Filter", .takes_ms = 60000, ALWAYS},
+                    {SHOWS(PASSES(TARGET), N1 N2)},
+                    IS_STOPPED(TARGET)}},
+        {"a record of 0.2.0 in another VPC needs a search", OFF("n2"), IN(upgraded),
+         .script = {LISTS_FAIL,
+                    {SHOWS(PASSES(OLD), N1 STRANGER)},
+                    {SHOWS(PASSES(OWN), N1), ALWAYS},
+                    IS_STOPPED(OLD)}},
+        {"a terminated instance may have a successor", BRIEFLY, IN(recorded),
+         .script = {LISTS_FAIL, {SHOWS(PASSES(TARGET), N1 GONE(TARGET)), ALWAYS}}, FAILED,
+         .says = {"Unavailable"}},
+        {"the address may be on a successor", BRIEFLY, IN(recorded),
+         .script = {LISTS_FAIL, {SHOWS(PASSES(TARGET), N1 WITHOUT_ADDRESS(TARGET)), ALWAYS}},
+         FAILED, .says = {"Unavailable"}},
+        {"no read works", BRIEFLY, IN(recorded),
+         .script = {OWN_ID, {FAILS("DescribeInstances", 503, "Unavailable"), ALWAYS}}, FAILED,
+         .says = {"Unavailable"}},
     };
 
     (void)state;
@@ -283,6 +378,9 @@ main(void)
         cmocka_unit_test(node_in_the_same_vpc_is_found_by_its_address),
         cmocka_unit_test(node_in_another_region_is_found_by_its_address),
         cmocka_unit_test(no_other_instance_is_stopped),
+        cmocka_unit_test(node_with_a_detached_interface_is_found_by_its_record),
+        cmocka_unit_test(holder_of_a_tunnel_address_is_neither_stopped_nor_recorded),
+        cmocka_unit_test(recorded_instance_is_read_by_id_when_lists_fail),
         FAKE_TEST(reboot_in_another_region_takes_four_round_trips),
         FAKE_TEST(search_has_a_time_limit_for_each_page),
         cmocka_unit_test(monitor_records_members_and_shows_stops_that_nobody_wanted),

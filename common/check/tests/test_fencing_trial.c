@@ -114,8 +114,12 @@ wrong_maps_are_named_with_the_right_one(void **state)
          "ERROR: n1 cannot be fenced, it is " I1 ", but a has \"" OLD
          "\" for it: pcs stonith update a pcmk_host_map=\"n1:" I1 "\"\n"},
         {DEVICE("a", "fence_ec2_instance", PAIR("pcmk_host_map", "n1:" OLD)) N2_IS_FINE,
-         "WARNING: n1 is " I1 ", but a has \"" OLD
-         "\" for it: pcs stonith update a pcmk_host_map=\"n1:" I1 "\"\n"},
+         "ERROR: n1 cannot be fenced, the instance of n1 is uncertain: its address is on " I1
+         " (" FAKE_VPC "), the map names " OLD " (running); if n1 is " I1
+         ", run pcs node attribute n1 ec2-instance=" I1 "\n"},
+        {DEVICE("a", "fence_ec2_instance", PAIR("pcmk_host_map", "n1:" I1 ";n2:" OLD)),
+         "WARNING: n2 is " I2 ", but a has \"" OLD
+         "\" for it: pcs stonith update a pcmk_host_map=\"n1:" I1 ";n2:" I2 "\"\n"},
         {DEVICE("a", "fence_aws", PAIR("pcmk_host_map", "n1:")) N2_IS_FINE,
          "ERROR: n1 cannot be fenced, it is " I1
          ", but a has \"\" for it: pcs stonith update a pcmk_host_map=\"n1:" I1 "\"\n"},
@@ -146,9 +150,11 @@ wrong_maps_are_named_with_the_right_one(void **state)
     struct fake *f = *state;
 
     FAKE_SCRIPT(f, VPC_IS_KNOWN, DRY_RUN_SUCCEEDS, MAY_NOT_READ, BOTH_INSTANCES);
+    record_of_n2 = PAIR("ec2-instance", I2);
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         assert_string_equal(try_devices(f, cases[i].devices, true), cases[i].problems);
     }
+    record_of_n2 = "";
 }
 
 /* The result is kept for a day, so the attribute must outlive a reboot of the node. */
@@ -285,10 +291,12 @@ instance_without_the_tag_is_reported(void **state)
                 ANSWERS("Action=DescribeInstances", 200,
                         DESCRIBED(INSTANCE(I1, "10.0.2.10", "n1") INSTANCE(I2, "10.0.4.10", "")
                                       INSTANCE(OLD, "10.0.4.11", "n2"))));
+    record_of_n2 = PAIR("ec2-instance", I2);
     assert_string_equal(
         try_devices(f, DEVICE("fence", "fence_ec2_instance", PAIR("tag", "Name")), true),
         "WARNING: n2 is " I2 ", which lacks the tag Name=n2; set the tag there, and remove it from "
         "all other instances\n");
+    record_of_n2 = "";
 }
 
 /* The trial shows what fencing would do, and only a member proves that it has a new instance. */
