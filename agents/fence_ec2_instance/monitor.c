@@ -78,7 +78,8 @@ look_at_nodes(struct fence *f, const struct cib *c, struct err *e)
         *e = s.own_error;
         return e->code;
     }
-    if (f->options->by_pacemaker) {
+    /* A record that could not be read must not be overwritten as if it were missing. */
+    if (f->options->by_pacemaker && f->nodes.is_complete) {
         node_record_own(&f->nodes, &f->own, f->deadline);
         for (size_t i = 0; i < n; i++) {
             (void)node_record_member(&f->nodes, &f->own, &queries[i], f->deadline);

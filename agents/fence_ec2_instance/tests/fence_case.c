@@ -39,9 +39,10 @@ run(struct fake *f, const struct fence_case *c, char *ret_messages, size_t size)
     OCF_CLEANUP(fence_options_done) struct fence_options o;
     /* A monitor changes the records of the nodes. */
     OCF_FREE struct cluster_node *nodes = NEW(struct cluster_node, c->nodes.n + 1);
-    struct fence fence = {.options = &o,
-                          .deadline = fake_deadline(f, ACTION_MS),
-                          .nodes = {.items = nodes, .n = c->nodes.n}};
+    struct fence fence = {
+        .options = &o,
+        .deadline = fake_deadline(f, ACTION_MS),
+        .nodes = {.items = nodes, .n = c->nodes.n, .is_complete = c->nodes.is_complete}};
     struct fake_instance_stderr capture;
     struct err e = {0};
     int code = 0;

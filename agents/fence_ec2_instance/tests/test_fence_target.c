@@ -52,7 +52,7 @@ static struct cluster_node tunnelled[] = {
     {NODE_N2(OLD), .vpc_id = FAKE_VPC, .is_member = true}};
 static struct cluster_node remote[] = {N1_IN(FAKE_VPC), {.name = "n2"}};
 
-#define IN(cluster)     .by_pacemaker = true, .nodes = {cluster, 2}
+#define IN(cluster)     .by_pacemaker = true, .nodes = {cluster, 2, true}
 #define OFF(plug)       "action=off\nnodename=n2\nplug=" plug "\n"
 #define WRONG_MAP(plug) TARGET " is the instance of n2, not " plug ": correct pcmk_host_map"
 #define IS_STOPPED(id)  {STOPS(id)}, HAS_STOPPED(id)
@@ -317,6 +317,8 @@ monitor_records_members_and_shows_stops_that_nobody_wanted(void **state)
         {"a new instance", FINDS(N2), IN(replaced), .changes = SET("ec2-instance", TARGET)},
         {"a record of 0.2.0", FINDS(N2), IN(upgraded),
          .changes = PLACE SET("ec2-instance", TARGET)},
+        {"the records cannot be read", FINDS(N2), .by_pacemaker = true, .nodes = {joined, 2, false},
+         .changes = ""},
         {"no member", FINDS(N2), IN(unknown), .changes = ""},
         {"a copy stays a copy", FINDS(STRANGER N2), IN(copied),
          .changes = SET("ec2-instance", TARGET)},
