@@ -19,6 +19,8 @@ netlink_init(struct netlink *n, uint16_t type, uint16_t flags, const void *info,
 {
     *n = (struct netlink){
         .protocol = NETLINK_ROUTE, .info_len = len, .answer = BUF_INIT(ANSWER_MAX)};
+    /* The kernel answers RTM_GETLINK with RTM_NEWLINK, RTM_GETADDR with RTM_NEWADDR, and so on. */
+    n->answer_type = (uint16_t)(type + RTM_NEWLINK - RTM_GETLINK);
     n->request = mnl_nlmsg_put_header(n->request_data);
     n->request->nlmsg_type = type;
     n->request->nlmsg_flags = NLM_F_REQUEST | flags;
@@ -37,12 +39,15 @@ static int
 on_message(const struct nlmsghdr *h, void *arg)
 {
     struct netlink *n = arg;
-    /* The kernel answers RTM_GETLINK with RTM_NEWLINK, RTM_GETADDR with RTM_NEWADDR, and so on. */
-    int expected =
-        n->request->nlmsg_type + (n->protocol == NETLINK_ROUTE ? RTM_NEWLINK - RTM_GETLINK : 0);
 
-    if (h->nlmsg_type != expected || mnl_nlmsg_get_payload_len(h) < n->info_len) {
+    if (h->nlmsg_type != n->answer_type || mnl_nlmsg_get_payload_len(h) < n->info_len) {
         return fail_with(EBADMSG);
+    }
+    if (n->take != NULL) {
+        n->message = h;
+        n->take(n, n->take_arg);
+        n->message = NULL;
+        return MNL_CB_OK;
     }
     return buf_add(&n->answer, h, MNL_ALIGN(h->nlmsg_len)) == 0 ? MNL_CB_OK : fail_with(E2BIG);
 }

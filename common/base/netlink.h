@@ -10,18 +10,25 @@
 /*
  * A request to the kernel through rtnetlink, and its answer. The request consists of a fixed
  * struct, such as struct ifaddrmsg, followed by attributes. Each message of the answer begins with
- * a struct of the same type. For another protocol, set `protocol` and `info_len` after
- * netlink_init().
+ * a struct of the same type. For another protocol, set `protocol`, `answer_type` and `info_len`
+ * after netlink_init().
  */
 struct netlink {
     struct nlmsghdr *request; /* add attributes with mnl_attr_put() */
     _Alignas(struct nlmsghdr) char request_data[256];
     int protocol;                   /* NETLINK_ROUTE */
+    uint16_t answer_type;           /* nlmsg_type of the messages of the answer */
     size_t info_len;                /* size of the fixed struct of the answer */
     struct buf answer;              /* all messages */
     size_t next;                    /* offset of the next message in `answer` */
     const struct nlmsghdr *message; /* the current message */
     bool malformed;                 /* an attribute did not have the expected data type */
+    /*
+     * If set, this is called for each message as the current one, and `answer` stays empty. Use it
+     * for a list of any length. It sees messages again if the request is repeated.
+     */
+    void (*take)(struct netlink *n, void *arg);
+    void *take_arg;
 };
 
 /*! \brief Begin a request whose fixed struct is \p info. Free \p n with netlink_done(). */

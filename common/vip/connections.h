@@ -66,7 +66,7 @@ size_t connections_write(const struct connections *set, size_t first, size_t max
 void connections_parse(const char *text, struct connections *set);
 
 /*!
- * \brief Ask the kernel for the connections whose peers may still wait for this host
+ * \brief Ask the kernel for the sockets whose peers may still wait for this host
  *
  * \param[out] ret  must be empty; may get more than CONNECTIONS_MAX items
  *
@@ -74,5 +74,15 @@ void connections_parse(const char *text, struct connections *set);
  */
 int connections_list(const struct client_addresses *of, struct connections *ret,
                      struct err *e) OCF_MUST_CHECK;
+
+/*!
+ * \brief Add the connections that this host passes on by DNAT, such as those to a container
+ *
+ * \param[in,out] set  is still a valid set after an error; may get more than CONNECTIONS_MAX items
+ *
+ * \return 0 or -ERR_SYSTEM
+ */
+int connections_add_dnat(const struct client_addresses *of, struct connections *set,
+                         struct err *e) OCF_MUST_CHECK;
 
 #endif

@@ -4,6 +4,7 @@
 
 #include "base/array.h"
 #include "base/netlink.h"
+#include "vip/conntrack.h"
 
 #include <linux/inet_diag.h>
 #include <linux/sock_diag.h>
@@ -34,6 +35,15 @@ local_port(const struct connection *c)
     return (unsigned)c->local.port[0] << 8U | c->local.port[1];
 }
 
+static bool
+is_of_client(const struct client_addresses *of, const struct connection *c)
+{
+    const struct addr local = connection_address(&c->local);
+
+    return addr_is_among(&local, of->local.items, of->local.n) &&
+           memcmp(c->local.ip, c->peer.ip, sizeof(c->peer.ip)) != 0;
+}
+
 static int
 list_family(int family, const struct client_addresses *of, struct connections *ret,
             struct ports *ret_listening, struct err *e)
@@ -47,6 +57,7 @@ list_family(int family, const struct client_addresses *of, struct connections *r
 
     netlink_init(&n, SOCK_DIAG_BY_FAMILY, NLM_F_DUMP, &request, sizeof(request));
     n.protocol = NETLINK_SOCK_DIAG;
+    n.answer_type = SOCK_DIAG_BY_FAMILY;
     n.info_len = sizeof(struct inet_diag_msg);
     error = netlink_send(&n);
     if (error != 0) {
@@ -56,12 +67,10 @@ list_family(int family, const struct client_addresses *of, struct connections *r
     for (const struct inet_diag_msg *m = NULL; (m = netlink_next(&n)) != NULL;) {
         const struct connection c = {.local = end_of(family, m->id.idiag_src, m->id.idiag_sport),
                                      .peer = end_of(family, m->id.idiag_dst, m->id.idiag_dport)};
-        const struct addr local = connection_address(&c.local);
 
         if (m->idiag_state == TCP_LISTEN) {
             setbit(ret_listening->bits, local_port(&c));
-        } else if (addr_is_among(&local, of->local.items, of->local.n) &&
-                   memcmp(c.local.ip, c.peer.ip, sizeof(c.peer.ip)) != 0) {
+        } else if (is_of_client(of, &c)) {
             ARRAY_PUSH(&ret->items, &ret->n, &c);
         }
     }
@@ -118,4 +127,33 @@ connections_list(const struct client_addresses *of, struct connections *ret, str
     }
     connections_sort(ret);
     return 0;
+}
+
+struct dnat_search {
+    const struct client_addresses *of;
+    struct connections *found;
+};
+
+static void
+take_dnat(void *arg, const struct connection *c)
+{
+    const struct dnat_search *s = arg;
+    const struct addr peer = connection_address(&c->peer);
+
+    if (is_of_client(s->of, c) && (!s->of->is_translated || is_public(&peer))) {
+        ARRAY_PUSH(&s->found->items, &s->found->n, c);
+    }
+}
+
+int
+connections_add_dnat(const struct client_addresses *of, struct connections *set, struct err *e)
+{
+    struct dnat_search s = {.of = of, .found = set};
+    size_t n_sorted = set->n;
+    int rc = of->local.n == 0 ? 0 : conntrack_each_dnat(take_dnat, &s, e);
+
+    if (set->n > n_sorted) {
+        connections_sort(set);
+    }
+    return rc;
 }

@@ -36,6 +36,12 @@ has_addresses(const struct client_addresses *of)
     return true;
 }
 
+static void
+warn_not_shared(const struct err *e)
+{
+    log_warning("the other nodes may not know all open connections: %s", e->text);
+}
+
 static int
 share(const struct ocf_ctx *ctx, const struct client_addresses *of, const char *node, struct err *e)
 {
@@ -45,8 +51,12 @@ share(const struct ocf_ctx *ctx, const struct client_addresses *of, const char *
     OCF_FREE char *key = ocf_key(ctx, CONNECTIONS_SHARED_KEY);
     bool is_stop = ctx->operation == OCF_OP_STOP;
     bool keeps_old = false;
+    struct err dnat_error = {0};
 
     TRY(connections_list(of, &open, e));
+    if (connections_add_dnat(of, &open, &dnat_error) < 0) {
+        warn_not_shared(&dnat_error);
+    }
     if (open.n == 0 && (is_stop || state_has(&ctx->cache, key, NULL) <= 0)) {
         return 0;
     }
@@ -71,7 +81,7 @@ check_number(const struct ocf_ctx *ctx, const struct client_addresses *of)
     OCF_CONNECTIONS struct connections open = {0};
     struct err e = {0};
 
-    if (connections_list(of, &open, &e) < 0) {
+    if (connections_list(of, &open, &e) < 0 || connections_add_dnat(of, &open, &e) < 0) {
         not_checked(ctx, "open connections", &e);
     } else if (open.n > CONNECTIONS_MAX) {
         OCF_FINDING(ctx, "too-many-connections", "count", NUMBER(open.n), "limit",
@@ -100,6 +110,6 @@ open_connections_follow(const struct ocf_ctx *ctx, bool is_enabled,
             tickler_start(ctx, of);
         }
     } else if (share(ctx, of, node, &e) < 0) {
-        log_warning("the other nodes may not know all open connections: %s", e.text);
+        warn_not_shared(&e);
     }
 }

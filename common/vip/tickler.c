@@ -139,6 +139,7 @@ run_round(const struct tickler *t, struct source *s, struct err *e)
     OCF_CONNECTIONS struct connections here = {0};
     int has_address = netif_has_addr(&s->address, 0, NULL, e);
     size_t n_sent = 0;
+    struct err dnat_error = {0};
 
     if (has_address <= 0) {
         return has_address;
@@ -147,6 +148,10 @@ run_round(const struct tickler *t, struct source *s, struct err *e)
         TRY(tickle_open(&s->address, &s->fd, e));
     }
     TRY(connections_list(&own, &here, e));
+    /* A needless tickle does no harm, and the monitor warns of this error. */
+    if (connections_add_dnat(&own, &here, &dnat_error) < 0) {
+        log_debug("%s", dnat_error.text);
+    }
     for (size_t i = 0; i < here.n; i++) {
         settle(s, &here.items[i]);
     }

@@ -22,6 +22,27 @@ server = socket.create_server(("::", int(sys.argv[1])), family=socket.AF_INET6, 
 print(flush=True)
 held = list(iter(server.accept, None))
 """
+# Runs a command in a new network namespace, whose port 80 is published as the node's port $0.
+_CONTAINER = """
+[ ! -e /sys/class/net/docker0 ] || ip link delete docker0 || [ ! -e /sys/class/net/docker0 ]
+sysctl -qw net.ipv4.ip_forward=1 net.ipv6.conf.all.forwarding=1
+nft "add table inet docker; delete table inet docker; table inet docker { chain published {
+    type nat hook prerouting priority -100
+    tcp dport $0 dnat ip to 172.17.0.2:80
+    tcp dport $0 dnat ip6 to [fd00:17::2]:80
+}; }"
+exec 3</proc/self/ns/net
+exec unshare --net sh -ec '
+configure="ip address add 172.17.0.\\$1/24 dev \\$0
+    ip address add fd00:17::\\$1/64 dev \\$0 nodad
+    ip link set \\$0 up"
+ip link add inside type veth peer name docker0 netns /proc/self/fd/3
+nsenter --net=/proc/self/fd/3 sh -ec "$configure" docker0 1
+sh -ec "$configure" inside 2
+ip route add default via 172.17.0.1
+ip route add default via fd00:17::1
+exec "$@"' sh "$@"
+"""
 
 
 @dataclass(frozen=True)
@@ -65,6 +86,12 @@ def serving(lab: Lab, where: str, port: int) -> contextlib.AbstractContextManage
     return in_background(lab, where, "python3", "-c", _SERVER, str(port))
 
 
+def serving_behind_dnat(lab: Lab, node: str, port: int) -> contextlib.AbstractContextManager[Path]:
+    """As serving(), with the network of `docker run -p PORT:80`. The node keeps the rule."""
+    server = ["python3", "-c", _SERVER, "80"]
+    return in_background(lab, node, "sh", "-ec", _CONTAINER, str(port), *server)
+
+
 @contextlib.contextmanager
 def holding(
     lab: Lab, where: str, host: str, port: int, kind: str = WAITS, count: int = 1
@@ -96,9 +123,13 @@ def _shared(lab: Lab, node: str, resource: str) -> Iterator[str]:
         number, has_more = number + 1, "+" in shown
 
 
-def shared_ports(lab: Lab, node: str, resource: str) -> list[int]:
+def shared_ports(lab: Lab, node: str, resource: str, to_port: int | None = None) -> list[int]:
     """Return the client's port of each connection that a node would reset after a takeover."""
-    return [int(digits[-4:], 16) for digits in _shared(lab, node, resource)]
+    return [
+        int(digits[-4:], 16)
+        for digits in _shared(lab, node, resource)
+        if to_port in (None, int(digits[32:36], 16))
+    ]
 
 
 def wait_shared(lab: Lab, client: str, host: str, node: str, resource: str) -> None:

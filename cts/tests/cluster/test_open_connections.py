@@ -11,12 +11,14 @@ from itertools import pairwise
 
 import pytest
 from harness import status
+from harness.agent_runner import INSTALLED, INTERVAL_MS, ocf_environment
 from harness.clusters import logged_lab, started_on
 from harness.held_connections import (
     SENDS,
     WAIT_S,
     holding,
     serving,
+    serving_behind_dnat,
     shared_ports,
     wait_shared,
 )
@@ -30,7 +32,7 @@ from lab.topology import OWN_ADDRESSES, PUBLIC_IP, REGION, SCENARIOS, SECONDARY,
 
 OWN = OWN_ADDRESSES[REGION]
 OWN6, SECONDARY6 = "2001:db8:201::10", "2001:db8:100:2::50"
-PORT = 7000
+PORT, PUBLISHED = 7000, 7100
 RESOURCES = {
     "route-table-vip": {"ip": f"{OWN} {OWN6}"},
     "transit-gateway-vip": {"ip": f"{VIP} {VIP6}"},
@@ -297,3 +299,75 @@ def test_more_connections_than_the_limit_are_named(cluster, nodes):
         assert "too-many-connections" in status.ask(cluster, active, "check").problems
     until(lambda: not shared_ports(cluster, standby, ROUTED), WAIT_S, "an empty list", 2)
     assert "too-many-connections" not in status.ask(cluster, active, "check").problems
+
+
+# --- behind DNAT. These tests come last, because their nodes go on tracking connections. ---------
+
+
+def test_dnat_only_connections_of_clients_are_listed(cluster, nodes):
+    active, standby = nodes
+    own = cluster.topology.member(active).enis[0].ip
+
+    def listed():
+        return [len(shared_ports(cluster, standby, name, PUBLISHED)) for name in RESOURCES]
+
+    with (
+        serving_behind_dnat(cluster, active, PUBLISHED),
+        holding(cluster, "tokyo", own, PUBLISHED),
+        holding(cluster, "tokyo", OWN, PUBLISHED),
+        holding(cluster, "tokyo", OWN6, PUBLISHED),
+        holding(cluster, "outside", PUBLIC_IP, PUBLISHED, count=3),
+    ):
+        until(lambda: listed() == [2, 0, 0, 3], WAIT_S, "the clients of the resources", 1)
+
+
+@pytest.mark.long
+def test_dnat_restart_in_place_ends_no_connection(cluster, nodes):
+    """A client that sends would notice if a tickle had disturbed the translation."""
+    active, standby = nodes
+    with (
+        serving_behind_dnat(cluster, active, PUBLISHED),
+        holding(cluster, "tokyo", OWN, PUBLISHED, SENDS) as kept,
+    ):
+        wait_shared(cluster, "tokyo", OWN, standby, ROUTED)
+        cluster.exec(active, "crm_resource", "-r", "all", "--ban", "-N", standby)
+        cluster.exec(active, "crm_resource", "-r", ROUTED, "--restart")
+        cluster.exec(active, "crm_resource", "-r", "all", "--clear")
+        until(lambda: not is_tickling(cluster, active), WAIT_S, "the tickles to end", 0.5)
+        assert kept.ends == []
+
+
+@pytest.mark.long
+def test_dnat_table_that_cannot_be_read_is_named_and_sockets_are_still_shared(cluster, nodes):
+    """The monitor has a name of its own, so that the cluster's monitors cannot write its list."""
+    active, standby = nodes
+    variables = ocf_environment(ROUTED, "monitor", instance="weak", interval_ms=INTERVAL_MS, ip=OWN)
+    variables |= {"OCF_RESKEY_CRM_meta_on_node": active, "PCMK_logfile": "/tmp/weak.log"}
+    monitor = ["env", *map("=".join, variables.items()), f"{INSTALLED}/{ROUTED}", "monitor"]
+    with serving_behind_dnat(cluster, active, PUBLISHED), holding(cluster, "tokyo", OWN, PORT):
+        cluster.exec(active, "touch", "/tmp/weak.log")
+        cluster.exec(active, "setpriv", "--bounding-set=-net_admin", *monitor)
+        logged = cluster.exec(active, "cat", "/tmp/weak.log").stdout
+        assert "cannot list connections behind DNAT: Operation not permitted" in logged
+        wait_shared(cluster, "tokyo", OWN, standby, "weak")
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("event", ["moved", "killed"])
+def test_dnat_connections_end(cluster, nodes, event):
+    """The standby has the container too, so its rule meets the answers to the tickles."""
+    active, standby = nodes
+    with contextlib.ExitStack() as stack:
+        for node in nodes:
+            stack.enter_context(serving_behind_dnat(cluster, node, PUBLISHED))
+        clients = [
+            stack.enter_context(holding(cluster, where, host, PUBLISHED, count=50))
+            for where, host, _resource in WAYS
+        ]
+        clients.append(stack.enter_context(holding(cluster, "tokyo", OWN, PUBLISHED, SENDS)))
+        for where, host, resource in WAYS:
+            wait_shared(cluster, where, host, standby, resource)
+        assert not any(one.ends for one in clients)
+        EVENTS[event](cluster, active, standby)
+        for one in clients:
+            one.wait_ended()
