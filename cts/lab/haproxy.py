@@ -3,6 +3,7 @@
 
 import csv
 import io
+import re
 import shutil
 import socket
 import subprocess
@@ -120,6 +121,11 @@ class HAProxy:
         text = self._ask(_SHOW_SERVERS).removeprefix("# ")
         rows = csv.DictReader(io.StringIO(text.strip()))
         return {(row["pxname"], row["svname"]): row for row in rows}
+
+    def sessions(self) -> list[tuple[str, str, Key]]:
+        """Return the client's ADDRESS:PORT, the frontend and the server of each connection."""
+        found = re.findall(r" src=(\S+:\d+) fe=(\S+) be=(\S+) srv=(\S+)", self._ask("show sess"))
+        return [(client, frontend, (backend, name)) for client, frontend, backend, name in found]
 
     def _ask(self, command: str, generation: int | None = None) -> str:
         with socket.socket(socket.AF_UNIX, socket.SOCK_STREAM) as connection:

@@ -10,11 +10,13 @@ takes over the health of the targets.
 
 import logging
 import threading
+import time
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
 from lab.aws.balancer_dns import cross_zone
+from lab.balancer_flows import Flow, forget, idle_times
 from lab.haproxy import HAProxy, Key, quote
 from lab.state import LabError, State
 from lab.topology import Balancer, Eni, Topology
@@ -22,7 +24,7 @@ from lab.topology import Balancer, Eni, Topology
 log = logging.getLogger(__name__)
 
 POLL_S = 0.2
-# AWS ends a TCP flow after this idle time.
+# AWS forgets a TCP flow after this idle time. HAProxy's timeouts tell the client, so they are longer.
 IDLE_S = 350
 # HAProxy's command that ends all sessions of a server spares those that the client has half closed.
 # They would keep a removed server, which could not be added again, until this timeout.
@@ -78,6 +80,7 @@ class Server:
     check: str
     draining: bool
     ends_when_drained: bool
+    ends_when_unhealthy: bool = True
 
 
 @dataclass(frozen=True)
@@ -91,6 +94,7 @@ class Plan:
     frontends: str = ""
     backends: dict[str, str] = field(default_factory=dict)
     servers: dict[Key, Server] = field(default_factory=dict)
+    binds: dict[str, str] = field(default_factory=dict)  # ADDRESS:PORT of each frontend
 
     @property
     def active(self) -> dict[Key, Server]:
@@ -137,10 +141,13 @@ def plan(balancer: Balancer, region: dict[str, Any]) -> Plan:
     frontends = _defaults()
     backends: dict[str, str] = {}
     servers: dict[Key, Server] = {}
+    binds: dict[str, str] = {}
     for eni in balancer.enis:
         place = eni.subnet.name
         for port, group in listeners:
-            frontends += _frontend(f"{port}.{place}", f"{eni.ip}:{port}", _backend(group, eni))
+            name = f"{port}.{place}"
+            binds[name] = f"{eni.ip}:{port}"
+            frontends += _frontend(name, binds[name], _backend(group, eni))
         for group in used.values():
             backends[_backend(group, eni)] = _options(eni.ip, group)
             cross = cross_zone(entries[0], group)
@@ -148,7 +155,7 @@ def plan(balancer: Balancer, region: dict[str, Any]) -> Plan:
                 (_backend(group, eni), f"{target['id']}.{target['serial']}"): server
                 for target, server in _servers(region, eni.subnet.id, group, cross)
             }
-    return Plan(frontends, backends, servers)
+    return Plan(frontends, backends, servers, binds)
 
 
 def _backend(group: dict[str, Any], eni: Eni) -> str:
@@ -178,8 +185,8 @@ def _defaults() -> str:
 defaults
     mode tcp
     retries 0
-    timeout client {IDLE_S}s
-    timeout server {IDLE_S}s
+    timeout client {2 * IDLE_S}s
+    timeout server {2 * IDLE_S}s
     timeout server-fin {HALF_CLOSED_S}s
     timeout connect 10s
 """
@@ -222,8 +229,6 @@ def _options(address: str, group: dict[str, Any]) -> str:
 def _check_options(group: dict[str, Any]) -> str:
     check = group["health_check"]
     options = f"inter {check['interval_s']}s rise {check['healthy']} fall {check['unhealthy']}"
-    if group["attributes"][_UNHEALTHY_ENDS] == "true":
-        options += " on-marked-down shutdown-sessions"
     return options + _proxy(group, " check-send-proxy")
 
 
@@ -239,6 +244,7 @@ def _server(group: dict[str, Any], target: dict[str, Any], address: str) -> Serv
         f"check port {target['check_port']} {_check_options(group)}",
         target["use"] == "draining",
         group["attributes"][_DRAINED_ENDS] == "true",
+        group["attributes"][_UNHEALTHY_ENDS] == "true",
     )
 
 
@@ -279,6 +285,8 @@ class _RunningBalancer:
     def __init__(self, balancer: Balancer, state: State):
         self.balancer = balancer
         self._haproxy = HAProxy(state, balancer.name)
+        self._namespace = state.netns(balancer.name)
+        self._next_idle = time.monotonic() + IDLE_S  # no connection expires earlier
         self._plan = Plan()
         # Servers that are draining, and whether their connections end when draining ends.
         self._drained: dict[Key, bool] = {}
@@ -320,6 +328,8 @@ class _RunningBalancer:
             if not self._haproxy.alive:
                 raise LabError(self._haproxy.last_output())
             rows = self._converge()
+            self._forget_unhealthy(rows)
+            self._forget_idle()
         except (OSError, LabError) as error:
             trouble = str(error)
             if trouble != self._trouble:
@@ -336,6 +346,42 @@ class _RunningBalancer:
             for target, states in found.items()
         }
         return self._targets
+
+    def _forget_unhealthy(self, rows: dict[Key, dict[str, str]]) -> None:
+        """Forget the connections of targets that have just failed, unless their backend fails open.
+
+        Source: "Health checks for Network Load Balancer target groups". It promises no reset when
+        another target becomes healthy later, so there is none.
+        """
+        active = self._plan.active
+        healthy = {
+            key for key in active if key in rows and target_health(rows[key], None) == HEALTHY
+        }
+        served = {backend for backend, _name in healthy}
+        failed = {
+            key
+            for key in active.keys() - healthy
+            if self._states.get(key) == HEALTHY
+            and active[key].ends_when_unhealthy
+            and key[0] in served
+        }
+        if failed:
+            flows = [
+                Flow(self._plan.binds[frontend], client)
+                for client, frontend, key in self._haproxy.sessions()
+                if _checked_key(key) in failed
+            ]
+            forget(self._namespace, flows)
+
+    def _forget_idle(self) -> None:
+        """Forget the clients' connections that have carried no data for IDLE_S."""
+        now = time.monotonic()
+        if now < self._next_idle:
+            return
+        binds = self._plan.binds.values()
+        idle = {flow: s for flow, s in idle_times(self._namespace).items() if flow.local in binds}
+        forget(self._namespace, [flow for flow, s in idle.items() if s >= IDLE_S])
+        self._next_idle = now + IDLE_S - max((s for s in idle.values() if s < IDLE_S), default=0)
 
     def _health(self, key: Key, server: Server, rows: dict[Key, dict[str, str]]) -> Health:
         if server.draining:

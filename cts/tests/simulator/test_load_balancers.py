@@ -18,6 +18,7 @@ from harness.lab_names import lab_name
 from lab import client, history, netns, nlb, process
 from lab.aws.balancer_dns import addresses
 from lab.aws.client import ControlError
+from lab.balancer_flows import idle_times
 from lab.handle import Lab
 from lab.nlb import CHECKING, FAILED, HEALTHY, TIMED_OUT, combine_health, target_health
 from lab.state import State, until
@@ -715,22 +716,66 @@ def attribute(lab: Lab, name: str, value: str) -> Iterator[None]:
         elb_call(lab, call, "db", Attributes=[{"Key": name, "Value": other}])
 
 
+def established(lab: Lab) -> int:
+    """Return the number of connections that the client believes to have."""
+    listed = lab.exec("client", "ss", "-Htn", "state", "established", "dport", str(DB_PORT))
+    return len(listed.stdout.splitlines())
+
+
 @pytest.mark.parametrize("ends", [True, False], ids=["ended", "kept"])
 @pytest.mark.long
 def test_connection_when_its_target_gets_unhealthy(served: Lab, answering: Any, ends: bool) -> None:
-    """The connection is ended, unless the target group's attribute forbids it."""
+    """A client is reset only when it sends, and not if the target group's attribute forbids it."""
     name = "target_health_state.unhealthy.connection_termination.enabled"
     kept = contextlib.nullcontext() if ends else attribute(served, name, "false")
-    with kept, contextlib.ExitStack() as probe:
+    with kept, answering("n2"), contextlib.ExitStack() as probe:
+        probe.enter_context(answering("n1"))
+        wait_for_health(served, n1="healthy", n2="healthy")
+        with connected(served, "n1") as call, connected(served, "n2") as other:
+            before = established(served)
+            probe.close()
+            wait_for_health(served, n1="unhealthy")
+            assert other.says() == "n2"
+            assert established(served) == before
+            assert call.says() == (None if ends else "n1")
+
+
+@pytest.mark.long
+def test_connection_stays_when_the_balancer_fails_open(served: Lab, answering: Any) -> None:
+    """In a failover, the active node is unhealthy before the standby is healthy."""
+    with contextlib.ExitStack() as probe:
         probe.enter_context(answering("n1"))
         wait_for_health(served, n1="healthy", n2="unhealthy")
         with connected(served, "n1") as call:
             probe.close()
             wait_for_health(served, n1="unhealthy")
-            if ends:
-                call.wait_ended()
-            else:
+            assert call.says() == "n1"
+            with answering("n2"):
+                wait_for_health(served, n2="healthy")
                 assert call.says() == "n1"
+
+
+@pytest.mark.long
+def test_connection_that_is_idle_is_forgotten_silently(
+    served: Lab, answering: Any, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """A second watcher of the lab's balancer has a shorter timeout."""
+    monkeypatch.setattr(nlb, "IDLE_S", 1)
+    balancer = served.topology.balancers["nlb"]
+    bind = f"{balancer.addresses[0]}:{DB_PORT}"
+    watcher = nlb._RunningBalancer(balancer, served.files)
+    watcher._haproxy, watcher._plan = HeldServers(), nlb.Plan("frontend", binds={"db": bind})
+
+    def is_forgotten() -> bool:
+        watcher.update()
+        return all(flow.local != bind for flow in idle_times(served.files.netns(balancer.name)))
+
+    with answering("n1"):
+        wait_for_health(served, n1="healthy", n2="unhealthy")
+        with connected(served, "n1") as call:
+            until(is_forgotten, FOLLOW_S, "the idle timeout", 0.5)
+            assert established(served) == 1
+            assert call.says() is None
 
 
 @contextlib.contextmanager
