@@ -96,8 +96,6 @@ def protect(operator: Operator) -> None:
     configure(lab)
     for region in reversed(VPN_SITES):
         far, operator.cluster = other(region), CITIES[region]
-        for node in operator.nodes:  # The nodes share this directory with the host.
-            lab.exec(node, "mount", "-t", "tmpfs", "tmpfs", "/etc/sysctl.d")
         choices = f"""--service vpn --vpn-connection {CITIES[far]}
             --vpn-networks {",".join(networks(far))}
             --ping-source {inner_address(region)} --ping-target {inner_address(far)}"""

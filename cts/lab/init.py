@@ -73,6 +73,7 @@ ON_DISK = {
     "etc-ocf-aws": str(SETTINGS),
     "etc-pacemaker": "/etc/pacemaker",
     "etc-swanctl": "/etc/swanctl",
+    "etc-sysctl": "/etc/sysctl.d",
     "etc-systemd-system": "/etc/systemd/system",
     "etc-tmpfiles": "/etc/tmpfiles.d",
     "var-lib-corosync": "/var/lib/corosync",

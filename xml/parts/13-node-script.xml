@@ -102,6 +102,15 @@ if systemctl is-enabled nm-cloud-setup.timer >/dev/null 2>&1; then
     systemctl disable --now nm-cloud-setup.timer nm-cloud-setup.service
 fi
 ]]></step>
+  <step of="node" rank="20" if="ways" en="TCP keepalives, so that AWS does not forget idle connections" ja="TCP キープアライブの設定 (AWS によるアイドル接続の破棄の防止)"><![CDATA[
+# Load balancers and some security groups forget a connection after 350 idle seconds, and a failover may then
+# be unable to reset it. Linux waits two hours. A time that is short enough already stays.
+keepalive_s=$(sysctl --values net.ipv4.tcp_keepalive_time)
+if [ "$keepalive_s" -gt 300 ]; then
+    echo net.ipv4.tcp_keepalive_time=60 >/etc/sysctl.d/ocf-aws-keepalive.conf
+    sysctl --quiet --load /etc/sysctl.d/ocf-aws-keepalive.conf
+fi
+]]></step>
   <step of="node" rank="99"><![CDATA[
 # A test of the fencing may follow at once, and would lose what is not on disk.
 sync --file-system /etc

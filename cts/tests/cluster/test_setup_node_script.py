@@ -15,6 +15,7 @@ from lab.topology import SCENARIOS
 CALLS = "/run/test/calls"
 REPLICATION = "--service postgresql --data replication"
 OLD_DATA = "/srv/old"
+KEEPALIVE = "net.ipv4.tcp_keepalive_time"
 # /run/test/units has a line "UNIT PID" for each unit. A unit with the PID 0 is only enabled.
 SYSTEMCTL = """
 for unit; do :; done
@@ -130,6 +131,26 @@ def test_import_of_another_version_is_refused_before_any_change(node):
     node.sh(f"cp {OLD_DATA}/base/1/PG_VERSION {OLD_DATA}")
     assert "is of PostgreSQL 14" in done.stderr
     assert node.calls() == []
+
+
+def test_idle_connection_of_a_database_gets_keepalives(node):
+    """All services have this step, and the script for nginx is the fastest."""
+    node.sh(f"rm -f /etc/sysctl.d/ocf-aws*; sysctl {KEEPALIVE}=7200")
+    done = node.prepare("--service nginx")
+    assert done.returncode == 0, done.stderr
+    assert node.sh("cat /etc/sysctl.d/*.conf") == f"{KEEPALIVE}=60\n"
+    node.start_unit("postgresql")
+    # Until the client has acknowledged the greeting, ss shows another timer.
+    timer = "until ss -Hto state established sport 5432 | grep keepalive; do sleep 0.1; done"
+    shown = node.sh(f"{node.programs}/psql -h 127.0.0.1 -U postgres -c '\\! {timer}'")
+    assert not re.search(r"keepalive,([2-9]|\d\d+)min", shown) and "keepalive," in shown
+
+
+def test_short_keepalive_time_stays(node):
+    node.sh(f"rm -f /etc/sysctl.d/ocf-aws*; sysctl {KEEPALIVE}=10")
+    done = node.prepare("--service nginx")
+    assert done.returncode == 0, done.stderr
+    assert node.sh(f"ls /etc/sysctl.d; sysctl --values {KEEPALIVE}") == "10\n"
 
 
 def rules(node):

@@ -270,8 +270,6 @@ def test_nat_gateway(agents):
     }
     with formed(lab_name("setupnat"), scenario, drawn, agents=agents) as lab:
         operator = Operator(lab)
-        for node in operator.nodes:  # The nodes share this directory with the host.
-            lab.exec(node, "mount", "-t", "tmpfs", "tmpfs", "/etc/sysctl.d")
         vpc = lab.control.topology()["regions"][REGION]["vpcs"]["main"]
         table = vpc["route_tables"]["private-c"]["id"]
         ping = ["ping", "-c1", "-w3", "198.51.100.100"]

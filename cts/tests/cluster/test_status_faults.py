@@ -94,7 +94,7 @@ def test_gateway_that_does_not_forward(lab: Lab) -> None:
     cloud, network = Ec2(lab), "192.168.50.0/24"
     cloud.set_route("private-a", cloud.eni("n1"), network)
     for node in lab.topology.nodes:
-        shell(lab, "mount -t tmpfs tmpfs /etc/sysctl.d; sysctl -qw net.ipv4.ip_forward=0", node)
+        shell(lab, "sysctl -qw net.ipv4.ip_forward=0", node)
     routes = f"routes ocf:aws:route-table-vip cidr_routes={network} disable_source_dest_check=true"
     shell(lab, f"pcs resource create {routes} --wait=60")
     now = named(lab, "forwarding-off")
