@@ -35,6 +35,18 @@ void ocf_keep_params(const struct ocf_ctx *ctx);
  */
 bool ocf_restore_params(const struct ocf_ctx *ctx);
 
+/*! \brief As ocf_changed_param(), for the parameters that need a restart, such as an address. */
+const char *ocf_changed_identity(const struct ocf_ctx *ctx);
+
+/*!
+ * \brief As ocf_restore_params(), for the next identity that the resource has had without a stop
+ *
+ * \param[in,out] position  0 in the first call
+ *
+ * \return false after the last identity; all of them are then forgotten
+ */
+bool ocf_restore_earlier_params(const struct ocf_ctx *ctx, size_t *position);
+
 /*! \brief Buffer all further output and log messages, until ocf_release_output() is called. */
 void ocf_hold_output(void);
 
@@ -71,9 +83,6 @@ void ocf_show_awaited(const struct ocf_ctx *ctx, const struct err *why);
 
 /*! \brief A short time for setting a node attribute, even after the deadline of a monitor. */
 struct deadline ocf_attribute_deadline(const struct ocf_ctx *ctx);
-
-/*! \brief Whether Pacemaker's executor runs this action. */
-bool ocf_is_run_by_cluster(void);
 
 /*! \brief Validate in the environment of Pacemaker, and name each variable that differs. */
 void ocf_adopt_environment(const struct ocf_ctx *ctx);

@@ -183,15 +183,82 @@ load_and_run(struct ocf_ctx *ctx)
     bool is_usable = false;
     int rc = load_params(ctx, &is_usable, &e);
     bool is_start = ctx->operation == OCF_OP_START || ctx->operation == OCF_OP_RELOAD;
+    bool is_valid = rc == 0 || rc == -ERR_PARAM_DOUBTFUL;
+    int code = PCMK_OCF_OK;
 
-    if ((rc == 0 || rc == -ERR_PARAM_DOUBTFUL) && (is_start || ocf_is_active_monitor(ctx))) {
+    if (is_valid && ctx->operation == OCF_OP_START) {
         ocf_keep_params(ctx);
     }
     if (rc == -ERR_PARAM_DOUBTFUL && is_start) {
         ocf_warn(ctx, "used all the same", &e);
         rc = 0;
     }
-    return rc < 0 ? run_with_wrong_params(ctx, &e) : actions[ctx->operation](ctx);
+    code = rc < 0 ? run_with_wrong_params(ctx, &e) : actions[ctx->operation](ctx);
+    if (is_valid && code != PCMK_OCF_NOT_RUNNING &&
+        (ctx->operation == OCF_OP_RELOAD || ocf_is_active_monitor(ctx))) {
+        no_memory_exits_with(code);
+        ocf_keep_params(ctx);
+    }
+    return code;
+}
+
+/* Free everything that depends on the parameters, so that others can be loaded. */
+static void
+unload(struct ocf_ctx *ctx)
+{
+    if (ctx->agent->done != NULL) {
+        ctx->agent->done(ctx);
+    }
+    link_clear(ctx);
+    aws_client_done(&ctx->client);
+    ctx->links = (struct links){0};
+    ctx->client = (struct aws_client){.options = &ctx->aws_params->client, .cache = &ctx->cache};
+}
+
+/*
+ * A cleanup or a refresh makes Pacemaker forget the parameters of the start. A stop then gets the
+ * changed ones, or none if the resource was deleted from the configuration.
+ */
+static int
+stop_what_is_held(struct ocf_ctx *ctx)
+{
+    int code = PCMK_OCF_OK;
+
+    param_tidy_environment(ctx->agent->metadata.tables);
+    if (!has_params(ctx) || ocf_changed_identity(ctx) != NULL) {
+        (void)ocf_restore_params(ctx);
+    }
+    code = load_and_run(ctx);
+    for (size_t position = 0; code == PCMK_OCF_OK && ocf_restore_earlier_params(ctx, &position);) {
+        no_memory_exits_with(PCMK_OCF_UNKNOWN_ERROR);
+        unload(ctx);
+        code = load_and_run(ctx);
+    }
+    return code;
+}
+
+/* Pacemaker runs no stop after "not running", so a probe also looks for what was started here. */
+static int
+probe_what_is_held(struct ocf_ctx *ctx)
+{
+    int code = load_and_run(ctx);
+    const char *changed = NULL;
+    struct err e = {0};
+
+    no_memory_exits_with(code);
+    changed = code == PCMK_OCF_NOT_RUNNING ? ocf_changed_identity(ctx) : NULL;
+    if (changed == NULL || !ocf_restore_params(ctx)) {
+        return code;
+    }
+    no_memory_exits_with(PCMK_OCF_UNKNOWN_ERROR);
+    unload(ctx);
+    if (load_and_run(ctx) == PCMK_OCF_NOT_RUNNING) {
+        return code;
+    }
+    (void)err_set(&e, ERR_CONFLICT, "still active with the old value of %s", changed);
+    (void)err_advise(&e, "wait, Pacemaker restarts it");
+    ocf_report(ctx, LOG_WARNING, CLIENTS_UNKNOWN, NULL, &e);
+    return PCMK_OCF_UNKNOWN_ERROR;
 }
 
 /* Returns the number in an environment variable that Pacemaker sets, or the default value. */
@@ -287,24 +354,17 @@ run_action(const struct ocf_agent *agent, enum ocf_operation operation, struct d
     }
     cache_open(&ctx.cache, getenv("HA_RSCTMP"));
     ctx.client = (struct aws_client){.options = &ctx.aws_params->client, .cache = &ctx.cache};
-    /*
-     * A refresh makes Pacemaker forget the parameters of the start. If the resource is then deleted
-     * from the configuration, its stop gets none.
-     */
-    if (operation == OCF_OP_STOP && !has_params(&ctx)) {
-        (void)ocf_restore_params(&ctx);
-    }
     ocf_hold_repeated_warning(&ctx);
-    code = load_and_run(&ctx);
+    if (ctx.operation == OCF_OP_STOP) {
+        code = stop_what_is_held(&ctx);
+    } else {
+        code = ctx.operation == OCF_OP_PROBE ? probe_what_is_held(&ctx) : load_and_run(&ctx);
+    }
     no_memory_exits_with(code);
     ocf_print_findings(&ctx);
     ocf_end_repeated_warning(&ctx, code);
     ocf_update_fault(&ctx, code);
-    if (agent->done != NULL) {
-        agent->done(&ctx);
-    }
-    link_clear(&ctx);
-    aws_client_done(&ctx.client);
+    unload(&ctx);
     cache_close(&ctx.cache);
     free(ctx.params);
     return code;

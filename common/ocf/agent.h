@@ -37,8 +37,8 @@ struct ocf_agent {
 
     /*!
      * Check that the parameters fit together, and call ocf_check_interface() for the network
-     * interface. Every action except stop calls this function. It must not send requests. May be
-     * NULL.
+     * interface. Every action except stop calls this function. It must not send requests to AWS.
+     * May be NULL.
      */
     int (*check)(struct ocf_ctx *ctx, struct err *e);
 
@@ -159,6 +159,16 @@ int ocf_main_on(const struct ocf_agent *agent, const struct clock_ops *clock, vo
 
 /*! \brief Whether this is a recurring monitor on the node where the resource should be active. */
 bool ocf_is_active_monitor(const struct ocf_ctx *ctx);
+
+/*! \brief Whether Pacemaker's executor runs this action. */
+bool ocf_is_run_by_cluster(void);
+
+/*!
+ * \brief Compare the parameters of this action with those with which the resource runs here
+ *
+ * \return the name of the first that \p matters and differs; NULL if none does, or none is stored
+ */
+const char *ocf_changed_param(const struct ocf_ctx *ctx, bool (*matters)(const struct param *p));
 
 /*!
  * \brief Check whether probe() must ask AWS even if local information already gives the answer

@@ -311,6 +311,28 @@ def test_stop_without_parameters_releases_what_was_started(runner: Runner) -> No
     assert runner.probe("n1").code == NOT_RUNNING
 
 
+# For each agent, a valid value that names something other than REQUIRED does.
+CHANGED = {
+    "elastic-ip": {"public_ip": "203.0.113.77"},
+    "generic-service": {"start": "true", "stop": "true", "check": "false"},
+    "instance-health": {},
+    "ipsec-tunnel": {"connection": "nagoya"},
+    "nlb-health-probe": {"port": "9077"},
+    "route-table-vip": {"ip": "10.1.0.77"},
+    "route53-record": {"name": "other." + REQUIRED["route53-record"]["zone"]},
+    "secondary-ip": {"ip": "10.0.1.77"},
+    "transit-gateway-vip": {"ip": "10.1.0.77"},
+}
+
+
+def test_stop_with_changed_parameters_releases_what_was_started(runner: Runner, agent: str) -> None:
+    """Pacemaker passes the new values after a cleanup."""
+    assert runner.start("n1").code == OK
+    assert runner.probe("n1", **CHANGED[agent]).code != NOT_RUNNING
+    assert runner.stop("n1", **CHANGED[agent]).code == OK
+    assert runner.probe("n1").code == NOT_RUNNING
+
+
 def test_start_uses_the_default_of_what_only_tunes(runner: Runner, agent: str) -> None:
     """After a failure, a spelling error in such a parameter must not keep the service down."""
     wrong = {each.name: str(each.wrong) for each in parameters(agent) if each.only_tunes}

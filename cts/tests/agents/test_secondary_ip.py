@@ -288,7 +288,7 @@ def test_one_of_two_addresses_is_already_assigned(
 
 
 def test_several_resources_of_a_node(second: Runner, cloud: Ec2) -> None:
-    others = [{"instance": ip, "ip": ip} for ip in ALL[1:]]
+    others = [{"instance": ip.replace(":", "-"), "ip": ip} for ip in ALL[1:]]
     for action in ("start", "monitor", "start"):
         running = [second.begin("n1", action, **options) for options in ({}, *others)]
         assert [second.end(one).code for one in running] == [OK] * len(ALL)
@@ -307,7 +307,7 @@ def test_address_is_not_confused_with_a_longer_one(
     second: Runner, cloud: Ec2, mine: str, others: str
 ) -> None:
     def options(ip: str) -> dict[str, str]:
-        return {"instance": ip, "ip": ip}
+        return {"instance": ip.replace(":", "-"), "ip": ip}
 
     assert second.start("n1", **options(others)).code == OK
     assert second.probe("n1", **options(mine)).code == NOT_RUNNING
@@ -664,14 +664,23 @@ def test_primary_address_is_refused_and_never_removed(
 
 def test_stop_keeps_a_primary_address_after_a_changed_parameter(here: Runner, cloud: Ec2) -> None:
     """The parameter was changed to a wrong value while the resource was running."""
-    stopped = here.stop("n1", ip=OWN)
-    assert (stopped.code, cloud.writes(stopped)) == (OK, [])
+    assert here.stop("n1", ip=OWN).code == OK
     assert cloud.has("n1", OWN)
-    assert here.stop("n1").code == OK
     assert on(cloud, "n1") == []
 
 
+def test_stop_releases_an_address_that_was_dropped_while_running(
+    second: Runner, cloud: Ec2
+) -> None:
+    """After a refresh in maintenance mode, the monitor gets the new value without a restart."""
+    assert second.start("n1", ip=f"{IP} {IP6}").code == OK
+    assert second.monitor("n1", ip=IP6).code == OK
+    assert second.stop("n1", ip=IP6).code == OK
+    assert (holders(cloud), on(cloud, "n1")) == ({None}, [])
+
+
 def test_stop_unassigns_all_but_the_primary_address(here: Runner, cloud: Ec2) -> None:
+    here.empty_cache("n1")  # otherwise the stop uses the parameters of the start
     assert here.stop("n1", ip=f"{IP} {OTHERS}").code == OK
     assert (holders(cloud), on(cloud, "n1")) == ({None}, [])
     assert holders(cloud, OTHERS) == {cloud.eni("n3")}
