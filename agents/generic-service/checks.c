@@ -2,6 +2,7 @@
 /* Run the checks of the service within check_timeout. */
 #include "checks.h"
 
+#include "base/text.h"
 #include "command.h"
 #include "local_server.h"
 #include "params.h"
@@ -44,16 +45,47 @@ run_all(const struct ocf_ctx *ctx, struct deadline d, bool *ret_has_port, struct
 }
 
 void
-checks_run(const struct ocf_ctx *ctx, struct checks_result *ret)
+checks_run(const struct ocf_ctx *ctx, struct deadline d, struct checks_result *ret)
 {
     const struct params *p = ctx->params;
-    uint64_t left_ms = deadline_left_ms(ctx->deadline);
+    uint64_t left_ms = deadline_left_ms(d);
     uint64_t limit_ms = MIN(p->check_timeout_ms, left_ms - MIN(KILL_MS, left_ms / 4));
 
     *ret = (struct checks_result){0};
-    if (run_all(ctx, deadline_cap(ctx->deadline, limit_ms), &ret->is_running, &ret->why) == 0) {
+    if (run_all(ctx, deadline_cap(d, limit_ms), &ret->is_running, &ret->why) == 0) {
         ret->is_running = true;
     }
+}
+
+static bool
+is_about_checks(const struct param *p)
+{
+    return text_begins_with(p->name, "check");
+}
+
+int
+checks_try_changed(const struct ocf_ctx *ctx, struct err *e)
+{
+    /* A monitor must keep time for the old checks. */
+    uint64_t limit_ms = deadline_left_ms(ctx->deadline) / (ctx->operation == OCF_OP_RELOAD ? 1 : 4);
+    struct checks_result r;
+
+    if (ctx->operation == OCF_OP_START || ctx->operation == OCF_OP_VALIDATE ||
+        ocf_changed_param(ctx, is_about_checks) == NULL) {
+        return 0;
+    }
+    if (ctx->operation == OCF_OP_STOP) {
+        return err_set(e, ERR_PARAM, "the new checks have never passed");
+    }
+    checks_run(ctx, deadline_cap(ctx->deadline, limit_ms), &r);
+    if (r.why.code == 0) {
+        return 0;
+    }
+    if (ctx->faults != NULL) {
+        FINDING(ctx->faults, "new-check-fails", "error", r.why.text);
+    }
+    (void)err_set(e, ERR_PARAM, "%s", r.why.text);
+    return err_advise(e, "correct the check");
 }
 
 bool

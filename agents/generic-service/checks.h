@@ -14,7 +14,14 @@ struct checks_result {
 };
 
 /*! \brief Run check_port, check_url and check, in this order, until one does not pass. */
-void checks_run(const struct ocf_ctx *ctx, struct checks_result *ret);
+void checks_run(const struct ocf_ctx *ctx, struct deadline d, struct checks_result *ret);
+
+/*!
+ * \brief Try checks that were changed while the service runs
+ *
+ * \return -ERR_PARAM until they have passed once, so that the old ones stay in effect; else 0
+ */
+int checks_try_changed(const struct ocf_ctx *ctx, struct err *e) OCF_MUST_CHECK;
 
 /*! \brief Whether the service is known not to work, as opposed to a check that could not be run. */
 bool checks_have_failed(const struct checks_result *r);

@@ -3,7 +3,9 @@
 #include "check/check.h"
 #include "checks.h"
 #include "command.h"
+#include "life.h"
 #include "ocf/active_marker.h"
+#include "origin.h"
 #include "params.h"
 #include "stop.h"
 #include "unit.h"
@@ -26,6 +28,73 @@ state_of_started(const struct checks_result *r)
     return checks_have_failed(r) ? OCF_FAILED : OCF_UNKNOWN;
 }
 
+/* Returns false, after a warning, if the processes of the service cannot be read. */
+static bool
+look(const struct ocf_ctx *ctx, const struct unit *u, struct life *ret)
+{
+    struct err e = {0};
+
+    life_load(ctx, ret);
+    if (life_look(ctx, u == NULL ? NULL : u->cgroup, ret, &e) < 0) {
+        ocf_warn(ctx, "processes of the service unknown", &e);
+    }
+    return e.code == 0;
+}
+
+/* Record a service that works, even if it was started outside the cluster. */
+static void
+record_working(const struct ocf_ctx *ctx, const struct unit *u, struct life *l)
+{
+    struct err e = {0};
+
+    life_confirm(l);
+    /* A daemon that cannot get its port may end between the query of systemd and the look. */
+    l->had_own = l->had_own || (u != NULL && u->has_main_process);
+    life_save(ctx, l);
+    (void)!active_marker_set(ctx, &e);
+    if (u != NULL && unit_order(u, ctx->deadline, &e) < 0) {
+        ocf_warn(ctx, "a shutdown may stop the unit too early", &e);
+    }
+    if (ctx->operation == OCF_OP_MONITOR) {
+        origin_publish(ctx, l);
+    }
+}
+
+/* The look comes first, or a crash just after the checks would look like a restart by hand. */
+static void
+check_and_record(const struct ocf_ctx *ctx, const struct unit *u, struct checks_result *ret)
+{
+    OCF_LIFE struct life l = {0};
+    bool may_record =
+        (ctx->operation == OCF_OP_START || ocf_is_active_monitor(ctx)) && look(ctx, u, &l);
+
+    checks_run(ctx, ctx->deadline, ret);
+    if (may_record && ret->why.code == 0) {
+        record_working(ctx, u, &l);
+    } else if (may_record && l.phase == LIFE_RUNNING) {
+        life_save(ctx, &l);
+    }
+}
+
+/* Whether checks that have not passed show a service that the agent has not started. */
+static bool
+shows_sick_service(const struct ocf_ctx *ctx, const struct checks_result *r)
+{
+    OCF_LIFE struct life l = {0};
+
+    return (r->is_running || r->why.code == -ERR_DEADLINE) &&
+           !(look(ctx, NULL, &l) && life_has_only_others(&l));
+}
+
+/* Whether the service has outlived its unit. */
+static bool
+has_left_unit(const struct ocf_ctx *ctx, const struct unit *u)
+{
+    OCF_LIFE struct life l = {0};
+
+    return look(ctx, u, &l) && l.phase != LIFE_STOPPED && life_holder(&l) != NULL;
+}
+
 /*
  * If the agent has not started the service, a failed check means that it does not run: a standby
  * may lack even the script. A check that hangs proves nothing, so the cluster must stop the
@@ -37,9 +106,9 @@ probe_commands(const struct ocf_ctx *ctx, struct ocf_probe *ret)
     bool was_started = active_marker_state(ctx, &ret->why) == OCF_ACTIVE;
     struct checks_result r;
 
-    checks_run(ctx, &r);
+    check_and_record(ctx, NULL, &r);
     ret->why = r.why;
-    if (was_started || r.is_running || r.why.code == -ERR_DEADLINE) {
+    if (was_started || r.why.code == 0 || shows_sick_service(ctx, &r)) {
         ret->local = OCF_ACTIVE;
         ret->state = state_of_started(&r);
     } else if (r.why.code != -ERR_SYSTEM && r.why.code != -ERR_CANCELLED) {
@@ -49,11 +118,17 @@ probe_commands(const struct ocf_ctx *ctx, struct ocf_probe *ret)
 
 /* The checks run only if the unit is active, so that they cannot activate it through a socket. */
 static void
-probe_unit(const struct ocf_ctx *ctx, const char *unit, struct ocf_probe *ret)
+probe_unit(const struct ocf_ctx *ctx, struct ocf_probe *ret)
 {
-    enum unit_state state = unit_state(unit, ctx->deadline, &ret->why);
+    const struct params *p = ctx->params;
+    struct unit u = {.name = p->unit, .kill_leftovers = p->kill_leftovers};
+    enum unit_state state = unit_state(&u, ctx->deadline, &ret->why);
     struct checks_result r;
 
+    if (state == UNIT_STOPPED && has_left_unit(ctx, &u)) {
+        (void)err_add_detail(&ret->why, "processes remain");
+        state = UNIT_BETWEEN;
+    }
     if (state == UNIT_STOPPED) {
         ret->local = ret->state = OCF_INACTIVE;
     } else if (state == UNIT_BETWEEN) {
@@ -61,7 +136,11 @@ probe_unit(const struct ocf_ctx *ctx, const char *unit, struct ocf_probe *ret)
         ret->state = OCF_FAILED;
     } else if (state == UNIT_ACTIVE || ocf_is_active_monitor(ctx)) {
         /* While systemd does not answer, as during its upgrade, the checks alone decide. */
-        checks_run(ctx, &r);
+        if (state == UNIT_UNKNOWN) {
+            checks_run(ctx, ctx->deadline, &r);
+        } else {
+            check_and_record(ctx, &u, &r);
+        }
         ret->local = OCF_ACTIVE;
         ret->state = state_of_started(&r);
         ret->why = r.why;
@@ -76,40 +155,42 @@ probe(struct ocf_ctx *ctx, struct ocf_probe *ret)
     if (p->has_started) {
         ret->local = ret->state = OCF_ACTIVE;
     } else if (p->unit != NULL) {
-        probe_unit(ctx, p->unit, ret);
+        probe_unit(ctx, ret);
     } else {
         probe_commands(ctx, ret);
-    }
-    /* Take over a service that was started outside the cluster. */
-    if (ret->state == OCF_ACTIVE &&
-        (ctx->operation == OCF_OP_START || ocf_is_active_monitor(ctx))) {
-        (void)!active_marker_set(ctx, &(struct err){0});
     }
 }
 
 /* --- start ------------------------------------------------------------------------------------ */
 
+/* Either `u` or `start` is NULL. */
 static int
-wait_for_checks(const struct ocf_ctx *ctx, struct err *e)
+wait_for_checks(const struct ocf_ctx *ctx, struct unit *u, const struct command *start,
+                struct err *e)
 {
-    const struct params *p = ctx->params;
+    OCF_LIFE struct life l = {0};
     struct checks_result r = {0};
     struct err why = {0};
     int rc = 0;
 
     for (uint64_t pause_ms = PAUSE_FIRST_MS; rc == 0; pause_ms = MIN(2 * pause_ms, PAUSE_MAX_MS)) {
-        if (p->unit != NULL && unit_state(p->unit, ctx->deadline, e) == UNIT_STOPPED) {
+        bool has_lost_daemon = start != NULL && start->report->has_lost_daemon;
+
+        if (u != NULL && unit_state(u, ctx->deadline, e) == UNIT_STOPPED) {
             return e->code;
         }
-        checks_run(ctx, &r);
+        checks_run(ctx, ctx->deadline, &r);
         if (r.why.code == 0) {
+            if (look(ctx, u, &l)) {
+                record_working(ctx, u, &l);
+            }
             return 0;
         }
         /* If the deadline has cut this round short, an earlier error explains more. */
         if (why.code == 0 || r.why.code != -ERR_DEADLINE) {
             why = r.why;
         }
-        rc = deadline_sleep(ctx->deadline, pause_ms);
+        rc = has_lost_daemon ? -ERR_SERVICE : deadline_sleep(ctx->deadline, pause_ms);
     }
     if (rc == -ERR_CANCELLED) {
         return err_of(e, rc);
@@ -132,7 +213,7 @@ start_by_command(const struct ocf_ctx *ctx, struct err *e)
         return err_advise(e, "run daemons with &");
     }
     TRY(rc);
-    rc = wait_for_checks(ctx, e);
+    rc = wait_for_checks(ctx, NULL, &start, e);
     if (rc == -ERR_SERVICE) {
         command_add_last_line(&start, e); /* a daemon may have said why it gave up */
     }
@@ -144,13 +225,15 @@ static int
 start_service(const struct ocf_ctx *ctx, struct err *e)
 {
     const struct params *p = ctx->params;
+    struct unit u = {.name = p->unit, .kill_leftovers = p->kill_leftovers};
 
+    life_begin(ctx);
     TRY(active_marker_set(ctx, e));
     if (p->unit == NULL) {
         return start_by_command(ctx, e);
     }
-    TRY(unit_start(p->unit, ctx->deadline, e));
-    return wait_for_checks(ctx, e);
+    TRY(unit_start(&u, ctx->deadline, e));
+    return wait_for_checks(ctx, &u, NULL, e);
 }
 
 static enum ocf_acquired
@@ -164,6 +247,22 @@ acquire(struct ocf_ctx *ctx, bool rewrite, struct err *e)
                           ? start_service(ctx, e)
                           : err_set(e, ERR_SERVICE, "the new checks do not pass")) == 0;
     return p->has_started ? OCF_ACQUIRE_ACCEPTED : OCF_ACQUIRE_FAILED;
+}
+
+static int
+check(struct ocf_ctx *ctx, struct err *e)
+{
+    TRY(params_check(ctx, e));
+    return checks_try_changed(ctx, e);
+}
+
+/* A stop follows even a start that was refused for its parameters, and must know of that start. */
+static void
+done(struct ocf_ctx *ctx)
+{
+    if (ctx->operation == OCF_OP_START) {
+        life_begin(ctx);
+    }
 }
 
 int
@@ -183,13 +282,14 @@ main(int argc, char **argv)
                      .shortdesc = "Runs a service of your own",
                      .longdesc = "Starts and stops a systemd unit, or runs your start and stop "
                                  "commands. A command, a TCP port or a URL shows whether the "
-                                 "service works. A stop leaves no process behind.",
+                                 "service works. A stop verifies that it has ended.",
                      .tables = params_tables,
                      .actions = actions},
         .params_size = sizeof(struct params),
         .aws_offset = offsetof(struct params, aws),
         .runs_user_commands = true,
-        .check = params_check,
+        .check = check,
+        .done = done,
         .probe = probe,
         .acquire = acquire,
         .release_local = stop_service,

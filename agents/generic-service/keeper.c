@@ -116,9 +116,19 @@ read_output(struct output *o)
 
 /* --- its processes ---------------------------------------------------------------------------- */
 
+/* Scripts end their own helpers with SIGTERM, SIGHUP or SIGPIPE, so these are no failures. */
+static bool
+is_failure(int status)
+{
+    if (WIFEXITED(status)) {
+        return WEXITSTATUS(status) != 0;
+    }
+    return WTERMSIG(status) != SIGTERM && WTERMSIG(status) != SIGHUP && WTERMSIG(status) != SIGPIPE;
+}
+
 /* Collect ended children and their output. Returns whether a child is left. */
 static bool
-collect(pid_t command, struct output *o)
+collect(pid_t command, struct output *o, bool *has_failure)
 {
     struct keeper_report *report = o->report;
     bool ends_now = false;
@@ -129,6 +139,8 @@ collect(pid_t command, struct output *o)
         if (pid == command && !report->has_ended) {
             report->status = status;
             ends_now = true;
+        } else if (is_failure(status)) {
+            *has_failure = true;
         }
     }
     read_output(o);
@@ -142,7 +154,9 @@ collect(pid_t command, struct output *o)
 static void
 keep(pid_t command, int signal_fd, struct output *o)
 {
-    while (collect(command, o)) {
+    bool has_failure = false;
+
+    while (collect(command, o, &has_failure)) {
         struct pollfd fds[] = {{.fd = o->fd, .events = POLLIN},
                                {.fd = signal_fd, .events = POLLIN}};
         struct signalfd_siginfo ignored;
@@ -150,6 +164,7 @@ keep(pid_t command, int signal_fd, struct output *o)
         (void)poll(fds, ARRAY_LEN(fds), -1);
         (void)!read(signal_fd, &ignored, sizeof(ignored));
     }
+    o->report->has_lost_daemon = has_failure;
     end_line(o);
 }
 

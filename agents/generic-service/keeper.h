@@ -30,6 +30,7 @@ struct keeper_report {
     atomic_bool has_ended;           /* the command has ended, and the next two members are set */
     int status;                      /* as from waitpid() */
     bool has_left_processes;         /* descendants of the command were still running */
+    atomic_bool has_lost_daemon;     /* all descendants have ended, and one of them has failed */
     char last_line[KEEPER_LINE_MAX]; /* the beginning of the last line that was not blank */
 };
 

@@ -168,18 +168,28 @@ is_local(const struct addr *a, struct err *e)
 }
 
 int
-local_server_ask(const struct local_server *s, struct deadline d, struct err *e)
+local_server_addresses(const struct local_server *s, struct addr ret[2], struct err *e)
 {
     const struct addr loopback_v4 = {.family = AF_INET, .ip.v4.s_addr = htonl(INADDR_LOOPBACK)};
     const struct addr loopback_v6 = {.family = AF_INET6, .ip.v6 = IN6ADDR_LOOPBACK_INIT};
     int has_address = is_local(&s->address, e);
-    struct err of_v6 = {0};
-    int rc = 0;
 
     TRY(has_address);
-    rc = ask_at(s, has_address > 0 ? &s->address : &loopback_v4, d, e);
-    if (rc == -ERR_CONNECT && has_address == 0 &&
-        ask_at(s, &loopback_v6, d, &of_v6) != -ERR_CONNECT) {
+    ret[0] = has_address > 0 ? s->address : loopback_v4;
+    ret[1] = loopback_v6;
+    return has_address > 0 ? 1 : 2;
+}
+
+int
+local_server_ask(const struct local_server *s, struct deadline d, struct err *e)
+{
+    struct addr tried[2] = {{0}};
+    int n = local_server_addresses(s, tried, e);
+    struct err of_v6 = {0};
+
+    TRY(n);
+    if (ask_at(s, &tried[0], d, e) == -ERR_CONNECT && n > 1 &&
+        ask_at(s, &tried[1], d, &of_v6) != -ERR_CONNECT) {
         *e = of_v6;
     }
     return e->code;

@@ -23,6 +23,10 @@ int local_server_of_port(const char *text, struct local_server *ret, struct err 
 /*! \brief Parse check_url, which must outlive \p ret. Returns 0 or -ERR_PARAM. */
 int local_server_of_url(const char *url, struct local_server *ret, struct err *e) OCF_MUST_CHECK;
 
+/*! \brief Find the addresses that are tried. Returns their number, 1 or 2, or -ERR_SYSTEM. */
+int local_server_addresses(const struct local_server *s, struct addr ret[2],
+                           struct err *e) OCF_MUST_CHECK;
+
 /*!
  * \brief Connect to the server, and get its URL if it has one
  *

@@ -31,6 +31,7 @@ static const struct param rows[] = {
                   "続けるプログラムは、末尾にアンパサンドを付けます。"}},
     {.name = "stop",
      .type = PARAM_STRING,
+     .flags = PARAM_RELOADABLE,
      .max = COMMAND_MAX,
      .offset = offsetof(struct params, stop),
      .shortdesc = {"Command that stops the service", "サービスの停止コマンド"},
@@ -90,6 +91,16 @@ static const struct param rows[] = {
                   "below the timeout of the monitor.",
                   "すべての監視を合わせた制限時間。超えると異常とみなします。monitor の"
                   "タイムアウトより短くします。"}},
+    {.name = "kill_leftovers",
+     .type = PARAM_BOOLEAN,
+     .flags = PARAM_RELOADABLE,
+     .default_text = "true",
+     .offset = offsetof(struct params, kill_leftovers),
+     .shortdesc = {"Kill remaining processes at a stop", "停止時に残ったプロセスの強制終了"},
+     .longdesc = {"End the processes that the stop command or the unit leaves. Set it to false if "
+                  "the start may launch a daemon that others use too, such as tmux or pm2.",
+                  "停止コマンドやユニットが残したプロセスを終了させます。tmux や pm2 など、他と共有"
+                  "するデーモンが起動時に立ち上がる場合は false にします。"}},
     {0},
 };
 

@@ -15,12 +15,13 @@ struct params {
     const char *check_url;
     const char *user;
     uint64_t check_timeout_ms;
+    bool kill_leftovers;
     bool has_started; /* no parameter: this action has started the service */
 };
 
 extern const struct param_table params_tables[];
 
-/*! \brief Check that the parameters fit together and fit this node; check() of struct ocf_agent. */
+/*! \brief Check that the parameters fit together and fit this node. */
 int params_check(struct ocf_ctx *ctx, struct err *e) OCF_MUST_CHECK;
 
 #endif

@@ -2,6 +2,7 @@
 /* Find the processes of a resource in /proc, and end them. Source: proc(5). */
 #include "processes.h"
 
+#include "base/array.h"
 #include "base/buffer.h"
 #include "base/log.h"
 #include "base/parse.h"
@@ -22,21 +23,7 @@
 /* Numbers of fields in /proc/PID/stat. */
 enum { FIELD_STATE = 3, FIELD_PARENT = 4, FIELD_THREADS = 20, FIELD_START = 22 };
 
-struct process {
-    uint64_t pid;
-    uint64_t parent;
-    uint64_t start_ticks; /* distinguishes the process from a later one with the same pid */
-    char name[16];
-    bool is_zombie;
-    bool is_member;
-};
-
-struct process_list {
-    struct process *items;
-    size_t n;
-};
-
-static void
+void
 process_list_done(struct process_list *list)
 {
     free(list->items);
@@ -55,6 +42,15 @@ processes_mark(const char *resource, const char *command)
         buf_addf(&mark, "%s.%d/", command, (int)getpid());
     }
     return must_have(strdup(buf_str(&mark)));
+}
+
+char *
+processes_mark_of_all(const char *resource, const char *command)
+{
+    char *mark = processes_mark(resource, command);
+
+    *(char *)must_have(strrchr(mark, '.')) = '\0';
+    return mark;
 }
 
 /* --- find ------------------------------------------------------------------------------------- */
@@ -115,14 +111,58 @@ is_out_of_reach(int error)
     return error == ENOENT || error == ESRCH || error == EACCES || error == EPERM;
 }
 
+bool
+process_has_ended(struct process *p)
+{
+    OCF_CLOSE int fd = open_process(p->pid);
+    struct process now = {0};
+
+    if (fd < 0 || !read_stat(fd, &now)) {
+        return errno == ENOENT || errno == ESRCH;
+    }
+    memcpy(p->name, now.name, sizeof(p->name));
+    return now.is_zombie || now.start_ticks != p->start_ticks;
+}
+
+uint64_t
+process_own_start(void)
+{
+    OCF_CLOSE int fd = open_process((uint64_t)getpid());
+    struct process self = {0};
+
+    return fd >= 0 && read_stat(fd, &self) ? self.start_ticks : 0;
+}
+
+/* Each line is "NUMBER:CONTROLLERS:PATH". Source: cgroups(7). */
 static bool
-read_process(const char *mark, struct process *p)
+is_in_cgroup(int process_fd, const char *cgroup)
+{
+    OCF_BUF struct buf lines = BUF_INIT(ENVIRONMENT_MAX);
+    size_t len = strlen(cgroup);
+
+    if (len == 0 || !read_file(process_fd, "cgroup", &lines)) {
+        return false;
+    }
+    for (const char *c = strchr(buf_str(&lines), ':'); c != NULL; c = strchr(c + 1, ':')) {
+        if (text_begins_with(c + 1, cgroup) && (c[len + 1] == '\n' || c[len + 1] == '/')) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool
+read_process(const char *mark, const char *cgroup, struct process *p)
 {
     OCF_CLOSE int fd = open_process(p->pid);
     OCF_BUF struct buf environment = BUF_INIT_SECRET(ENVIRONMENT_MAX);
 
     if (fd < 0 || !read_stat(fd, p)) {
         return false;
+    }
+    p->is_member = cgroup != NULL && is_in_cgroup(fd, cgroup);
+    if (mark == NULL) {
+        return true;
     }
     if (!read_file(fd, "environ", &environment)) {
         return is_out_of_reach(errno);
@@ -133,9 +173,8 @@ read_process(const char *mark, struct process *p)
     return true;
 }
 
-/* Move the members to the beginning of the list, add their descendants, and drop the rest. */
-static void
-keep_members(struct process_list *list)
+size_t
+processes_gather(struct process_list *list)
 {
     size_t n_members = 0;
 
@@ -148,15 +187,16 @@ keep_members(struct process_list *list)
             if (up == NULL ? p.is_member
                            : p.parent == up->pid && p.start_ticks >= up->start_ticks) {
                 list->items[i] = list->items[n_members];
-                list->items[n_members++] = p;
+                list->items[n_members] = p;
+                list->items[n_members++].is_member = true;
             }
         }
     }
-    list->n = n_members;
+    return n_members;
 }
 
-static int
-find_members(const char *mark, struct process_list *list, struct err *e)
+int
+processes_list(const char *mark, const char *cgroup, struct process_list *ret, struct err *e)
 {
     DIR *proc = opendir("/proc");
     int error = proc == NULL ? errno : 0;
@@ -168,17 +208,16 @@ find_members(const char *mark, struct process_list *list, struct err *e)
         if (!parse_number(entry->d_name, &p.pid) || p.pid == (uint64_t)getpid()) {
             continue;
         }
-        if (!read_process(mark, &p)) {
+        if (!read_process(mark, cgroup, &p)) {
             error = is_out_of_reach(errno) ? 0 : errno;
         } else if (!p.is_zombie) {
-            list->items = must_have(reallocarray(list->items, list->n + 1, sizeof(p)));
-            list->items[list->n++] = p;
+            ARRAY_PUSH(&ret->items, &ret->n, &p);
         }
     }
     if (proc != NULL) {
         (void)closedir(proc);
     }
-    keep_members(list);
+    (void)processes_gather(ret);
     return error == 0 ? 0 : err_set(e, ERR_SYSTEM, "cannot read /proc: %s", strerror(error));
 }
 
@@ -231,11 +270,12 @@ processes_end(const char *mark, int signal_number, struct deadline d, struct err
     unsigned n_idle = 0; /* rounds in a row that have found only keepers */
 
     for (bool is_first = true;; is_first = false) {
-        OCF_CLEANUP(process_list_done) struct process_list list = {0};
+        OCF_PROCESSES struct process_list list = {0};
         const struct process *left = NULL;
         int rc = 0;
 
-        TRY(find_members(mark, &list, e));
+        TRY(processes_list(mark, NULL, &list, e));
+        list.n = processes_gather(&list);
         if (list.n == 0) {
             return 0;
         }

@@ -1,12 +1,19 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Stop the service. The result depends on what is left, not on the exit code of the stop command,
- * because Pacemaker fences the node after a failed stop.
+ * Stop the service. Pacemaker fences the node after a failed stop, and starts the service elsewhere
+ * after a successful one. The stop succeeds if all of this is true (life.h has the terms):
+ *
+ * 1. The own processes have ended, unless kill_leftovers is false.
+ * 2. The stop command has succeeded, or the service consisted of own processes that have ended, or
+ *    it has never worked here.
+ * 3. The holders of its ports have ended.
+ * 4. The checks do not find the service.
  */
 #include "stop.h"
 
 #include "checks.h"
 #include "command.h"
+#include "life.h"
 #include "ocf/active_marker.h"
 #include "params.h"
 #include "processes.h"
@@ -19,10 +26,26 @@
 #define LINGER_MS 5000
 #define POLL_MS   500
 
+struct stop {
+    struct life life;
+    const char *cgroup; /* for life_look() */
+    struct err fault;   /* of the stop command or the unit; code 0 if it has succeeded */
+    bool skips_checks;
+};
+
+static void
+stop_done(struct stop *s)
+{
+    life_done(&s->life);
+}
+
+/* The processes of an interrupted check are ended even without kill_leftovers. */
 static int
 end_processes(const struct ocf_ctx *ctx, struct stop_times until, uint64_t linger_ms, struct err *e)
 {
-    OCF_FREE char *mark = processes_mark(ctx->instance, NULL);
+    const struct params *p = ctx->params;
+    OCF_FREE char *mark = p->kill_leftovers ? processes_mark(ctx->instance, NULL)
+                                            : processes_mark_of_all(ctx->instance, "check");
 
     if (processes_end(mark, 0, deadline_cap(until.orderly, linger_ms), e) == 0 ||
         processes_end(mark, SIGTERM, until.term, e) == 0) {
@@ -31,41 +54,113 @@ end_processes(const struct ocf_ctx *ctx, struct stop_times until, uint64_t linge
     return processes_end(mark, SIGKILL, ctx->deadline, e);
 }
 
-/*
- * Wait until the checks no longer find the service. Its processes are unknown to the agent if it
- * was started outside the cluster, or if the start command has asked another daemon to start it.
- *
- * \param[in] of_command  the error of the stop command; code 0 if it has succeeded
- */
-static int
-verify_stopped(const struct ocf_ctx *ctx, const struct err *of_command, struct err *e)
+/* Whether the result of the checks comes from the service, and not from another program's port. */
+static bool
+is_found(const struct params *p, const struct life *l, const struct checks_result *r)
 {
-    bool was_started = active_marker_state(ctx, e) == OCF_ACTIVE;
-    struct checks_result r;
-    bool is_unknown = false;
+    bool is_only_port =
+        r->why.code < 0 || (l->phase != LIFE_RUNNING && p->check == NULL && p->check_url == NULL);
 
-    checks_run(ctx, &r);
-    while (r.is_running && deadline_left_ms(ctx->deadline) > 2 * POLL_MS &&
-           deadline_sleep(ctx->deadline, POLL_MS) == 0) {
-        checks_run(ctx, &r);
-        /* The deadline may cut the last round short, which is no sign of a stop. */
-        r.is_running = r.is_running || r.why.code == -ERR_DEADLINE;
+    return r->is_running && !(is_only_port && life_has_only_others(l));
+}
+
+/* Look before the stop command closes the port. A monitor may not have seen the service yet. */
+static int
+look_before(const struct ocf_ctx *ctx, struct stop *s, struct err *e)
+{
+    const struct params *p = ctx->params;
+    struct life *l = &s->life;
+    bool is_recorded = l->sockets != 0;
+
+    TRY(life_look(ctx, s->cgroup, l, e));
+    if (!is_recorded && life_find(l, ROLE_OLDEST_OWN) != NULL) {
+        l->had_own = true;
     }
+    if (l->phase == LIFE_STOPPED && life_holder(l) != NULL) {
+        l->phase = LIFE_RUNNING;
+    }
+    if (p->unit == NULL && life_find(l, ROLE_OLDEST_OWN) == NULL &&
+        (l->phase == LIFE_STOPPED || life_is_own(l))) {
+        struct checks_result r;
+
+        checks_run(ctx, deadline_cap(ctx->deadline, deadline_left_ms(ctx->deadline) / 5), &r);
+        if (is_found(p, l, &r)) {
+            life_confirm(l);
+        }
+    }
+    /* Without kill_leftovers, a child of the service may be a daemon that others use. */
+    if (p->kill_leftovers) {
+        TRY(life_add_descendants(l, e));
+    }
+    life_save(ctx, l);
+    return 0;
+}
+
+/* Rule 2. A unit fails with its own processes, as `docker run` does with its container. */
+static bool
+relies_on_command(const struct params *p, const struct life *l)
+{
+    return l->phase == LIFE_RUNNING && (!(p->unit != NULL ? l->had_own : life_is_own(l)) ||
+                                        life_find(l, ROLE_OLDEST_OWN) != NULL);
+}
+
+/* Rules 3 and 4. Returns 1, with the sign of life in `e`; 0 if there is none; or an error. */
+static int
+find_life(const struct ocf_ctx *ctx, const struct stop *s, bool *was_found, struct err *e)
+{
+    const struct process *holder = life_holder(&s->life);
+    struct checks_result r;
+
+    if (holder != NULL) {
+        (void)err_set(e, ERR_SERVICE, "process %llu (%s) of the service still runs",
+                      (unsigned long long)holder->pid, holder->name);
+        return 1;
+    }
+    if (s->skips_checks) {
+        return 0;
+    }
+    checks_run(ctx, ctx->deadline, &r);
     if (r.why.code == -ERR_CANCELLED) {
         return err_of(e, r.why.code);
     }
-    /* A node that has always lacked the user has never run the service. */
-    is_unknown = r.why.code == -ERR_DEADLINE || r.why.code == -ERR_SYSTEM ||
-                 (r.why.code == -ERR_PARAM_LOCAL && was_started);
-    if (of_command->code < 0 && (r.is_running || is_unknown)) {
-        *e = *of_command;
+    /* The deadline may cut the last round short, which is no sign of a stop. */
+    if (is_found(ctx->params, &s->life, &r) || (*was_found && r.why.code == -ERR_DEADLINE)) {
+        *was_found = true;
+        (void)err_set(e, ERR_SERVICE, "the checks still find the service");
+        return 1;
+    }
+    /* A check without a result is all that a probe has seen of a service that hangs. */
+    if (s->life.phase == LIFE_STOPPED && s->fault.code < 0 && !life_has_only_others(&s->life) &&
+        (r.why.code == -ERR_DEADLINE || r.why.code == -ERR_SYSTEM)) {
+        *e = s->fault;
         return e->code;
     }
-    return r.is_running ? err_set(e, ERR_SERVICE, "the checks still find the service") : 0;
+    return 0;
 }
 
 static int
-stop_by_command(const struct ocf_ctx *ctx, struct err *e)
+verify_stopped(const struct ocf_ctx *ctx, struct stop *s, struct err *e)
+{
+    bool was_found = false;
+    int rc = 0;
+
+    do {
+        TRY(life_look(ctx, s->cgroup, &s->life, e));
+        if (s->fault.code < 0 && relies_on_command(ctx->params, &s->life)) {
+            *e = s->fault;
+            return e->code;
+        }
+        rc = find_life(ctx, s, &was_found, e);
+    } while (rc > 0 && deadline_left_ms(ctx->deadline) > 2 * POLL_MS &&
+             deadline_sleep(ctx->deadline, POLL_MS) == 0);
+    if (rc > 0 && s->fault.code < 0) {
+        *e = s->fault;
+    }
+    return rc > 0 ? e->code : rc;
+}
+
+static int
+stop_by_command(const struct ocf_ctx *ctx, struct stop *s, struct err *e)
 {
     const struct params *p = ctx->params;
     const struct stop_times until = stop_times_within(ctx->deadline);
@@ -74,32 +169,61 @@ stop_by_command(const struct ocf_ctx *ctx, struct err *e)
                                        .line = p->stop,
                                        .user = p->user,
                                        .is_logged = true};
-    struct err of_command = {0};
-    int rc = command_run(&stop, until.orderly, &of_command);
-    bool is_shutting_down = rc == 0 && strcmp(p->stop, "true") != 0;
+    int rc = 0;
 
+    TRY(look_before(ctx, s, e));
+    rc = command_run(&stop, until.orderly, &s->fault);
     if (rc == -ERR_CANCELLED) {
         return err_of(e, rc);
     }
-    TRY(end_processes(ctx, until, is_shutting_down ? LINGER_MS : 0, e));
-    TRY(verify_stopped(ctx, &of_command, e));
+    if (rc == -ERR_DEADLINE && !p->kill_leftovers) {
+        command_kill(&stop, until.term);
+    }
+    TRY(end_processes(ctx, until, rc == 0 && strcmp(p->stop, "true") != 0 ? LINGER_MS : 0, e));
+    TRY(verify_stopped(ctx, s, e));
     if (rc < 0) {
-        ocf_warn(ctx, "stopped all the same", &of_command);
+        ocf_warn(ctx, "stopped all the same", &s->fault);
     }
     return 0;
+}
+
+static int
+stop_unit(const struct ocf_ctx *ctx, struct unit *u, struct stop *s, struct err *e)
+{
+    enum unit_state state = unit_state(u, ctx->deadline, e);
+
+    if (s->life.phase == LIFE_STOPPED && state == UNIT_STOPPED) {
+        return unit_stop(u, ctx->deadline, &s->fault, e);
+    }
+    s->cgroup = u->cgroup;
+    TRY(look_before(ctx, s, e));
+    if (s->life.phase == LIFE_STOPPED && state == UNIT_ACTIVE) {
+        life_confirm(&s->life);
+    }
+    TRY(unit_stop(u, ctx->deadline, &s->fault, e));
+    /* A check could activate the unit again through a socket, or reach another program. */
+    s->skips_checks = life_has_only_others(&s->life)
+                          ? s->life.had_own || s->life.phase != LIFE_RUNNING
+                          : life_is_own(&s->life) && s->fault.code == 0 && u->kill_leftovers;
+    return verify_stopped(ctx, s, e);
 }
 
 int
 stop_service(struct ocf_ctx *ctx, struct err *e)
 {
     const struct params *p = ctx->params;
+    struct unit u = {.name = p->unit, .kill_leftovers = p->kill_leftovers};
+    OCF_CLEANUP(stop_done) struct stop s = {0};
 
-    if (p->unit != NULL && unit_stop(p->unit, ctx->deadline, e) < 0) {
-        return e->code;
+    life_load(ctx, &s.life);
+    if (p->unit != NULL) {
+        TRY(stop_unit(ctx, &u, &s, e));
+        s.fault = (struct err){0};
     }
-    /* Without a stop command, the processes of an interrupted check may remain. */
-    TRY(p->stop != NULL ? stop_by_command(ctx, e)
+    TRY(p->stop != NULL ? stop_by_command(ctx, &s, e)
                         : end_processes(ctx, stop_times_within(ctx->deadline), 0, e));
     active_marker_remove(ctx);
+    s.life.phase = LIFE_STOPPED; /* the next probe must still know the other programs */
+    life_save(ctx, &s.life);
     return 0;
 }

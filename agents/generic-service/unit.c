@@ -8,9 +8,11 @@
 #include "base/text.h"
 #include "stop_times.h"
 
+#include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
+#include <sys/stat.h>
 
 #define QUERY_MS   10000 /* time limit for a call of systemctl that waits for no job */
 #define POLL_MS    200
@@ -18,11 +20,17 @@
 #define WORD_MAX   32
 #define NAME_CHARS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789:_.-@\\"
 
+#define DROP_IN_DIR  "/run/systemd/system/%s.d"
+#define DROP_IN_NAME "/50-ocf-aws.conf"
+
 struct properties {
     char load[WORD_MAX];
     char active[WORD_MAX];
     char result[WORD_MAX];
-    char cgroup[1024];
+    char cgroup[UNIT_CGROUP_MAX];
+    char id[UNIT_NAME_MAX + 1];
+    char main_pid[WORD_MAX];
+    bool has_drop_in;
 };
 
 int
@@ -34,7 +42,7 @@ unit_check_name(const char *unit, struct err *e)
     return 0;
 }
 
-/* Run systemctl with two or three words. A failure has the first line of the output. */
+/* Run systemctl with up to three words. A failure has the first line of the output. */
 static int
 systemctl(const char *const words[3], struct deadline d, struct buf *output, struct err *e)
 {
@@ -69,8 +77,9 @@ copy_property(const struct buf *output, const char *name, char *out, size_t size
 static int
 read_properties(const char *unit, struct deadline d, struct properties *ret, struct err *e)
 {
-    const char *const show[] = {"show", unit,
-                                "--property=LoadState,ActiveState,Result,ControlGroup"};
+    const char *const show[] = {
+        "show", unit,
+        "--property=LoadState,ActiveState,Result,ControlGroup,Id,MainPID,DropInPaths"};
     OCF_BUF struct buf output = BUF_INIT(OUTPUT_MAX);
     int rc = 0;
 
@@ -87,6 +96,9 @@ read_properties(const char *unit, struct deadline d, struct properties *ret, str
     copy_property(&output, "ActiveState", ret->active, sizeof(ret->active));
     copy_property(&output, "Result", ret->result, sizeof(ret->result));
     copy_property(&output, "ControlGroup", ret->cgroup, sizeof(ret->cgroup));
+    copy_property(&output, "Id", ret->id, sizeof(ret->id));
+    copy_property(&output, "MainPID", ret->main_pid, sizeof(ret->main_pid));
+    ret->has_drop_in = strstr(buf_str(&output), DROP_IN_NAME) != NULL;
     return 0;
 }
 
@@ -124,25 +136,30 @@ has_processes(const char *cgroup)
 }
 
 enum unit_state
-unit_state(const char *unit, struct deadline d, struct err *why)
+unit_state(struct unit *u, struct deadline d, struct err *why)
 {
     struct properties p;
     bool is_down = false;
 
-    if (read_properties(unit, d, &p, why) < 0) {
+    if (read_properties(u->name, d, &p, why) < 0) {
         return UNIT_UNKNOWN;
     }
+    memcpy(u->id, p.id, sizeof(u->id));
+    memcpy(u->cgroup, p.cgroup, sizeof(u->cgroup));
+    u->has_failed = strcmp(p.active, "failed") == 0;
+    u->has_main_process = p.main_pid[0] != '\0' && strcmp(p.main_pid, "0") != 0;
+    u->is_ordered = p.has_drop_in;
     if (strcmp(p.active, "active") == 0 || strcmp(p.active, "reloading") == 0 ||
         strcmp(p.active, "refreshing") == 0) {
         return UNIT_ACTIVE;
     }
-    is_down = strcmp(p.active, "inactive") == 0 || strcmp(p.active, "failed") == 0;
-    (void)err_set(why, ERR_SERVICE, "unit %s is in state %s", unit, p.active);
+    is_down = strcmp(p.active, "inactive") == 0 || u->has_failed;
+    (void)err_set(why, ERR_SERVICE, "unit %s is in state %s", u->name, p.active);
     if (p.result[0] != '\0' && strcmp(p.result, "success") != 0) {
         (void)err_add_detail(why, "%s", p.result);
         (void)err_advise(why, "see its journal");
     }
-    if (is_down && has_processes(p.cgroup)) {
+    if (is_down && u->kill_leftovers && has_processes(p.cgroup)) {
         (void)err_add_detail(why, "processes remain");
         return UNIT_BETWEEN;
     }
@@ -150,39 +167,75 @@ unit_state(const char *unit, struct deadline d, struct err *why)
 }
 
 int
-unit_start(const char *unit, struct deadline d, struct err *e)
+unit_start(struct unit *u, struct deadline d, struct err *e)
 {
     struct err state = {0};
     int rc = 0;
 
     /* After several failures systemd refuses a start. Here the cluster decides on that. */
-    (void)change("reset-failed", unit, NULL, deadline_cap(d, QUERY_MS), NULL);
-    rc = change("start", unit, NULL, d, e);
+    (void)change("reset-failed", u->name, NULL, deadline_cap(d, QUERY_MS), NULL);
+    rc = change("start", u->name, NULL, d, e);
     if (rc == -ERR_TIMEOUT) {
-        (void)err_set(e, ERR_SERVICE, "unit %s does not start in time", unit);
+        (void)err_set(e, ERR_SERVICE, "unit %s does not start in time", u->name);
         return err_advise(e, "see its journal");
     }
-    if (rc == -ERR_SERVICE && unit_state(unit, d, &state) != UNIT_UNKNOWN &&
-        state.advice[0] != '\0') {
+    if (rc == -ERR_SERVICE && unit_state(u, d, &state) != UNIT_UNKNOWN && state.advice[0] != '\0') {
         *e = state; /* shorter than the message of systemctl */
     }
     return rc;
 }
 
+int
+unit_order(const struct unit *u, struct deadline d, struct err *e)
+{
+    static const char text[] = "[Unit]\nBefore=pacemaker.service pacemaker_remote.service\n";
+    OCF_CLOSE int fd = -1;
+    char path[PATH_MAX];
+
+    if (u->is_ordered || u->id[0] == '\0') {
+        return 0;
+    }
+    (void)snprintf(path, sizeof(path), DROP_IN_DIR, u->id);
+    if (mkdir(path, 0755) == 0 ? chmod(path, 0755) == 0 : errno == EEXIST) {
+        (void)snprintf(path, sizeof(path), DROP_IN_DIR DROP_IN_NAME, u->id);
+        fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
+    }
+    /* The modes must not depend on Pacemaker's umask. */
+    if (fd < 0 || fchmod(fd, 0644) < 0 || write(fd, text, strlen(text)) != (ssize_t)strlen(text)) {
+        (void)err_set(e, ERR_SYSTEM, "cannot write %s: %s", path, strerror(errno));
+        (void)unlink(path);
+        return e->code;
+    }
+    return change("daemon-reload", NULL, NULL, deadline_cap(d, QUERY_MS), e);
+}
+
+/* While Pacemaker is being stopped, an ordered unit and Pacemaker would wait for each other. */
+static void
+remove_order(const struct unit *u, struct deadline d)
+{
+    char path[PATH_MAX];
+    struct err e = {0};
+
+    (void)snprintf(path, sizeof(path), DROP_IN_DIR DROP_IN_NAME, u->id);
+    if ((unlink(path) == 0 || u->is_ordered) && change("daemon-reload", NULL, NULL, d, &e) < 0) {
+        log_warning("stop: %s", e.text);
+    }
+}
+
 /* Signal the processes of a unit until it has stopped. SIGTERM is sent only once. */
 static int
-end_processes(const char *unit, bool is_kill, struct deadline d, struct err *e)
+end_processes(struct unit *u, bool is_kill, struct deadline d, struct err *e)
 {
     const char *option = is_kill ? "--signal=SIGKILL" : "--signal=SIGTERM";
 
-    for (bool is_first = true; unit_state(unit, d, e) != UNIT_STOPPED; is_first = false) {
-        if (is_first) {
+    for (bool is_first = true; unit_state(u, d, e) != UNIT_STOPPED; is_first = false) {
+        if (is_first && u->kill_leftovers) {
             log_warning("stop: %s; running systemctl kill %s", e->text, option);
         }
-        if (is_first || is_kill) {
+        if ((is_first || is_kill) && u->kill_leftovers) {
             /* Without a job that stops it, systemd would restart a unit that has Restart=. */
-            (void)change("stop", unit, "--no-block", deadline_cap(d, QUERY_MS), NULL);
-            (void)change("kill", unit, option, deadline_cap(d, QUERY_MS), NULL);
+            (void)change("stop", u->name, "--no-block", deadline_cap(d, QUERY_MS), NULL);
+            (void)change("kill", u->name, option, deadline_cap(d, QUERY_MS), NULL);
         }
         TRY(deadline_sleep(d, POLL_MS));
     }
@@ -190,12 +243,20 @@ end_processes(const char *unit, bool is_kill, struct deadline d, struct err *e)
 }
 
 int
-unit_stop(const char *unit, struct deadline d, struct err *e)
+unit_stop(struct unit *u, struct deadline d, struct err *ret_fault, struct err *e)
 {
     const struct stop_times until = stop_times_within(d);
 
-    if (unit_check_name(unit, NULL) == 0 && change("stop", unit, NULL, until.orderly, e) < 0) {
-        log_info("stop: %s", e->text);
+    remove_order(u, until.orderly);
+    if (unit_check_name(u->name, NULL) == 0 &&
+        change("stop", u->name, NULL, until.orderly, ret_fault) < 0) {
+        log_info("stop: %s", ret_fault->text);
     }
-    return end_processes(unit, false, until.term, e) == 0 ? 0 : end_processes(unit, true, d, e);
+    if (end_processes(u, false, until.term, e) < 0) {
+        TRY(end_processes(u, true, d, e));
+    }
+    if (u->has_failed) {
+        *ret_fault = *e; /* systemctl succeeds even if ExecStop fails */
+    }
+    return 0;
 }

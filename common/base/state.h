@@ -34,6 +34,10 @@
  *   first-monitor AGENT RESOURCE   monotonic time in ms of such a start, until the next monitor
  *   lost-routes AGENT RESOURCE     see vip/known_routes.h
  *   parameters AGENT RESOURCE      see OCF_PARAMS_KEY in ocf/actions.h
+ *   earlier-parameters AGENT RESOURCE
+ *                                  see ocf/running_params.c
+ *   life AGENT RESOURCE            see life.c of generic-service
+ *   origin-shown AGENT RESOURCE    empty: generic-service has set its node attribute
  *   unknown-since AGENT RESOURCE   monotonic time in ms of the first failure to reach AWS
  *   unknown-shown AGENT RESOURCE   empty: the node attribute unknown-RESOURCE is set
  *   said AGENT RESOURCE            see ocf/repeated_warning.c

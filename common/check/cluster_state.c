@@ -132,6 +132,19 @@ take_awaited(struct overview *o, const char *node, const char *resource,
     }
 }
 
+static void
+take_origin(struct overview *o, const char *node, const char *resource, const char *value)
+{
+    if (!placement_is_on(o, resource, node)) {
+        return;
+    }
+    if (strcmp(value, ORIGIN_ADOPTED) == 0) {
+        FINDING(&o->findings, "started-outside-cluster", "resource", resource, "on", node);
+    } else {
+        FINDING(&o->findings, "stop-command-only", "resource", resource, "on", node);
+    }
+}
+
 /* These attributes have texts for crm_mon, which are passed on as they are. */
 static void
 take_text(struct overview *o, const char *node, const char *name, const char *value)
@@ -173,6 +186,7 @@ check_attributes(struct overview *o, const char *node)
         const char *monitor = after(name, FAULT_ATTRIBUTE_PREFIX);
         const char *repaired = after(name, REPAIRED_ATTRIBUTE_PREFIX);
         const char *starting = after(name, AWAITED_ATTRIBUTE_PREFIX);
+        const char *service = after(name, ORIGIN_ATTRIBUTE_PREFIX);
 
         if (value[0] == '\0') {
             continue;
@@ -183,6 +197,8 @@ check_attributes(struct overview *o, const char *node)
             take_repair(o, node, repaired, pairs[i]);
         } else if (starting != NULL) {
             take_awaited(o, node, starting, pairs[i]);
+        } else if (service != NULL) {
+            take_origin(o, node, service, value);
         } else {
             take_text(o, node, name, value);
         }

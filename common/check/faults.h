@@ -23,6 +23,11 @@
 /* XPath of the pending starts of our agents, below a <node_state>. */
 #define PENDING_STARTS "lrm/*/*[@provider='aws']/lrm_rsc_op[@operation='start'][@op-status=-1]"
 
+/* generic-service has this attribute, followed by RESOURCE, while it cannot end its service. */
+#define ORIGIN_ATTRIBUTE_PREFIX "#aws-origin-"
+#define ORIGIN_ADOPTED          "adopted"   /* the service was started outside the cluster */
+#define ORIGIN_DELEGATED        "delegated" /* the start has left the service to another program */
+
 /*! \brief Add the finding for the fault of a monitor. */
 void faults_add(struct findings *list, enum clients clients, const struct err *e);
 

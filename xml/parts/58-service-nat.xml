@@ -11,7 +11,7 @@
   <resource id="{prefix}nat" agent="ocf:aws:generic-service" like="generic-service" group="{group}" rank="25"
     en="The rule that translates the clients' addresses comes before the routes." ja="アドレス変換のルールを、ルートより先に設定する。">
     <param name="start" value="nft -f /etc/ocf-aws/{name}.nft"/>
-    <param name="stop" value="nft delete table ip ocf_aws_{name}"/>
+    <param name="stop" value="nft add table ip ocf_aws_{name}; nft delete table ip ocf_aws_{name}"/>
     <param name="check" value="nft list chain ip ocf_aws_{name} out"/>
   </resource>
   <file name="nat.nft">

@@ -101,6 +101,28 @@
     <command>{command}</command>
     <page>operate/troubleshooting.md</page>
   </finding>
+  <finding id="new-check-fails" scope="resource" severity="error" failover="impossible">
+    <cause>{resource} runs with its old checks, and its next start would fail with the new ones: {error}</cause>
+    <cause-ja>{resource} は変更前の監視で稼働しています。変更後の監視では、次の起動に失敗します: {error}</cause-ja>
+    <remedy>correct the check, or undo the change</remedy>
+    <remedy-ja>監視の設定を修正するか、変更を元に戻す</remedy-ja>
+    <page>reference/generic-service.md#checks</page>
+  </finding>
+  <finding id="started-outside-cluster" scope="resource" severity="warning">
+    <cause>{resource} was started by hand or under another name, so its node is fenced if the stop command does not end it</cause>
+    <cause-ja>{resource} は手動または別の名前で起動されたため、停止コマンドで終了できないとノードがフェンシングされます</cause-ja>
+    <remedy>make sure that no other program has its port (ss -ltnp); then restart it through the cluster, when clients can wait</remedy>
+    <remedy-ja>ポートを他のプログラムが使っていないことを確認し (ss -ltnp)、サービスを中断できるときにクラスターから再起動する</remedy-ja>
+    <command>crm_resource --restart --resource {resource}</command>
+    <page>reference/generic-service.md#the-stop</page>
+  </finding>
+  <finding id="stop-command-only" scope="resource" severity="note">
+    <cause>{resource} runs outside the processes of its start, as in Docker or the kernel, so its node is fenced if the stop command fails</cause>
+    <cause-ja>{resource} は Docker やカーネルなど、起動したプロセスの外で動いているため、停止コマンドが失敗するとノードがフェンシングされます</cause-ja>
+    <remedy>use a stop command that ends even a hanging service, and that succeeds if the service has already ended</remedy>
+    <remedy-ja>応答のないサービスも終了でき、終了済みの場合にも成功する停止コマンドを使う</remedy-ja>
+    <page>reference/generic-service.md#the-stop</page>
+  </finding>
   <finding id="repaired" scope="resource" severity="note">
     <cause>the monitor has repaired a fault at {at:time}: {error}</cause>
     <cause-ja>{at:time} に監視が障害を修復しました: {error}</cause-ja>

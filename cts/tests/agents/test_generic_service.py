@@ -7,9 +7,10 @@ cluster/test_generic_service_cluster.py has a failover, and units of a real syst
 import shutil
 from collections.abc import Iterator
 from pathlib import Path
+from typing import Any
 
 import pytest
-from harness.agent_runner import RSCTMP, Runner
+from harness.agent_runner import RSCTMP, Outcome, Runner
 from harness.lab_names import lab_name
 from harness.ocf import DEGRADED, FAILED, NOT_RUNNING, OK
 from lab.handle import Lab
@@ -42,6 +43,15 @@ def machines(agents: Path) -> Iterator[Lab]:
         yield lab
 
 
+class Shop(Runner):
+    """Gives the command of a start to the later actions too, as Pacemaker does."""
+
+    def start(self, where: str, **more: Any) -> Outcome:
+        if "start" in more and "instance" not in more:
+            self.parameters["start"] = more["start"]
+        return super().start(where, **more)
+
+
 def sh(runner: Runner, script: str, where: str = "n1") -> str:
     return runner.lab.exec(where, "sh", "-ec", script).stdout
 
@@ -71,7 +81,7 @@ def wait_for_port(runner: Runner, where: str = "n1") -> None:
 def shop(machines: Lab) -> Iterator[Runner]:
     """A stopped service that consists of a file."""
     commands = {"start": f"touch {UP}", "stop": f"rm -f {UP}", "check": f"test -e {UP}"}
-    runner = Runner(machines, AGENT, instance="shop", **commands)
+    runner = Shop(machines, AGENT, instance="shop", **commands)
     runner.clean()
     for node in ("n1", "n2"):
         sh(runner, f"rm -rf {HOME}; install -d -m 777 {HOME}; cp /bin/sleep {DAEMON}", node)
@@ -122,9 +132,16 @@ def test_program_in_the_foreground_is_explained(shop: Runner) -> None:
 
 def test_daemon_that_gives_up_is_quoted(shop: Runner) -> None:
     late = "(sleep 0.2; echo no config; exit 1) &"
-    failed = shop.start("n1", start=late, check_port="8080", timeout_ms=BRIEF_MS)
+    running = shop.begin("n1", "start", start=late, check_port="8080", timeout_ms=3600000)
+    until(running.ended, WAIT_S, "the start to give up too")
+    failed = shop.end(running)
     assert failed.code == FAILED
     assert failed.reason.endswith("check_port: nothing listens on 127.0.0.1:8080: no config")
+
+
+def test_start_goes_on_waiting_after_a_client_of_a_manager_has_succeeded(shop: Runner) -> None:
+    shop.parameters["check"] = f"echo >>{HOME}/asked; [ $(wc -l <{HOME}/asked) = 6 ]"
+    assert shop.start("n1", start="sleep 0.1 &").code == OK
 
 
 def test_daemon_writes_to_its_output_after_the_start(shop: Runner) -> None:
@@ -189,24 +206,42 @@ def test_check_by_pgrep_finds_neither_itself_nor_the_agent(shop: Runner) -> None
     assert shop.probe("n1", check="pgrep -f shop >/dev/null || exit 1").code == NOT_RUNNING
 
 
-def test_check_that_hangs_fails_and_is_ended(shop: Runner) -> None:
+def test_new_check_counts_only_after_it_has_passed(shop: Runner) -> None:
     assert shop.start("n1").code == OK
+    shop.parameters["check"] = f"{HOME}/new"
+    assert "not reloaded: check exited with 127" in shop("n1", "reload-agent").reason
+    seen = shop.monitor("n1")
+    assert (seen.code, shop.probe("n1").code) == (DEGRADED, OK)
+    assert "old parameters: check exited with 127" in seen.reason
+    sh(shop, f"rm {UP}")
+    assert shop.monitor("n1").code == FAILED
+    sh(shop, f"touch {UP}")
+    for script, code in (("true", OK), ("false", FAILED)):
+        install(shop, "new", script)
+        assert shop.monitor("n1").code == code
+
+
+def test_check_that_hangs_fails_and_is_ended(shop: Runner) -> None:
     hangs = f"trap '' TERM; echo connecting; (setsid env -i {DAEMON} 600 &); {DAEMON} 600"
     for limit in ({"check_timeout": "2s"}, {"timeout_ms": BRIEF_MS}):
-        seen = shop.monitor("n1", check=hangs, **limit)
+        shop.parameters["check"] = install(shop, "check", f"test -e {UP}")
+        assert shop.start("n1", **limit).code == OK
+        install(shop, "check", hangs)
+        seen = shop.monitor("n1", **limit)
         assert seen.code == FAILED
         assert "check command does not exit in time: connecting" in seen.reason
         assert pids(shop) == []
-    assert shop.monitor("n1", check=f"{DAEMON} 600 &").code == OK
+    install(shop, "check", f"{DAEMON} 600 & test -e {UP}")
+    assert shop.monitor("n1").code == OK
     assert pids(shop) == []
 
 
 def test_frozen_server_fails_and_is_stopped(shop: Runner) -> None:
     start = f"touch {UP}; {SERVER} & echo $! >{HOME}/pid"
-    shop.parameters |= {"start": start, "check": None, "check_url": URL}
+    shop.parameters |= {"start": start, "check": None, "check_url": URL, "check_timeout": "2s"}
     assert shop.start("n1").code == OK
     sh(shop, f"kill -STOP $(cat {HOME}/pid)")
-    seen = shop.monitor("n1", check_timeout="1s")
+    seen = shop.monitor("n1")
     assert seen.code == FAILED
     assert "check_url: 127.0.0.1:8080 does not reply in time" in seen.reason
     assert shop.stop("n1", stop=BY_SIGNAL).code == OK
@@ -259,6 +294,7 @@ def test_stop_ends_what_a_killed_action_has_left(shop: Runner, action: str) -> N
     running = shop.begin("n1", action, **hangs)
     until(lambda: pids(shop), WAIT_S, "the command")
     running.kill()
+    shop.parameters |= hangs if action == "start" else {}
     assert shop.stop("n1", stop=BY_SIGNAL).code == OK
     assert pids(shop) == []
 
@@ -290,7 +326,7 @@ def test_service_that_was_started_by_hand(shop: Runner) -> None:
     shop.parameters |= {"check": None, "check_port": "8080"}
     assert shop.probe("n1").code == OK
     assert shop.probe("n1", check_url=URL).code == FAILED
-    for stop, said in (("true", "still find the service"), ("echo no; exit 4", "with 4: no")):
+    for stop, said in (("true", "of the service still runs"), ("echo no; exit 4", "with 4: no")):
         failed = shop.stop("n1", stop=stop, timeout_ms=BRIEF_MS // 2)
         assert failed.code == FAILED
         assert failed.reason.endswith(said)

@@ -76,6 +76,30 @@ def test_restart_of_pacemaker_leaves_the_service_running(cluster: Lab) -> None:
     assert processes(cluster, active) == before
 
 
+@pytest.mark.long
+def test_status_names_a_restart_by_hand_and_a_wrong_check(cluster: Lab) -> None:
+    active = serving_node(cluster)
+    by_hand = """
+        crm_attribute -n maintenance-mode -v true; crm_resource --wait
+        /srv/shop/stop.sh
+        while ss -Hltn sport = 8080 | grep -q .; do sleep 0.1; done
+        cd /srv/shop
+        setsid setpriv --reuid=nobody python3 -m http.server 8080 </dev/null >/dev/null 2>&1 &
+        echo $! >pid
+        until curl -s localhost:8080; do sleep 0.1; done
+        crm_attribute -n maintenance-mode -D"""
+    run(cluster, active, by_hand)
+    outside = "started-outside-cluster"
+    run(cluster, active, status.wait_for(cluster, active, outside).finding(outside)["command"])
+    until(lambda: not status.ask(cluster, active).finding(outside), SETTLE_S, "the remedy", 2)
+    active = serving_node(cluster)
+    before = processes(cluster, active)
+    run(cluster, active, "crm_resource -r server -p check -v /srv/chek.sh")
+    status.wait_for(cluster, active, "new-check-fails")
+    run(cluster, active, "crm_resource -r server -d check; crm_resource --wait")
+    assert processes(cluster, active) == before
+
+
 def test_service_that_cannot_restart_fails_over(cluster: Lab) -> None:
     active = serving_node(cluster)
     (standby,) = set(cluster.topology.nodes) - {active}
@@ -112,7 +136,8 @@ def machine() -> Iterator[Lab]:
 
 
 def act(lab: Lab, action: str, *, interval_ms: int | None = None, **more: str) -> Outcome:
-    given = {"instance": "shop", "unit": "shop", "check": "test -e /srv/up"} | more
+    check = "test -e /srv/up && pgrep -fx 'sleep 6001'"
+    given = {"instance": "shop", "unit": "shop", "check": check} | more
     variables = ocf_environment(AGENT, action, timeout_ms=40000, interval_ms=interval_ms, **given)
     words = [f"{name}={value}" for name, value in variables.items()]
     program = f"{INSTALLED}/{AGENT}"
@@ -154,11 +179,40 @@ class TestUnit:
             "unit": "",
             "start": "(sleep 1; echo hello; touch /srv/up) &",
             "stop": "rm /srv/up",
+            "check": "test -e /srv/up",
         }
         run(machine, "n1", "rm -f /srv/up")
         assert act(machine, "start", **given).code == OK
         until(lambda: "hello" in run(machine, "n1", "journalctl -t shop"), SETTLE_S, "the line")
         assert act(machine, "stop", **given).code == OK
+
+    def test_shutdown_leaves_the_stop_to_pacemaker(self, machine: Lab) -> None:
+        """A stand-in for Pacemaker is being stopped for as long as /srv/busy exists."""
+        install_unit(machine, "KillMode=mixed")
+        stand_in = "/etc/systemd/system/pacemaker_remote.service"
+        wait = 'ExecStop=/bin/sh -c "while test -e /srv/busy; do sleep 1; done"'
+        lines = f"'[Service]' Type=oneshot RemainAfterExit=yes TimeoutStopSec=1h '{wait}'"
+        run(machine, "n1", f"rm -f {stand_in}; printf '%s\\n' {lines} >{stand_in}; touch /srv/busy")
+        run(machine, "n1", "systemctl daemon-reload; systemctl start pacemaker_remote")
+        try:
+            assert act(machine, "start").code == OK
+            run(machine, "n1", "systemctl stop --no-block pacemaker_remote shop")
+            assert "waiting" in run(machine, "n1", "systemctl list-jobs shop.service")
+            assert act(machine, "stop").code == OK
+            assert run(machine, "n1", "systemctl show -P Result shop").strip() == "success"
+            assert "ocf-aws" not in run(machine, "n1", "systemctl show -P DropInPaths shop")
+        finally:
+            run(machine, "n1", f"rm /srv/busy {stand_in}")
+
+    def test_failed_stop_of_a_daemon_outside_the_unit(self, machine: Lab) -> None:
+        outside = ["ExecStart=", "ExecStart=systemd-run --unit=outside sleep 6001", "User=root"]
+        install_unit(machine, *outside, "Type=oneshot", "RemainAfterExit=yes", "ExecStop=false")
+        check = "test -e /srv/up && systemctl is-active outside"
+        assert act(machine, "start", check=check).code == OK
+        run(machine, "n1", "rm /srv/up")
+        assert act(machine, "stop", check=check).code == FAILED
+        run(machine, "n1", "systemctl stop outside; systemctl reset-failed shop")
+        assert act(machine, "stop", check=check).code == OK
 
     @pytest.mark.parametrize("setting", ["KillMode=process", "ExecStop=/bin/sleep 6002"])
     def test_stop_leaves_no_process(self, machine: Lab, setting: str) -> None:

@@ -1,0 +1,312 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Record which processes are the service. See life.h. */
+#include "life.h"
+
+#include "base/array.h"
+#include "base/fields.h"
+#include "base/log.h"
+#include "keeper.h"
+#include "listeners.h"
+#include "ocf/active_marker.h"
+#include "params.h"
+
+/*
+ * The entry has lines of four numbers: "PHASE FLAGS START-TICKS SOCKETS", and then
+ * "ROLE PORT PID START-TICKS" for each known process. It survives an upgrade.
+ */
+#define KEY       "life"
+#define N_NUMBERS 4
+
+enum { HAD_OWN = 1, HAD_OUTSIDE = 2, IS_DELEGATED = 4 };
+
+/* The listeners of check_port and check_url. */
+struct ports {
+    struct listeners of[2];
+};
+
+/* --- the record ------------------------------------------------------------------------------- */
+
+static bool
+read_line(const char **rest, uint64_t ret[N_NUMBERS])
+{
+    char fields[FIELDS_MAX][FIELD_MAX];
+    bool is_valid = fields_next_line(rest, fields) == N_NUMBERS;
+
+    for (size_t i = 0; is_valid && i < N_NUMBERS; i++) {
+        is_valid = parse_number(fields[i], &ret[i]);
+    }
+    return is_valid;
+}
+
+static void
+write_line(struct buf *text, const uint64_t numbers[N_NUMBERS])
+{
+    for (size_t i = 0; i < N_NUMBERS; i++) {
+        BUF_CAT(text, NUMBER(numbers[i]), i + 1 < N_NUMBERS ? " " : "\n");
+    }
+}
+
+void
+life_load(const struct ocf_ctx *ctx, struct life *ret)
+{
+    OCF_BUF struct buf text = BUF_INIT(CACHE_ENTRY_MAX);
+    const char *rest = ocf_entry_get(ctx, KEY, &text) ? buf_str(&text) : "";
+    uint64_t n[N_NUMBERS] = {0};
+
+    *ret = (struct life){0};
+    if (read_line(&rest, n) && n[0] != LIFE_STOPPED) {
+        *ret = (struct life){.phase = n[0] == LIFE_STARTING ? LIFE_STARTING : LIFE_RUNNING,
+                             .had_own = (n[1] & HAD_OWN) != 0,
+                             .had_outside = (n[1] & HAD_OUTSIDE) != 0,
+                             .is_delegated = (n[1] & IS_DELEGATED) != 0,
+                             .start_ticks = n[2],
+                             .sockets = n[3]};
+    } else if (active_marker_state(ctx, &(struct err){0}) == OCF_ACTIVE) {
+        /* Version 0.3.0 has started the service, or the record could not be written. */
+        *ret = (struct life){.phase = LIFE_RUNNING, .is_delegated = true};
+    }
+    while (read_line(&rest, n) && n[0] <= ROLE_OTHER_PROGRAM) {
+        struct known_process k = {{.pid = n[2], .start_ticks = n[3]}, (enum life_role)n[0], n[1]};
+
+        if (ret->phase != LIFE_STOPPED ||
+            (k.role == ROLE_OTHER_PROGRAM && !process_has_ended(&k.process))) {
+            ARRAY_PUSH(&ret->known, &ret->n_known, &k);
+        }
+    }
+}
+
+void
+life_save(const struct ocf_ctx *ctx, const struct life *l)
+{
+    OCF_BUF struct buf before = BUF_INIT(CACHE_ENTRY_MAX);
+    OCF_BUF struct buf text = BUF_INIT(CACHE_ENTRY_MAX);
+    int flags = (l->had_own ? HAD_OWN : 0) | (l->had_outside ? HAD_OUTSIDE : 0) |
+                (l->is_delegated ? IS_DELEGATED : 0);
+
+    write_line(&text, (const uint64_t[]){l->phase, (uint64_t)flags, l->start_ticks, l->sockets});
+    for (size_t i = 0; i < l->n_known; i++) {
+        const struct known_process *k = &l->known[i];
+
+        write_line(&text,
+                   (const uint64_t[]){k->role, k->port, k->process.pid, k->process.start_ticks});
+    }
+    if (!ocf_entry_get(ctx, KEY, &before) || strcmp(buf_str(&before), buf_str(&text)) != 0) {
+        OCF_FREE char *key = ocf_key(ctx, KEY);
+        struct err e = {0};
+
+        if (state_store(&ctx->cache, key, buf_str(&text), text.len, &e) < 0) {
+            log_warning("the processes of the service are not recorded: %s", e.text);
+            cache_drop(&ctx->cache, key); /* an outdated record could vouch for a stop */
+        }
+    }
+}
+
+void
+life_begin(const struct ocf_ctx *ctx)
+{
+    OCF_LIFE struct life l = {0};
+
+    life_load(ctx, &l);
+    if (l.phase == LIFE_STOPPED) {
+        life_save(ctx, &(struct life){.phase = LIFE_STARTING, .start_ticks = process_own_start()});
+    }
+}
+
+void
+life_done(struct life *l)
+{
+    free(l->known);
+}
+
+/* --- conclusions ------------------------------------------------------------------------------ */
+
+const struct process *
+life_find(const struct life *l, enum life_role role)
+{
+    for (size_t i = 0; i < l->n_known; i++) {
+        if (l->known[i].role == role) {
+            return &l->known[i].process;
+        }
+    }
+    return NULL;
+}
+
+const struct process *
+life_holder(const struct life *l)
+{
+    const struct process *outside = life_find(l, ROLE_OUTSIDE_HOLDER);
+
+    return outside != NULL ? outside : life_find(l, ROLE_OWN_HOLDER);
+}
+
+bool
+life_has_only_others(const struct life *l)
+{
+    return life_find(l, ROLE_OTHER_PROGRAM) != NULL && life_holder(l) == NULL;
+}
+
+bool
+life_is_own(const struct life *l)
+{
+    return l->had_own && !l->had_outside;
+}
+
+void
+life_confirm(struct life *l)
+{
+    l->had_own = life_find(l, ROLE_OLDEST_OWN) != NULL;
+    l->had_outside = life_find(l, ROLE_OUTSIDE_HOLDER) != NULL;
+    l->is_delegated = (l->is_delegated || l->phase == LIFE_STARTING) && !life_is_own(l);
+    l->phase = LIFE_RUNNING;
+}
+
+/* --- looking ---------------------------------------------------------------------------------- */
+
+static void
+ports_done(struct ports *ports)
+{
+    free(ports->of[0].inodes);
+    free(ports->of[1].inodes);
+}
+
+/* A probe and a stop also run with wrong parameters, which name no port. */
+static int
+find_ports(const struct params *p, struct ports *ret, struct err *e)
+{
+    struct local_server s;
+
+    if (p->check_port != NULL && local_server_of_port(p->check_port, &s, NULL) == 0) {
+        TRY(listeners_find(&s, &ret->of[0], e));
+    }
+    if (p->check_url != NULL && local_server_of_url(p->check_url, &s, NULL) == 0) {
+        TRY(listeners_find(&s, &ret->of[1], e));
+    }
+    return 0;
+}
+
+static bool
+is_same(const struct process *a, const struct process *b)
+{
+    return a->pid == b->pid && a->start_ticks == b->start_ticks;
+}
+
+static void
+remember(struct life *l, struct known_process new)
+{
+    for (size_t i = 0; i < l->n_known; i++) {
+        if (l->known[i].port == new.port && is_same(&l->known[i].process, &new.process)) {
+            return;
+        }
+    }
+    ARRAY_PUSH(&l->known, &l->n_known, &new);
+    l->had_outside = l->had_outside || new.role == ROLE_OUTSIDE_HOLDER;
+}
+
+/* Forget ended processes, and ports that are no longer checked. Returns whether there were any. */
+static bool
+forget_ended(struct life *l, const struct ports *ports)
+{
+    size_t n_before = l->n_known;
+
+    l->n_known = 0;
+    for (size_t i = 0; i < n_before; i++) {
+        struct known_process k = l->known[i];
+
+        if ((k.port == 0 || k.port == ports->of[0].port || k.port == ports->of[1].port) &&
+            (k.role == ROLE_OTHER_PROGRAM || !process_has_ended(&k.process))) {
+            l->known[l->n_known++] = k;
+        }
+    }
+    return l->n_known < n_before;
+}
+
+static void
+remember_oldest_own(struct life *l, const struct process_list *all)
+{
+    const struct process *oldest = NULL;
+
+    for (size_t i = 0; i < all->n; i++) {
+        const struct process *p = &all->items[i];
+
+        if (p->is_member && strcmp(p->name, KEEPER_NAME) != 0 &&
+            (oldest == NULL || p->start_ticks < oldest->start_ticks)) {
+            oldest = p;
+        }
+    }
+    if (oldest != NULL) {
+        remember(l, (struct known_process){*oldest, ROLE_OLDEST_OWN, 0});
+        l->start_ticks = l->start_ticks == 0 ? oldest->start_ticks : l->start_ticks;
+    }
+}
+
+static void
+remember_listener(struct life *l, const struct process *p, uint16_t port)
+{
+    bool is_older = p->pid == 1 || p->start_ticks < l->start_ticks;
+    enum life_role outside = is_older ? ROLE_OTHER_PROGRAM : ROLE_OUTSIDE_HOLDER;
+
+    for (size_t i = 0; !p->is_member && i < l->n_known; i++) {
+        struct known_process *k = &l->known[i];
+
+        if (k->role == ROLE_OTHER_PROGRAM && k->port == port) {
+            k->process = *p;
+            return;
+        }
+    }
+    remember(l, (struct known_process){*p, p->is_member ? ROLE_OWN_HOLDER : outside, port});
+}
+
+int
+life_look(const struct ocf_ctx *ctx, const char *cgroup, struct life *l, struct err *e)
+{
+    OCF_FREE char *mark = cgroup == NULL ? processes_mark_of_all(ctx->instance, "start") : NULL;
+    OCF_CLEANUP(ports_done) struct ports ports = {0};
+    OCF_PROCESSES struct process_list all = {0};
+    uint64_t sockets = 1; /* 0 means that no look is recorded */
+
+    TRY(find_ports(ctx->params, &ports, e));
+    for (const struct listeners *s = ports.of; s < ports.of + ARRAY_LEN(ports.of); s++) {
+        for (size_t i = 0; i < s->n; i++) {
+            sockets += s->inodes[i];
+        }
+    }
+    /* A monitor reads all processes of the node only after a change. */
+    if (!forget_ended(l, &ports) && sockets == l->sockets && ctx->operation == OCF_OP_MONITOR) {
+        return 0;
+    }
+    TRY(processes_list(mark, cgroup, &all, e));
+    remember_oldest_own(l, &all);
+    for (const struct listeners *s = ports.of; s < ports.of + ARRAY_LEN(ports.of); s++) {
+        for (size_t i = 0; i < all.n; i++) {
+            const struct process *p = &all.items[i];
+
+            /* Workers come and go, so their parent stands for them. */
+            if (listeners_are_held_by(s, p->pid) && !listeners_are_held_by(s, p->parent)) {
+                remember_listener(l, p, s->port);
+            }
+        }
+    }
+    l->sockets = sockets;
+    return 0;
+}
+
+int
+life_add_descendants(struct life *l, struct err *e)
+{
+    OCF_PROCESSES struct process_list all = {0};
+    size_t n_known = l->n_known;
+
+    TRY(processes_list(NULL, NULL, &all, e));
+    for (size_t i = 0; i < n_known; i++) {
+        const struct known_process k = l->known[i];
+        bool is_holder = k.role == ROLE_OWN_HOLDER || k.role == ROLE_OUTSIDE_HOLDER;
+
+        for (size_t j = 0; j < all.n; j++) {
+            all.items[j].is_member = is_holder && is_same(&all.items[j], &k.process);
+        }
+        for (size_t j = processes_gather(&all); j > 0; j--) {
+            remember(l, (struct known_process){all.items[j - 1], k.role, k.port});
+        }
+    }
+    return 0;
+}

@@ -1,0 +1,201 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""A stop of generic-service, for each origin and state of a service and each kind of stop command."""
+
+import itertools
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+from harness import release
+from harness.agent_runner import INSTALLED, Outcome, Runner
+from harness.lab_names import lab_name
+from harness.ocf import FAILED, NOT_RUNNING, OK
+from lab.handle import Lab
+
+HOME = "/srv/jobs"
+# A job scheduler with a status page. It takes the state that a request names, and runs jobs for as
+# long as it holds its lock. The command returns when the port is open.
+DAEMON = f"""#!/usr/bin/python3 -IS
+import fcntl, os, socket, time
+server, state = socket.create_server(("", 8080)), "healthy"
+lock = open("{HOME}/lock", "w")
+fcntl.flock(lock, fcntl.LOCK_EX)
+if pid := os.fork():
+    print(pid, file=lock, flush=True)
+    os._exit(0)
+os.setsid()
+while state in ("healthy", "503"):
+    with server.accept()[0] as client:
+        if request := client.recv(4096).decode():
+            state = request.split()[1][1:] or state
+            if state == "closed":
+                server.close()
+            client.send(b"HTTP/1.0 %d -\\r\\n\\r\\n" % (200 if state == "healthy" else 503))
+time.sleep(600)
+"""
+# As systemd with Type=oneshot and RemainAfterExit=yes: a failed ExecStop shows only in the state.
+SYSTEMCTL = f"""#!/bin/sh
+cd {HOME}
+case $2$4 in
+start) sh ./exec-start && echo active >unit ;;
+stop) echo failed >unit; . ./exec-stop && echo inactive >unit ;;
+show*) printf 'LoadState=loaded\\nActiveState='; cat unit ;;
+esac
+exit 0
+"""
+START = f"{HOME}/jobd </dev/null >/dev/null 2>&1"
+ASK_MANAGER = f"echo >{HOME}/request; cat {HOME}/reply"
+MANAGER = f"(cat {HOME}/request; {START}; echo >{HOME}/reply) </dev/null >/dev/null 2>&1 &"
+HAS_ENDED = f"flock -n {HOME}/lock true"
+END = f"{HAS_ENDED} || kill $(cat {HOME}/lock); flock {HOME}/lock true"
+PATH = {"PATH": f"{HOME}:/usr/sbin:/usr/bin"}
+
+ORIGINS = ["agent", "hand", "restarted", "renamed", "manager", "unit"]
+STATES = ["healthy", "503", "hanging", "closed", "crashed"]
+STOPS = {"works": END, "lies": "true", "fails": "false", "hangs": "exec sleep 600"}
+
+
+@pytest.fixture(scope="module")
+def machine(agents: Path) -> Iterator[Lab]:
+    with Lab.running(lab_name("stops"), nodes=1, with_cluster=False, agents=agents) as lab:
+        lab.exec("n1", "sh", "-ec", f"mkdir {HOME}; mkfifo {HOME}/request {HOME}/reply")
+        for name, text in (("jobd", DAEMON), ("systemctl", SYSTEMCTL), ("exec-start", ASK_MANAGER)):
+            write(lab, name, text)
+        yield lab
+
+
+def write(lab: Lab, name: str, text: str) -> None:
+    lab.exec("n1", "sh", "-ec", 'printf "%s\\n" "$1" >"$0"; chmod 755 "$0"', f"{HOME}/{name}", text)
+
+
+def sh(jobs: Runner, script: str) -> str:
+    return jobs.lab.exec("n1", "sh", "-ec", script).stdout
+
+
+def runs_jobs(jobs: Runner) -> bool:
+    return sh(jobs, f"{HAS_ENDED} || echo runs") != ""
+
+
+@pytest.fixture
+def jobs(machine: Lab) -> Iterator[Runner]:
+    given = {"start": START, "stop": "false", "check_url": "http://localhost:8080/"}
+    runner = Runner(machine, "generic-service", instance="jobs", **given)
+    runner.clean()
+    yield runner
+    sh(runner, END)
+
+
+def bring_up(jobs: Runner, origin: str) -> None:
+    """Start the service, and let a monitor see it."""
+    if origin in ("manager", "unit"):
+        sh(jobs, f"echo inactive >{HOME}/unit; {MANAGER}")
+        jobs.parameters["start"] = ASK_MANAGER
+    if origin == "unit":
+        write(jobs.lab, "exec-stop", jobs.parameters["stop"])
+        jobs.parameters |= {"unit": "jobs", "start": None, "stop": None}
+    if origin != "hand":
+        name = "former" if origin == "renamed" else "jobs"
+        assert jobs.start("n1", instance=name, environment=PATH).code == OK
+    if origin in ("hand", "restarted"):
+        sh(jobs, f"{END}; {START}")
+    assert jobs.monitor("n1", environment=PATH).code == OK
+
+
+def enter(jobs: Runner, state: str) -> None:
+    sh(jobs, END if state == "crashed" else f"curl -s http://127.0.0.1:8080/{state}")
+
+
+def stop(jobs: Runner, expected: int) -> Outcome:
+    """A stop that must fail may wait until its timeout, so it gets a short one."""
+    timeout_ms = 20000 if expected == OK else 2500
+    stopped = jobs.stop("n1", timeout_ms=timeout_ms, grace_ms=20000, environment=PATH)
+    assert stopped.code == expected
+    return stopped
+
+
+@pytest.mark.parametrize(
+    ("origin", "state", "command"),
+    [
+        pytest.param(*cell, marks=[] if "503" in cell and "hangs" not in cell else pytest.mark.long)
+        for cell in itertools.product(ORIGINS, STATES, STOPS)
+    ],
+)
+def test_stop_succeeds_only_after_the_end(
+    jobs: Runner, origin: str, state: str, command: str
+) -> None:
+    jobs.parameters["stop"] = STOPS[command]
+    bring_up(jobs, origin)
+    enter(jobs, state)
+    if origin == "agent" or command == "works" or (state, command) == ("crashed", "lies"):
+        stop(jobs, OK)
+        assert not runs_jobs(jobs)
+        assert jobs.probe("n1", environment=PATH).code == NOT_RUNNING
+    else:
+        stop(jobs, FAILED)
+        assert runs_jobs(jobs) == (state != "crashed"), "only own processes get signals"
+        if state in ("503", "closed"):
+            assert jobs.probe("n1", environment=PATH).code == FAILED
+
+
+@pytest.mark.parametrize("origin", ["agent", "restarted", "manager", "unit"])
+def test_failed_command_without_a_known_port(jobs: Runner, origin: str) -> None:
+    jobs.parameters |= {"check_url": None, "check": "curl -sf http://127.0.0.1:8080/"}
+    bring_up(jobs, origin)
+    enter(jobs, "503")
+    stop(jobs, OK if origin == "agent" else FAILED)
+    assert runs_jobs(jobs) == (origin != "agent")
+
+
+def test_restart_that_no_monitor_has_seen(jobs: Runner) -> None:
+    jobs.parameters["stop"] = "true"
+    bring_up(jobs, "agent")
+    sh(jobs, f"{END}; {START}")
+    enter(jobs, "503")
+    assert "(jobd) of the service still runs" in stop(jobs, FAILED).reason
+
+
+@pytest.mark.parametrize("more", [{}, {"user": "missing"}], ids=["port-taken", "refused"])
+def test_other_program_on_the_port_fences_no_standby(jobs: Runner, more: dict[str, str]) -> None:
+    sh(jobs, START)
+    enter(jobs, "503")
+    jobs.parameters |= {"check_port": "8080", **more}
+    assert jobs.start("n1").code != OK
+    stop(jobs, OK)
+    assert jobs.probe("n1").code == NOT_RUNNING
+    stop(jobs, OK)
+    assert runs_jobs(jobs)
+
+
+def test_proxy_is_not_the_service_even_after_its_restart(jobs: Runner) -> None:
+    sh(jobs, START)
+    enter(jobs, "503")
+    ask = "curl -s http://127.0.0.1:8080"
+    jobs.parameters |= {"start": f"sleep 600 & {ask}/healthy", "stop": f"{ask}/503; false"}
+    bring_up(jobs, "restarted")
+    stop(jobs, OK)
+    assert runs_jobs(jobs)
+
+
+def test_shared_daemon_is_spared_without_kill_leftovers(jobs: Runner) -> None:
+    shared = f"sleep 600 & echo $! >{HOME}/shared"
+    jobs.parameters |= {"start": f"{shared}; {START}", "kill_leftovers": "false"}
+    bring_up(jobs, "agent")
+    enter(jobs, "closed")
+    for command, code in (("fails", FAILED), ("lies", FAILED), ("works", OK)):
+        jobs.parameters["stop"] = STOPS[command]
+        stop(jobs, code)
+    sh(jobs, f"pid=$(cat {HOME}/shared); ps -o stat= -p $pid | grep -qv Z; kill $pid")
+
+
+def test_daemon_of_the_release_is_still_the_agents_own(jobs: Runner, agents: Path) -> None:
+    released = release.agents(release.build(release.FOURTH) / "build")[jobs.agent]
+    copy = agents / ".released"
+    copy.write_bytes(released.read_bytes())
+    copy.chmod(0o755)
+    old = Runner(jobs.lab, jobs.agent, **jobs.parameters)
+    old.program = f"{INSTALLED}/{copy.name}"
+    assert old.start("n1").code == OK
+    copy.unlink()
+    assert jobs.probe("n1").code == OK
+    stop(jobs, OK)
+    assert not runs_jobs(jobs)
