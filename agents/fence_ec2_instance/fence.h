@@ -163,6 +163,9 @@ int fence_read_state(struct fence *f, struct err *e) OCF_MUST_CHECK;
 /*! \brief Whether this node may send a stop now, directly after fence_check_own(). */
 bool fence_has_turn(struct fence *f);
 
+/*! \brief Whether the turn for which this node waits begins within a few seconds. */
+bool fence_turn_is_near(const struct fence *f);
+
 /* --- monitor.c ------------------------------------------------------------------------------ */
 
 /*! \brief Run the action `monitor`. Returns an exit code or -ERR_x. */

@@ -10,6 +10,7 @@
 
 /* How long to wait before resending StopInstances if the instance is still running. */
 #define STOP_AGAIN_MS 1000
+#define TURN_POLL_MS  200
 
 /*
  * How long to wait before asking the operator, via crm_mon, to confirm that the node is down.
@@ -257,6 +258,12 @@ fence_stop_and_wait(struct fence *f, struct err *e)
         if (operator_has_confirmed(f)) {
             return err_set(e, ERR_CANCELLED, "the cluster already knows that %s is down",
                            f->options->nodename);
+        }
+        /* If EC2 answers slowly, a read of the target would take the whole turn. */
+        if (s.waits_for_turn && fence_turn_is_near(f) &&
+            deadline_sleep(f->deadline, TURN_POLL_MS) == 0) {
+            s.again_ms = 0;
+            continue;
         }
         read_ms = deadline_now_ms(f->deadline);
         rc = read_whether_stopped(f, &s, e);

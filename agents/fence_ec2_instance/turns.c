@@ -15,8 +15,9 @@
 
 #include "cluster/fence_devices.h"
 
-#define TURN_S 3
-#define GAP_S  5 /* the time that a stop has to take effect; the manual's fencing delay */
+#define TURN_S  3
+#define GAP_S   5 /* the time that a stop has to take effect; the manual's fencing delay */
+#define ROUND_S (2 * (TURN_S + GAP_S))
 
 /* Whether both sides of a split fence. If the cluster does not answer, assume that they do. */
 static void
@@ -43,12 +44,20 @@ read_settings(struct fence *f)
     }
 }
 
+/* Return the seconds from the beginning of this node's last turn to a time of EC2's clock. */
+static int64_t
+since_turn_s(const struct fence *f, int64_t time_s)
+{
+    bool is_first = f->own.node->corosync_id < f->target.node.corosync_id;
+
+    return (time_s - (is_first ? 0 : TURN_S + GAP_S)) % ROUND_S;
+}
+
 bool
 fence_has_turn(struct fence *f)
 {
     const struct cluster_node *own = f->own.node;
     const struct cluster_node *other = &f->target.node;
-    int64_t begin_s = 0;
 
     if (!fence_is_for_cluster(f) || f->options->skip_race_check || own == NULL ||
         other->corosync_id == 0 || other->corosync_id == own->corosync_id ||
@@ -64,7 +73,14 @@ fence_has_turn(struct fence *f)
     if (!f->turns.are_needed) {
         return true;
     }
-    begin_s = own->corosync_id < other->corosync_id ? 0 : TURN_S + GAP_S;
     return fence_took_ms(f) >= f->turns.delay_ms + (TURN_S + GAP_S) * MS_PER_S &&
-           (f->own.read_s - begin_s) % (2 * (TURN_S + GAP_S)) < TURN_S;
+           since_turn_s(f, f->own.read_s) < TURN_S;
+}
+
+bool
+fence_turn_is_near(const struct fence *f)
+{
+    int64_t passed_s = (int64_t)((deadline_now_ms(f->deadline) - f->own.read_ms) / MS_PER_S);
+
+    return f->turns.are_needed && since_turn_s(f, f->own.read_s + passed_s) >= ROUND_S - GAP_S;
 }

@@ -131,12 +131,51 @@ own_state_is_read_before_each_request(void **state)
     (void)fence_case_run(*state, &loses);
 }
 
+/* The first answer comes after the first turn. Reads must not fall into step with the turns. */
+static void
+node_gets_a_turn_although_answers_are_slow(void **state)
+{
+#define NODE(id, address)                                                                          \
+    INSTANCE(id, "running",                                                                        \
+             "<vpcId>" FAKE_VPC "</vpcId><networkInterfaceSet><item><privateIpAddress>" address    \
+             "</privateIpAddress></item></networkInterfaceSet>")
+#define N1 NODE(OWN, "127.0.0.1")
+#define N2 NODE(TARGET, "10.0.4.10")
+    static struct cluster_node nodes[] = {
+        {"n1", .addresses = {{.family = AF_INET, .ip.bytes = {127, 0, 0, 1}, .prefix_len = 32}},
+         .n_addresses = 1, .corosync_id = 1},
+        {"n2", .addresses = {{.family = AF_INET, .ip.bytes = {10, 0, 4, 10}, .prefix_len = 32}},
+         .n_addresses = 1, .corosync_id = 2}};
+    static const struct fence_case slow = {
+        .options = DO("off") "skip_os_shutdown=false\n",
+        .by_pacemaker = true,
+        .nodes = {nodes, 2, true},
+        .script =
+            {OWN_ID,
+             {SHOWS("Action=DescribeInstances", N1 N2), .takes_ms = 3000},
+             {.action = "DescribeInstances", SHOWS(".1=" OWN, N1), .takes_ms = 1500, ALWAYS},
+             {.action = "DescribeInstances", SHOWS(".1=" TARGET, N2), .takes_ms = 1500, ALWAYS},
+             {DENIES("StopInstances")}},
+        FAILED,
+        .sends = "Action=StopInstances",
+        .n_sent = 1};
+
+    set_cluster("1", "", "");
+    for (int64_t split_s = 0; split_s < 16; split_s++) {
+        assert_int_equal(fake_setup(state), 0);
+        ((struct fake *)*state)->wall_off_s = split_s;
+        (void)fence_case_run(*state, &slow);
+        assert_int_equal(fake_teardown(state), 0);
+    }
+}
+
 int
 main(void)
 {
     const struct CMUnitTest tests[] = {
         FAKE_TEST(two_nodes_never_have_their_turns_at_the_same_time),
         FAKE_TEST(node_with_quorum_on_its_side_never_waits),
+        cmocka_unit_test(node_gets_a_turn_although_answers_are_slow),
         FAKE_TEST(own_state_is_read_before_each_request),
     };
 
