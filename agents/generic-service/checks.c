@@ -11,6 +11,9 @@
 
 #define KILL_MS 2000 /* time for killing a check that hangs */
 
+/* The parameters with which the service worked before its last stop. */
+#define LAST_KEY "last-parameters"
+
 static int
 run_command(const struct ocf_ctx *ctx, struct deadline d, struct err *e)
 {
@@ -75,7 +78,8 @@ checks_try_changed(const struct ocf_ctx *ctx, struct err *e)
         return 0;
     }
     if (ctx->operation == OCF_OP_STOP) {
-        return err_set(e, ERR_PARAM, "the new checks have never passed");
+        (void)ocf_load_stored(ctx, OCF_PARAMS_KEY, is_about_checks);
+        return 0;
     }
     checks_run(ctx, deadline_cap(ctx->deadline, limit_ms), &r);
     if (r.why.code == 0) {
@@ -86,6 +90,33 @@ checks_try_changed(const struct ocf_ctx *ctx, struct err *e)
     }
     (void)err_set(e, ERR_PARAM, "%s", r.why.text);
     return err_advise(e, "correct the check");
+}
+
+void
+checks_remember(const struct ocf_ctx *ctx)
+{
+    OCF_BUF struct buf set = BUF_INIT_SECRET(CACHE_ENTRY_MAX);
+
+    if (ocf_entry_get(ctx, OCF_PARAMS_KEY, &set)) {
+        ocf_entry_put(ctx, LAST_KEY, &set);
+    }
+}
+
+bool
+checks_fall_back(const struct ocf_ctx *ctx)
+{
+    struct checks_result r;
+
+    if (!ocf_load_stored(ctx, LAST_KEY, is_about_checks)) {
+        return false;
+    }
+    checks_run(ctx, deadline_cap(ctx->deadline, deadline_left_ms(ctx->deadline) / 4), &r);
+    if (r.why.code == 0) {
+        ocf_keep_params(ctx);
+    } else {
+        (void)ocf_load_stored(ctx, OCF_PARAMS_KEY, is_about_checks);
+    }
+    return r.why.code == 0;
 }
 
 bool

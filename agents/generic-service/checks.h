@@ -23,6 +23,16 @@ void checks_run(const struct ocf_ctx *ctx, struct deadline d, struct checks_resu
  */
 int checks_try_changed(const struct ocf_ctx *ctx, struct err *e) OCF_MUST_CHECK;
 
+/*! \brief Keep the checks that have passed, for checks_fall_back(). */
+void checks_remember(const struct ocf_ctx *ctx);
+
+/*!
+ * \brief In a start, put the checks of the last run into effect if they differ and pass
+ *
+ * After a refresh, Pacemaker applies a changed check by a restart instead of a reload.
+ */
+bool checks_fall_back(const struct ocf_ctx *ctx);
+
 /*! \brief Whether the service is known not to work, as opposed to a check that could not be run. */
 bool checks_have_failed(const struct checks_result *r);
 

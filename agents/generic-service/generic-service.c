@@ -65,8 +65,9 @@ static void
 check_and_record(const struct ocf_ctx *ctx, const struct unit *u, struct checks_result *ret)
 {
     OCF_LIFE struct life l = {0};
-    bool may_record =
-        (ctx->operation == OCF_OP_START || ocf_is_active_monitor(ctx)) && look(ctx, u, &l);
+    bool may_record = (ctx->operation == OCF_OP_START || ctx->operation == OCF_OP_RELOAD ||
+                       ocf_is_active_monitor(ctx)) &&
+                      look(ctx, u, &l);
 
     checks_run(ctx, ctx->deadline, ret);
     if (may_record && ret->why.code == 0) {
@@ -180,7 +181,7 @@ wait_for_checks(const struct ocf_ctx *ctx, struct unit *u, const struct command 
             return e->code;
         }
         checks_run(ctx, ctx->deadline, &r);
-        if (r.why.code == 0) {
+        if (r.why.code == 0 || checks_fall_back(ctx)) {
             if (look(ctx, u, &l)) {
                 record_working(ctx, u, &l);
             }

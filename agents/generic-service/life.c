@@ -17,7 +17,7 @@
 #define KEY       "life"
 #define N_NUMBERS 4
 
-enum { HAD_OWN = 1, HAD_OUTSIDE = 2, IS_DELEGATED = 4 };
+enum { HAD_OWN = 1, HAD_OUTSIDE = 2, IS_DELEGATED = 4, WAS_OPEN = 8 };
 
 /* The listeners of check_port and check_url. */
 struct ports {
@@ -46,6 +46,16 @@ write_line(struct buf *text, const uint64_t numbers[N_NUMBERS])
     }
 }
 
+/* Return a time shortly before the creation of the marker, or 0. */
+static uint64_t
+ticks_of_marker(const struct ocf_ctx *ctx)
+{
+    int64_t age_s = deadline_wall_s(ctx->deadline) - active_marker_time_s(ctx) + 1;
+    int64_t ticks = (int64_t)process_own_start() - age_s * sysconf(_SC_CLK_TCK);
+
+    return age_s > 0 && ticks > 0 ? (uint64_t)ticks : 0;
+}
+
 void
 life_load(const struct ocf_ctx *ctx, struct life *ret)
 {
@@ -59,11 +69,13 @@ life_load(const struct ocf_ctx *ctx, struct life *ret)
                              .had_own = (n[1] & HAD_OWN) != 0,
                              .had_outside = (n[1] & HAD_OUTSIDE) != 0,
                              .is_delegated = (n[1] & IS_DELEGATED) != 0,
+                             .was_open = (n[1] & WAS_OPEN) != 0,
                              .start_ticks = n[2],
                              .sockets = n[3]};
     } else if (active_marker_state(ctx, &(struct err){0}) == OCF_ACTIVE) {
         /* Version 0.3.0 has started the service, or the record could not be written. */
-        *ret = (struct life){.phase = LIFE_RUNNING, .is_delegated = true};
+        *ret = (struct life){
+            .phase = LIFE_RUNNING, .is_delegated = true, .start_ticks = ticks_of_marker(ctx)};
     }
     while (read_line(&rest, n) && n[0] <= ROLE_OTHER_PROGRAM) {
         struct known_process k = {{.pid = n[2], .start_ticks = n[3]}, (enum life_role)n[0], n[1]};
@@ -81,7 +93,7 @@ life_save(const struct ocf_ctx *ctx, const struct life *l)
     OCF_BUF struct buf before = BUF_INIT(CACHE_ENTRY_MAX);
     OCF_BUF struct buf text = BUF_INIT(CACHE_ENTRY_MAX);
     int flags = (l->had_own ? HAD_OWN : 0) | (l->had_outside ? HAD_OUTSIDE : 0) |
-                (l->is_delegated ? IS_DELEGATED : 0);
+                (l->is_delegated ? IS_DELEGATED : 0) | (l->was_open ? WAS_OPEN : 0);
 
     write_line(&text, (const uint64_t[]){l->phase, (uint64_t)flags, l->start_ticks, l->sockets});
     for (size_t i = 0; i < l->n_known; i++) {
@@ -98,17 +110,6 @@ life_save(const struct ocf_ctx *ctx, const struct life *l)
             log_warning("the processes of the service are not recorded: %s", e.text);
             cache_drop(&ctx->cache, key); /* an outdated record could vouch for a stop */
         }
-    }
-}
-
-void
-life_begin(const struct ocf_ctx *ctx)
-{
-    OCF_LIFE struct life l = {0};
-
-    life_load(ctx, &l);
-    if (l.phase == LIFE_STOPPED) {
-        life_save(ctx, &(struct life){.phase = LIFE_STARTING, .start_ticks = process_own_start()});
     }
 }
 
@@ -184,6 +185,23 @@ find_ports(const struct params *p, struct ports *ret, struct err *e)
     return 0;
 }
 
+void
+life_begin(const struct ocf_ctx *ctx)
+{
+    OCF_CLEANUP(ports_done) struct ports ports = {0};
+    OCF_LIFE struct life l = {0};
+
+    life_load(ctx, &l);
+    if (l.phase == LIFE_STOPPED) {
+        bool was_open =
+            find_ports(ctx->params, &ports, NULL) < 0 || ports.of[0].n + ports.of[1].n > 0;
+
+        life_save(ctx, &(struct life){.phase = LIFE_STARTING,
+                                      .start_ticks = process_own_start(),
+                                      .was_open = was_open});
+    }
+}
+
 static bool
 is_same(const struct process *a, const struct process *b)
 {
@@ -240,9 +258,10 @@ remember_oldest_own(struct life *l, const struct process_list *all)
 }
 
 static void
-remember_listener(struct life *l, const struct process *p, uint16_t port)
+remember_listener(struct life *l, const struct process *p, uint16_t port, bool is_unwatched)
 {
-    bool is_older = p->pid == 1 || p->start_ticks < l->start_ticks;
+    bool is_older = p->pid == 1 || (is_unwatched && life_find(l, ROLE_OLDEST_OWN) != NULL) ||
+                    p->start_ticks < l->start_ticks;
     enum life_role outside = is_older ? ROLE_OTHER_PROGRAM : ROLE_OUTSIDE_HOLDER;
 
     for (size_t i = 0; !p->is_member && i < l->n_known; i++) {
@@ -256,6 +275,25 @@ remember_listener(struct life *l, const struct process *p, uint16_t port)
     remember(l, (struct known_process){*p, p->is_member ? ROLE_OWN_HOLDER : outside, port});
 }
 
+static void
+adopt_if_port_is_given_up(struct life *l, const struct listeners *s)
+{
+    for (size_t i = 0; i < l->n_known; i++) {
+        struct known_process *k = &l->known[i];
+
+        if (k->role == ROLE_OTHER_PROGRAM && k->port == s->port && s->n == 0 &&
+            k->process.pid != 1 && !process_has_ended(&k->process)) {
+            k->role = ROLE_OUTSIDE_HOLDER;
+        }
+    }
+}
+
+static bool
+names_port(const struct param *p)
+{
+    return strcmp(p->name, "check_port") == 0 || strcmp(p->name, "check_url") == 0;
+}
+
 int
 life_look(const struct ocf_ctx *ctx, const char *cgroup, struct life *l, struct err *e)
 {
@@ -263,6 +301,7 @@ life_look(const struct ocf_ctx *ctx, const char *cgroup, struct life *l, struct 
     OCF_CLEANUP(ports_done) struct ports ports = {0};
     OCF_PROCESSES struct process_list all = {0};
     uint64_t sockets = 1; /* 0 means that no look is recorded */
+    bool is_unwatched = false;
 
     TRY(find_ports(ctx->params, &ports, e));
     for (const struct listeners *s = ports.of; s < ports.of + ARRAY_LEN(ports.of); s++) {
@@ -276,13 +315,19 @@ life_look(const struct ocf_ctx *ctx, const char *cgroup, struct life *l, struct 
     }
     TRY(processes_list(mark, cgroup, &all, e));
     remember_oldest_own(l, &all);
+    is_unwatched =
+        l->phase == LIFE_RUNNING &&
+        (l->sockets == 0 || (life_is_own(l) && ocf_changed_param(ctx, names_port) != NULL));
     for (const struct listeners *s = ports.of; s < ports.of + ARRAY_LEN(ports.of); s++) {
+        if (ctx->operation == OCF_OP_STOP && l->was_open && !l->had_own) {
+            adopt_if_port_is_given_up(l, s);
+        }
         for (size_t i = 0; i < all.n; i++) {
             const struct process *p = &all.items[i];
 
             /* Workers come and go, so their parent stands for them. */
             if (listeners_are_held_by(s, p->pid) && !listeners_are_held_by(s, p->parent)) {
-                remember_listener(l, p, s->port);
+                remember_listener(l, p, s->port, is_unwatched);
             }
         }
     }

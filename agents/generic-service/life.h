@@ -14,7 +14,9 @@
  * - Holders have been seen listening on the port of a check. A stop waits for their end.
  *
  * A listener that is older than the start is another program, such as a proxy or systemd. So are
- * its successors on that port, until the service stops.
+ * its successors on that port, until the service stops, and a listener that is found beside own
+ * processes on a port that nobody has watched before. But if the port was open before the start,
+ * and the start has left no own process, a listener that gives the port up is the service.
  */
 
 /* The numbers of both enums are stored. */
@@ -44,6 +46,7 @@ struct life {
     bool had_own;         /* own processes existed when the service last worked */
     bool had_outside;     /* a holder that is no own process has been seen since then */
     bool is_delegated;    /* a start by the cluster does not give the agent the processes either */
+    bool was_open;        /* a port of the checks was open before the start */
     struct known_process *known;
     size_t n_known;
 };

@@ -23,6 +23,9 @@ origin_publish(const struct ocf_ctx *ctx, const struct life *l)
     if (!ocf_is_run_by_cluster()) {
         return;
     }
+    if (params_stop_does_nothing(p)) {
+        origin = ORIGIN_UNSTOPPABLE;
+    }
     (void)snprintf(name, sizeof(name), ORIGIN_ATTRIBUTE_PREFIX "%s", ctx->instance);
     if (!life_is_own(l)) {
         (void)!state_touch(&ctx->cache, key, NULL);

@@ -106,6 +106,12 @@ static const struct param rows[] = {
 
 const struct param_table params_tables[] = {{rows, 0}, {0}};
 
+bool
+params_stop_does_nothing(const struct params *p)
+{
+    return p->stop != NULL && strcmp(p->stop, "true") == 0;
+}
+
 static int
 check_values(const struct params *p, struct err *e)
 {
@@ -134,6 +140,11 @@ check_combination(const struct params *p, struct err *e)
     }
     if (p->check == NULL && p->check_port == NULL && p->check_url == NULL) {
         return err_set(e, ERR_PARAM, "check, check_port or check_url is required");
+    }
+    if (!p->kill_leftovers && params_stop_does_nothing(p)) {
+        (void)err_set(e, ERR_PARAM,
+                      "with stop=true and kill_leftovers=false nothing ends the service");
+        return err_advise(e, "set a stop command");
     }
     return 0;
 }

@@ -21,6 +21,9 @@ struct params {
 
 extern const struct param_table params_tables[];
 
+/*! \brief Whether the stop command leaves the end of the service to the agent's signals. */
+bool params_stop_does_nothing(const struct params *p);
+
 /*! \brief Check that the parameters fit together and fit this node. */
 int params_check(struct ocf_ctx *ctx, struct err *e) OCF_MUST_CHECK;
 

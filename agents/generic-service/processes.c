@@ -224,8 +224,8 @@ processes_list(const char *mark, const char *cgroup, struct process_list *ret, s
 /* --- end -------------------------------------------------------------------------------------- */
 
 /* The descriptor of /proc/PID never refers to a later process. Source: pidfd_send_signal(2). */
-static void
-send_signal(const struct process *p, int signal_number)
+void
+process_signal(const struct process *p, int signal_number)
 {
     OCF_CLOSE int fd = open_process(p->pid);
     struct process now = {0};
@@ -258,7 +258,7 @@ signal_members(const struct process_list *list, int signal_number, bool is_logge
                      p->name);
         }
         if (signal_number != 0) {
-            send_signal(p, signal_number);
+            process_signal(p, signal_number);
         }
     }
     return one;
@@ -284,7 +284,7 @@ processes_end(const char *mark, int signal_number, struct deadline d, struct err
         n_idle = left == NULL ? n_idle + 1 : 0;
         left = left == NULL ? &list.items[0] : left;
         if (signal_number == SIGKILL && n_idle > 2) {
-            send_signal(left, SIGKILL); /* the keeper is stopped, or waits for syslog */
+            process_signal(left, SIGKILL); /* the keeper is stopped, or waits for syslog */
         }
         rc = deadline_sleep(d, POLL_MS);
         if (rc == -ERR_DEADLINE) {

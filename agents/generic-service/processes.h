@@ -56,6 +56,9 @@ size_t processes_gather(struct process_list *list);
 /*! \brief Whether a process is known to have ended. Otherwise its name is updated. */
 bool process_has_ended(struct process *p);
 
+/*! \brief Send a signal to a process, unless it has ended. */
+void process_signal(const struct process *p, int signal_number);
+
 /*! \brief Return start_ticks of this process; 0 if that cannot be read. */
 uint64_t process_own_start(void);
 

@@ -11,6 +11,7 @@
  */
 #include "stop.h"
 
+#include "base/text.h"
 #include "checks.h"
 #include "command.h"
 #include "life.h"
@@ -26,11 +27,15 @@
 #define LINGER_MS 5000
 #define POLL_MS   500
 
+/* `setup` of version 0.3.0 has written this command. It fails if the rules are already gone. */
+#define OLD_NAT_STOP "nft delete table ip ocf_aws_"
+
 struct stop {
     struct life life;
     const char *cgroup; /* for life_look() */
     struct err fault;   /* of the stop command or the unit; code 0 if it has succeeded */
     bool skips_checks;
+    bool had_own_holder;
 };
 
 static void
@@ -88,6 +93,7 @@ look_before(const struct ocf_ctx *ctx, struct stop *s, struct err *e)
             life_confirm(l);
         }
     }
+    s->had_own_holder = life_find(l, ROLE_OWN_HOLDER) != NULL;
     /* Without kill_leftovers, a child of the service may be a daemon that others use. */
     if (p->kill_leftovers) {
         TRY(life_add_descendants(l, e));
@@ -100,8 +106,13 @@ look_before(const struct ocf_ctx *ctx, struct stop *s, struct err *e)
 static bool
 relies_on_command(const struct params *p, const struct life *l)
 {
-    return l->phase == LIFE_RUNNING && (!(p->unit != NULL ? l->had_own : life_is_own(l)) ||
-                                        life_find(l, ROLE_OLDEST_OWN) != NULL);
+    if (l->phase != LIFE_STOPPED && life_find(l, ROLE_OLDEST_OWN) != NULL) {
+        return true;
+    }
+    if (p->unit != NULL) {
+        return l->phase == LIFE_RUNNING && !l->had_own;
+    }
+    return l->phase == LIFE_RUNNING && !life_is_own(l) && !text_begins_with(p->stop, OLD_NAT_STOP);
 }
 
 /* Rules 3 and 4. Returns 1, with the sign of life in `e`; 0 if there is none; or an error. */
@@ -129,8 +140,9 @@ find_life(const struct ocf_ctx *ctx, const struct stop *s, bool *was_found, stru
         (void)err_set(e, ERR_SERVICE, "the checks still find the service");
         return 1;
     }
-    /* A check without a result is all that a probe has seen of a service that hangs. */
-    if (s->life.phase == LIFE_STOPPED && s->fault.code < 0 && !life_has_only_others(&s->life) &&
+    /* A check without a result may be the only sign of a service that hangs. */
+    if (s->life.phase != LIFE_STARTING && !s->had_own_holder && s->fault.code < 0 &&
+        !life_has_only_others(&s->life) &&
         (r.why.code == -ERR_DEADLINE || r.why.code == -ERR_SYSTEM)) {
         *e = s->fault;
         return e->code;
@@ -179,7 +191,7 @@ stop_by_command(const struct ocf_ctx *ctx, struct stop *s, struct err *e)
     if (rc == -ERR_DEADLINE && !p->kill_leftovers) {
         command_kill(&stop, until.term);
     }
-    TRY(end_processes(ctx, until, rc == 0 && strcmp(p->stop, "true") != 0 ? LINGER_MS : 0, e));
+    TRY(end_processes(ctx, until, rc == 0 && !params_stop_does_nothing(p) ? LINGER_MS : 0, e));
     TRY(verify_stopped(ctx, s, e));
     if (rc < 0) {
         ocf_warn(ctx, "stopped all the same", &s->fault);
@@ -187,9 +199,28 @@ stop_by_command(const struct ocf_ctx *ctx, struct stop *s, struct err *e)
     return 0;
 }
 
+/* systemd does not end children that have left the unit, such as a job that su has started. */
+static void
+end_own_holders(struct life *l, int signal_number, struct deadline d)
+{
+    for (size_t i = 0; i < l->n_known; i++) {
+        if (l->known[i].role == ROLE_OWN_HOLDER) {
+            process_signal(&l->known[i].process, signal_number);
+        }
+    }
+    for (size_t i = 0; i < l->n_known; i++) {
+        while (l->known[i].role == ROLE_OWN_HOLDER && !process_has_ended(&l->known[i].process)) {
+            if (deadline_sleep(d, POLL_MS) < 0) {
+                return;
+            }
+        }
+    }
+}
+
 static int
 stop_unit(const struct ocf_ctx *ctx, struct unit *u, struct stop *s, struct err *e)
 {
+    const struct stop_times until = stop_times_within(ctx->deadline);
     enum unit_state state = unit_state(u, ctx->deadline, e);
 
     if (s->life.phase == LIFE_STOPPED && state == UNIT_STOPPED) {
@@ -201,6 +232,10 @@ stop_unit(const struct ocf_ctx *ctx, struct unit *u, struct stop *s, struct err 
         life_confirm(&s->life);
     }
     TRY(unit_stop(u, ctx->deadline, &s->fault, e));
+    if (u->kill_leftovers) {
+        end_own_holders(&s->life, SIGTERM, until.term);
+        end_own_holders(&s->life, SIGKILL, ctx->deadline);
+    }
     /* A check could activate the unit again through a socket, or reach another program. */
     s->skips_checks = life_has_only_others(&s->life)
                           ? s->life.had_own || s->life.phase != LIFE_RUNNING
@@ -223,6 +258,9 @@ stop_service(struct ocf_ctx *ctx, struct err *e)
     TRY(p->stop != NULL ? stop_by_command(ctx, &s, e)
                         : end_processes(ctx, stop_times_within(ctx->deadline), 0, e));
     active_marker_remove(ctx);
+    if (s.life.phase == LIFE_RUNNING) {
+        checks_remember(ctx);
+    }
     s.life.phase = LIFE_STOPPED; /* the next probe must still know the other programs */
     life_save(ctx, &s.life);
     return 0;

@@ -185,6 +185,24 @@ unit_start(struct unit *u, struct deadline d, struct err *e)
     return rc;
 }
 
+/* systemd would break a cycle of orders by dropping one of its jobs. */
+static int
+check_no_cycle(const char *unit, struct deadline d, struct err *e)
+{
+    static const char *const later[] = {"pacemaker.service", "multi-user.target",
+                                        "graphical.target"};
+    OCF_BUF struct buf after = BUF_INIT(OUTPUT_MAX);
+
+    TRY(systemctl((const char *const[]){"show", unit, "--property=After"}, d, &after, e));
+    for (size_t i = 0; i < ARRAY_LEN(later); i++) {
+        if (strstr(buf_str(&after), later[i]) != NULL) {
+            (void)err_set(e, ERR_PARAM_LOCAL, "unit %s has After=%s", unit, later[i]);
+            return err_advise(e, "remove that order");
+        }
+    }
+    return 0;
+}
+
 int
 unit_order(const struct unit *u, struct deadline d, struct err *e)
 {
@@ -195,6 +213,7 @@ unit_order(const struct unit *u, struct deadline d, struct err *e)
     if (u->is_ordered || u->id[0] == '\0') {
         return 0;
     }
+    TRY(check_no_cycle(u->name, deadline_cap(d, QUERY_MS), e));
     (void)snprintf(path, sizeof(path), DROP_IN_DIR, u->id);
     if (mkdir(path, 0755) == 0 ? chmod(path, 0755) == 0 : errno == EEXIST) {
         (void)snprintf(path, sizeof(path), DROP_IN_DIR DROP_IN_NAME, u->id);

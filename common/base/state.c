@@ -152,6 +152,19 @@ state_has(const struct cache *c, const char *key, struct err *e)
     return errno == ENOENT ? 0 : fail(c, "read", name, errno, e);
 }
 
+int64_t
+state_written_s(const struct cache *c, const char *key)
+{
+    char name[SHA256_HEX_SIZE];
+    struct stat st;
+
+    if (find_name(c, key, name, NULL) < 0 ||
+        fstatat(c->dir_fd, name, &st, AT_SYMLINK_NOFOLLOW) < 0) {
+        return 0;
+    }
+    return st.st_mtime;
+}
+
 int
 state_touch(const struct cache *c, const char *key, struct err *e)
 {

@@ -33,7 +33,9 @@
  *   started-by-id AGENT RESOURCE   see vip/unseen_routes.h
  *   first-monitor AGENT RESOURCE   monotonic time in ms of such a start, until the next monitor
  *   lost-routes AGENT RESOURCE     see vip/known_routes.h
- *   parameters AGENT RESOURCE      see OCF_PARAMS_KEY in ocf/actions.h
+ *   parameters AGENT RESOURCE      see OCF_PARAMS_KEY in ocf/agent.h
+ *   claim THING                    see ocf/claims.c
+ *   last-parameters AGENT RESOURCE see checks.c of generic-service
  *   earlier-parameters AGENT RESOURCE
  *                                  see ocf/running_params.c
  *   life AGENT RESOURCE            see life.c of generic-service
@@ -108,6 +110,9 @@ bool cache_get(const struct cache *c, const char *key, struct buf *ret);
  *         text in \p e
  */
 int state_has(const struct cache *c, const char *key, struct err *e) OCF_MUST_CHECK;
+
+/*! \brief Return when an entry was written, in seconds since 1970; 0 if that is unknown. */
+int64_t state_written_s(const struct cache *c, const char *key);
 
 /*!
  * \brief Write an entry. Readers see either the old or the new content, never a mixture

@@ -140,6 +140,8 @@ take_origin(struct overview *o, const char *node, const char *resource, const ch
     }
     if (strcmp(value, ORIGIN_ADOPTED) == 0) {
         FINDING(&o->findings, "started-outside-cluster", "resource", resource, "on", node);
+    } else if (strcmp(value, ORIGIN_UNSTOPPABLE) == 0) {
+        FINDING(&o->findings, "stop-cannot-end", "resource", resource, "on", node);
     } else {
         FINDING(&o->findings, "stop-command-only", "resource", resource, "on", node);
     }

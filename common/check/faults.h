@@ -27,6 +27,7 @@
 #define ORIGIN_ATTRIBUTE_PREFIX "#aws-origin-"
 #define ORIGIN_ADOPTED          "adopted"   /* the service was started outside the cluster */
 #define ORIGIN_DELEGATED        "delegated" /* the start has left the service to another program */
+#define ORIGIN_UNSTOPPABLE      "unstoppable" /* one of these, and the stop command does nothing */
 
 /*! \brief Add the finding for the fault of a monitor. */
 void faults_add(struct findings *list, enum clients clients, const struct err *e);

@@ -18,15 +18,11 @@ int ocf_validate(struct ocf_ctx *ctx);
  * invalid value, the agent keeps using the stored parameters until the value is corrected.
  */
 
-/*
- * The name of the state entry that holds the stored parameters. Each is stored as "NAME=VALUE" and
- * ends with a NUL, because a value may contain line breaks. Never change the name, because the next
- * release must find the entry after an upgrade.
- */
-#define OCF_PARAMS_KEY "parameters"
+/*! \brief Record that this resource holds what a set of stored parameters names. */
+void ocf_claim(const struct ocf_ctx *ctx, const char *set, size_t len);
 
-/*! \brief Store the current parameters, which must be valid. A failure is ignored. */
-void ocf_keep_params(const struct ocf_ctx *ctx);
+/*! \brief Copy such a set without what other resources hold. Returns false if nothing is left. */
+bool ocf_own_part(const struct ocf_ctx *ctx, const char *set, size_t len, struct buf *ret);
 
 /*!
  * \brief Replace the parameters in the environment with the stored parameters

@@ -30,6 +30,14 @@ active_marker_state(const struct ocf_ctx *ctx, struct err *why)
     return rc < 0 ? OCF_UNKNOWN : OCF_ACTIVE;
 }
 
+int64_t
+active_marker_time_s(const struct ocf_ctx *ctx)
+{
+    OCF_FREE char *key = ocf_key(ctx, KEY);
+
+    return state_written_s(&ctx->cache, key);
+}
+
 int
 active_marker_set(const struct ocf_ctx *ctx, struct err *e)
 {

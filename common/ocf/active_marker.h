@@ -22,6 +22,9 @@
  */
 enum ocf_state active_marker_state(const struct ocf_ctx *ctx, struct err *why);
 
+/*! \brief Return when the marker file was created, in seconds since 1970; 0 if unknown. */
+int64_t active_marker_time_s(const struct ocf_ctx *ctx);
+
 /*! \brief Create the marker file. Returns 0 or -ERR_SYSTEM. */
 int active_marker_set(const struct ocf_ctx *ctx, struct err *e) OCF_MUST_CHECK;
 

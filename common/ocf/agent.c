@@ -215,6 +215,21 @@ unload(struct ocf_ctx *ctx)
     ctx->client = (struct aws_client){.options = &ctx->aws_params->client, .cache = &ctx->cache};
 }
 
+/* A user's stop command may fail, or end something else, if its service has long gone. */
+static bool
+has_ended_unseen(struct ocf_ctx *ctx)
+{
+    bool has_ended = false;
+
+    if (ctx->agent->runs_user_commands) {
+        ctx->operation = OCF_OP_PROBE;
+        has_ended = load_and_run(ctx) == PCMK_OCF_NOT_RUNNING;
+        unload(ctx);
+        ctx->operation = OCF_OP_STOP;
+    }
+    return has_ended;
+}
+
 /*
  * A cleanup or a refresh makes Pacemaker forget the parameters of the start. A stop then gets the
  * changed ones, or none if the resource was deleted from the configuration.
@@ -232,7 +247,7 @@ stop_what_is_held(struct ocf_ctx *ctx)
     for (size_t position = 0; code == PCMK_OCF_OK && ocf_restore_earlier_params(ctx, &position);) {
         no_memory_exits_with(PCMK_OCF_UNKNOWN_ERROR);
         unload(ctx);
-        code = load_and_run(ctx);
+        code = has_ended_unseen(ctx) ? PCMK_OCF_OK : load_and_run(ctx);
     }
     return code;
 }

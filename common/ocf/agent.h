@@ -163,12 +163,31 @@ bool ocf_is_active_monitor(const struct ocf_ctx *ctx);
 /*! \brief Whether Pacemaker's executor runs this action. */
 bool ocf_is_run_by_cluster(void);
 
+/*
+ * The name of the state entry that holds the stored parameters. Each is stored as "NAME=VALUE" and
+ * ends with a NUL, because a value may contain line breaks. Never change the name, because the next
+ * release must find the entry after an upgrade.
+ */
+#define OCF_PARAMS_KEY "parameters"
+
+/*! \brief Store the current parameters, which must be valid. A failure is ignored. */
+void ocf_keep_params(const struct ocf_ctx *ctx);
+
+typedef bool param_filter(const struct param *p);
+
+/*!
+ * \brief Replace the parameters that matter by those of the entry \p what, such as OCF_PARAMS_KEY
+ *
+ * \return false if they are the same, or if the entry is missing or about another identity
+ */
+bool ocf_load_stored(const struct ocf_ctx *ctx, const char *what, param_filter *matters);
+
 /*!
  * \brief Compare the parameters of this action with those with which the resource runs here
  *
  * \return the name of the first that \p matters and differs; NULL if none does, or none is stored
  */
-const char *ocf_changed_param(const struct ocf_ctx *ctx, bool (*matters)(const struct param *p));
+const char *ocf_changed_param(const struct ocf_ctx *ctx, param_filter *matters);
 
 /*!
  * \brief Check whether probe() must ask AWS even if local information already gives the answer

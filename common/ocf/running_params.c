@@ -23,22 +23,25 @@ value_or_default(const struct param *p, const char *value)
     return p->default_text == NULL ? "" : p->default_text;
 }
 
-const char *
-ocf_changed_param(const struct ocf_ctx *ctx, bool (*matters)(const struct param *p))
+static const char *
+find_change(const struct ocf_ctx *ctx, const struct buf *set, param_filter *matters)
 {
-    OCF_BUF struct buf kept = BUF_INIT_SECRET(CACHE_ENTRY_MAX);
-
-    if (!ocf_entry_get(ctx, OCF_PARAMS_KEY, &kept)) {
-        return NULL;
-    }
     for (struct param_walk w = {.table = ctx->agent->metadata.tables}; param_next(&w);) {
         if (matters(w.p) &&
             strcmp(value_or_default(w.p, getenv(w.variable)),
-                   value_or_default(w.p, envz_get(kept.data, kept.len, w.variable))) != 0) {
+                   value_or_default(w.p, envz_get(set->data, set->len, w.variable))) != 0) {
             return w.p->name;
         }
     }
     return NULL;
+}
+
+const char *
+ocf_changed_param(const struct ocf_ctx *ctx, param_filter *matters)
+{
+    OCF_BUF struct buf kept = BUF_INIT_SECRET(CACHE_ENTRY_MAX);
+
+    return ocf_entry_get(ctx, OCF_PARAMS_KEY, &kept) ? find_change(ctx, &kept, matters) : NULL;
 }
 
 static bool
@@ -76,16 +79,32 @@ ocf_keep_params(const struct ocf_ctx *ctx)
         }
         ocf_entry_put(ctx, OCF_PARAMS_KEY, &text);
     }
+    ocf_claim(ctx, text.data, text.len);
 }
 
+/* `matters` is NULL for all parameters. */
 static void
-set_environment(const struct ocf_ctx *ctx, const char *set, size_t len)
+set_environment(const struct ocf_ctx *ctx, const struct buf *set, param_filter *matters)
 {
     for (struct param_walk w = {.table = ctx->agent->metadata.tables}; param_next(&w);) {
-        const char *value = envz_get(set, len, w.variable);
+        const char *value = envz_get(set->data, set->len, w.variable);
 
-        (void)(value == NULL ? unsetenv(w.variable) : setenv(w.variable, value, 1));
+        if (matters == NULL || matters(w.p)) {
+            (void)(value == NULL ? unsetenv(w.variable) : setenv(w.variable, value, 1));
+        }
     }
+}
+
+static bool
+restore_own_part(const struct ocf_ctx *ctx, const char *set, size_t len)
+{
+    OCF_BUF struct buf own = BUF_INIT_SECRET(CACHE_ENTRY_MAX);
+
+    if (!ocf_own_part(ctx, set, len, &own)) {
+        return false;
+    }
+    set_environment(ctx, &own, NULL);
+    return true;
 }
 
 bool
@@ -93,30 +112,41 @@ ocf_restore_params(const struct ocf_ctx *ctx)
 {
     OCF_BUF struct buf kept = BUF_INIT_SECRET(CACHE_ENTRY_MAX);
 
-    if (!ocf_entry_get(ctx, OCF_PARAMS_KEY, &kept)) {
-        return false;
-    }
-    set_environment(ctx, kept.data, kept.len);
-    return true;
+    return ocf_entry_get(ctx, OCF_PARAMS_KEY, &kept) && restore_own_part(ctx, kept.data, kept.len);
 }
 
 bool
 ocf_restore_earlier_params(const struct ocf_ctx *ctx, size_t *position)
 {
     OCF_BUF struct buf sets = BUF_INIT_SECRET(CACHE_ENTRY_MAX);
-    size_t end = *position;
 
     if (!ocf_entry_get(ctx, EARLIER_KEY, &sets)) {
         return false;
     }
-    while (end < sets.len && sets.data[end] != '\0') {
-        end += strlen(sets.data + end) + 1;
+    for (size_t end = *position; end < sets.len; end += strlen(sets.data + end) + 1) {
+        size_t begin = *position;
+
+        if (sets.data[end] == '\0') {
+            *position = end + 1;
+            if (restore_own_part(ctx, sets.data + begin, end - begin)) {
+                return true;
+            }
+        }
     }
-    if (end >= sets.len) {
-        ocf_entry_drop(ctx, EARLIER_KEY);
+    ocf_entry_drop(ctx, EARLIER_KEY);
+    return false;
+}
+
+bool
+ocf_load_stored(const struct ocf_ctx *ctx, const char *what, param_filter *matters)
+{
+    OCF_BUF struct buf set = BUF_INIT_SECRET(CACHE_ENTRY_MAX);
+
+    if (!ocf_entry_get(ctx, what, &set) || find_change(ctx, &set, needs_restart) != NULL ||
+        find_change(ctx, &set, matters) == NULL) {
         return false;
     }
-    set_environment(ctx, sets.data + *position, end - *position);
-    *position = end + 1;
-    return true;
+    set_environment(ctx, &set, matters);
+    memset(ctx->params, 0, ctx->agent->params_size);
+    return param_load(ctx->agent->metadata.tables, ctx->params, &(struct err){0}) == 0;
 }

@@ -102,8 +102,8 @@
     <page>operate/troubleshooting.md</page>
   </finding>
   <finding id="new-check-fails" scope="resource" severity="error" failover="impossible">
-    <cause>{resource} runs with its old checks, and its next start would fail with the new ones: {error}</cause>
-    <cause-ja>{resource} は変更前の監視で稼働しています。変更後の監視では、次の起動に失敗します: {error}</cause-ja>
+    <cause>{resource} runs with its old checks, and a start on another node would fail with the new ones: {error}</cause>
+    <cause-ja>{resource} は変更前の監視で稼働しています。変更後の監視では、他のノードでの起動に失敗します: {error}</cause-ja>
     <remedy>correct the check, or undo the change</remedy>
     <remedy-ja>監視の設定を修正するか、変更を元に戻す</remedy-ja>
     <page>reference/generic-service.md#checks</page>
@@ -111,9 +111,16 @@
   <finding id="started-outside-cluster" scope="resource" severity="warning">
     <cause>{resource} was started by hand or under another name, so its node is fenced if the stop command does not end it</cause>
     <cause-ja>{resource} は手動または別の名前で起動されたため、停止コマンドで終了できないとノードがフェンシングされます</cause-ja>
-    <remedy>make sure that no other program has its port (ss -ltnp); then restart it through the cluster, when clients can wait</remedy>
-    <remedy-ja>ポートを他のプログラムが使っていないことを確認し (ss -ltnp)、サービスを中断できるときにクラスターから再起動する</remedy-ja>
+    <remedy>make sure that no other program has its port (ss -ltnp), and that the stop command can end it; then restart it through the cluster, when clients can wait</remedy>
+    <remedy-ja>ポートを他のプログラムが使っていないこと (ss -ltnp) と、停止コマンドで終了できることを確認し、サービスを中断できるときにクラスターから再起動する</remedy-ja>
     <command>crm_resource --restart --resource {resource}</command>
+    <page>reference/generic-service.md#the-stop</page>
+  </finding>
+  <finding id="stop-cannot-end" scope="resource" severity="error">
+    <cause>the agent has not started the processes of {resource}, and the stop command is true, so the next stop gets its node fenced</cause>
+    <cause-ja>{resource} のプロセスはエージェントが起動したものではなく、停止コマンドも true のため、次の停止でノードがフェンシングされます</cause-ja>
+    <remedy>if it was started by hand, end it by hand when clients can wait, and the cluster starts it again; otherwise set a stop command that ends it</remedy>
+    <remedy-ja>手動で起動した場合は、サービスを中断できるときに手動で終了する (クラスターが起動し直す)。それ以外の場合は、サービスを終了できる停止コマンドを設定する</remedy-ja>
     <page>reference/generic-service.md#the-stop</page>
   </finding>
   <finding id="stop-command-only" scope="resource" severity="note">

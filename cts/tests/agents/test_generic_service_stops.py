@@ -9,8 +9,9 @@ import pytest
 from harness import release
 from harness.agent_runner import INSTALLED, Outcome, Runner
 from harness.lab_names import lab_name
-from harness.ocf import FAILED, NOT_RUNNING, OK
+from harness.ocf import DEGRADED, FAILED, NOT_RUNNING, OK
 from lab.handle import Lab
+from lab.state import until
 
 HOME = "/srv/jobs"
 # A job scheduler with a status page. It takes the state that a request names, and runs jobs for as
@@ -48,6 +49,7 @@ ASK_MANAGER = f"echo >{HOME}/request; cat {HOME}/reply"
 MANAGER = f"(cat {HOME}/request; {START}; echo >{HOME}/reply) </dev/null >/dev/null 2>&1 &"
 HAS_ENDED = f"flock -n {HOME}/lock true"
 END = f"{HAS_ENDED} || kill $(cat {HOME}/lock); flock {HOME}/lock true"
+ASK = "curl -s http://127.0.0.1:8080"
 PATH = {"PATH": f"{HOME}:/usr/sbin:/usr/bin"}
 
 ORIGINS = ["agent", "hand", "restarted", "renamed", "manager", "unit"]
@@ -169,8 +171,7 @@ def test_other_program_on_the_port_fences_no_standby(jobs: Runner, more: dict[st
 def test_proxy_is_not_the_service_even_after_its_restart(jobs: Runner) -> None:
     sh(jobs, START)
     enter(jobs, "503")
-    ask = "curl -s http://127.0.0.1:8080"
-    jobs.parameters |= {"start": f"sleep 600 & {ask}/healthy", "stop": f"{ask}/503; false"}
+    jobs.parameters |= {"start": f"sleep 600 & {ASK}/healthy", "stop": f"{ASK}/503; false"}
     bring_up(jobs, "restarted")
     stop(jobs, OK)
     assert runs_jobs(jobs)
@@ -187,7 +188,73 @@ def test_shared_daemon_is_spared_without_kill_leftovers(jobs: Runner) -> None:
     sh(jobs, f"pid=$(cat {HOME}/shared); ps -o stat= -p $pid | grep -qv Z; kill $pid")
 
 
-def test_daemon_of_the_release_is_still_the_agents_own(jobs: Runner, agents: Path) -> None:
+def test_kill_leftovers_counts_beside_a_check_that_has_never_passed(jobs: Runner) -> None:
+    jobs.parameters |= {"start": f"sleep 600 & echo $! >{HOME}/shared; {START}", "stop": END}
+    bring_up(jobs, "agent")
+    assert jobs.stop("n1", kill_leftovers="false", check="false").code == OK
+    sh(jobs, f"pid=$(cat {HOME}/shared); ps -o stat= -p $pid | grep -qv Z; kill $pid")
+
+
+def test_stop_that_could_end_nothing_is_refused(jobs: Runner) -> None:
+    refused = jobs("n1", "validate-all", stop="true", kill_leftovers="false")
+    assert "nothing ends the service" in refused.reason
+
+
+def test_daemon_that_is_still_starting_is_not_stopped_by_a_failed_command(jobs: Runner) -> None:
+    jobs.parameters |= {"start": "sleep 600 & false", "kill_leftovers": "false"}
+    assert jobs.start("n1").code == FAILED
+    stop(jobs, FAILED)
+    assert jobs.stop("n1", kill_leftovers="true").code == OK
+
+
+def test_end_of_a_managers_client_is_not_the_end_of_a_hanging_service(jobs: Runner) -> None:
+    sh(jobs, MANAGER)
+    jobs.parameters |= {"start": f"{ASK_MANAGER}; sleep 600 &", "check_url": None, "check": ASK}
+    bring_up(jobs, "agent")
+    enter(jobs, "hanging")
+    stop(jobs, FAILED)
+
+
+def test_service_that_was_warming_up_before_the_start(jobs: Runner) -> None:
+    sh(jobs, START)
+    enter(jobs, "503")
+    jobs.parameters |= {"start": f"{ASK}/healthy", "stop": f"{ASK}/closed"}
+    bring_up(jobs, "agent")
+    stop(jobs, FAILED)
+
+
+def test_restart_with_a_mistyped_check_uses_the_old_one(jobs: Runner) -> None:
+    """After a refresh, Pacemaker restarts a resource instead of reloading it."""
+    bring_up(jobs, "agent")
+    jobs.parameters["check"] = "tesst"
+    stop(jobs, OK)
+    assert (jobs.start("n1").code, jobs.monitor("n1").code) == (OK, DEGRADED)
+    assert jobs.monitor("n1", check="true").code == OK
+
+
+def test_former_port_may_go_to_another_program(jobs: Runner) -> None:
+    bring_up(jobs, "agent")
+    sh(jobs, f"{END}; touch {HOME}/up")
+    jobs.parameters |= {"start": f"touch {HOME}/up", "stop": f"rm {HOME}/up"}
+    jobs.parameters |= {"check_url": None, "check": f"test -e {HOME}/up"}
+    assert jobs.monitor("n1").code == OK
+    sh(jobs, START)
+    enter(jobs, "503")
+    stop(jobs, OK)
+
+
+def test_check_may_be_changed_to_go_through_a_younger_proxy(jobs: Runner) -> None:
+    jobs.parameters |= {"start": "sleep 601 &", "stop": f"{ASK}/503"}
+    assert jobs.start("n1", check_url=None, check="pgrep -fx 'sleep 601'").code == OK
+    sh(jobs, START)
+    assert (jobs("n1", "reload-agent").code, jobs.monitor("n1").code) == (OK, OK)
+    stop(jobs, OK)
+
+
+# --- services that version 0.3.0 has started -------------------------------------------------------
+
+
+def start_by_the_release(jobs: Runner, agents: Path) -> None:
     released = release.agents(release.build(release.FOURTH) / "build")[jobs.agent]
     copy = agents / ".released"
     copy.write_bytes(released.read_bytes())
@@ -197,5 +264,33 @@ def test_daemon_of_the_release_is_still_the_agents_own(jobs: Runner, agents: Pat
     assert old.start("n1").code == OK
     copy.unlink()
     assert jobs.probe("n1").code == OK
+
+
+def test_daemon_of_the_release_is_still_the_agents_own(jobs: Runner, agents: Path) -> None:
+    start_by_the_release(jobs, agents)
     stop(jobs, OK)
     assert not runs_jobs(jobs)
+
+
+@pytest.mark.parametrize("daemon", ["sleep 600 &", ""], ids=["own", "in-a-manager"])
+def test_service_of_the_release_behind_a_proxy(jobs: Runner, agents: Path, daemon: str) -> None:
+    sh(jobs, START)
+    enter(jobs, "503")
+    age = f"ps -o etimes= -p $(cat {HOME}/lock)"
+    until(lambda: daemon or int(sh(jobs, age)) > 4, 60, "the proxy to be clearly older", 1)
+    jobs.parameters |= {"start": f"{daemon} {ASK}/healthy", "stop": f"{ASK}/503"}
+    start_by_the_release(jobs, agents)
+    if daemon:
+        sh(jobs, f"{END}; {START}")
+    assert jobs.monitor("n1").code == OK
+    stop(jobs, OK)
+
+
+def test_nat_gateway_of_the_release_whose_rules_were_flushed(jobs: Runner, agents: Path) -> None:
+    verbs = {"start": "add", "stop": "delete", "check": "list"}
+    jobs.parameters |= {name: f"nft {verb} table ip ocf_aws_gw" for name, verb in verbs.items()}
+    jobs.parameters["check_url"] = None
+    start_by_the_release(jobs, agents)
+    sh(jobs, jobs.parameters["stop"])
+    assert jobs.monitor("n1").code == FAILED
+    stop(jobs, OK)

@@ -669,6 +669,22 @@ def test_stop_keeps_a_primary_address_after_a_changed_parameter(here: Runner, cl
     assert on(cloud, "n1") == []
 
 
+def test_stop_leaves_an_address_that_has_gone_to_another_resource(second: Runner) -> None:
+    other = {"instance": "split-off", "ip": IP}
+    assert second.start("n1", ip=f"{IP} {IP6}").code == OK
+    assert (second.monitor("n1", ip=IP6).code, second.monitor("n1", **other).code) == (OK, OK)
+    assert second.stop("n1", ip=IP6).code == OK
+    assert (second.monitor("n1", **other).code, second.stop("n1", **other).code) == (OK, OK)
+
+
+def test_name_of_a_renamed_resource_can_be_used_again(second: Runner) -> None:
+    other = {"instance": "renamed", "ip": IP}
+    assert (second.start("n1", ip=IP).code, second.monitor("n1", **other).code) == (OK, OK)
+    assert second.probe("n1", ip=IP6).code == NOT_RUNNING
+    assert (second.start("n1", ip=IP6).code, second.stop("n1", ip=IP6).code) == (OK, OK)
+    assert (second.monitor("n1", **other).code, second.stop("n1", **other).code) == (OK, OK)
+
+
 def test_stop_releases_an_address_that_was_dropped_while_running(
     second: Runner, cloud: Ec2
 ) -> None:

@@ -100,6 +100,16 @@ def test_status_names_a_restart_by_hand_and_a_wrong_check(cluster: Lab) -> None:
     assert processes(cluster, active) == before
 
 
+@pytest.mark.long
+def test_status_names_a_service_that_only_its_stop_command_can_end(cluster: Lab) -> None:
+    given = "start='touch /run/on' stop=true check='test -e /run/on'"
+    run(cluster, "n1", f"pcs resource create switch ocf:aws:generic-service {given}")
+    status.wait_for(cluster, "n1", "stop-cannot-end")
+    run(cluster, "n1", "crm_resource -r switch -p stop -v 'rm -f /run/on'")
+    until(lambda: status.ask(cluster, "n1").finding("stop-command-only"), SETTLE_S, "the note", 2)
+    run(cluster, "n1", "pcs resource delete switch")
+
+
 def test_service_that_cannot_restart_fails_over(cluster: Lab) -> None:
     active = serving_node(cluster)
     (standby,) = set(cluster.topology.nodes) - {active}
@@ -203,6 +213,20 @@ class TestUnit:
             assert "ocf-aws" not in run(machine, "n1", "systemctl show -P DropInPaths shop")
         finally:
             run(machine, "n1", f"rm /srv/busy {stand_in}")
+
+    def test_order_that_would_make_a_cycle_is_left_out(self, machine: Lab) -> None:
+        install_unit(machine, "KillMode=mixed", "[Unit]", "After=multi-user.target")
+        assert act(machine, "start").code == OK
+        assert "pacemaker" not in run(machine, "n1", "systemctl show -P Before shop")
+        assert act(machine, "stop").code == OK
+
+    def test_child_that_has_left_the_unit_is_ended(self, machine: Lab) -> None:
+        job = "systemd-run --scope --uid=nobody sleep 6001"
+        server = f'ExecStart=/bin/sh -c "{job} & exec python3 -m http.server 8080"'
+        install_unit(machine, "ExecStart=", server, "User=root")
+        assert act(machine, "start", check_port="8080").code == OK
+        assert act(machine, "stop", check_port="8080").code == OK
+        assert processes(machine, "n1") == ""
 
     def test_failed_stop_of_a_daemon_outside_the_unit(self, machine: Lab) -> None:
         outside = ["ExecStart=", "ExecStart=systemd-run --unit=outside sleep 6001", "User=root"]
