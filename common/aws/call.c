@@ -358,7 +358,8 @@ classify(void *arg, struct http_job *job)
         (void)snprintf(e->request_id, sizeof(e->request_id), "%s", answer->request_id);
         (void)snprintf(e->action, sizeof(e->action), "%s:%s", c->service->prefix, c->action);
     }
-    if (c->rephrase != NULL && (e->code == -ERR_SERVICE || e->code == -ERR_TIMEOUT)) {
+    if (c->rephrase != NULL &&
+        (e->code == -ERR_SERVICE || e->code == -ERR_THROTTLED || e->code == -ERR_TIMEOUT)) {
         c->rephrase(c, c->arg);
     }
     buf_done(&answer->body);

@@ -101,8 +101,8 @@ struct aws_call {
      */
     void (*read)(const struct aws_call *c, void *arg);
     /*!
-     * Optional callback after an attempt that AWS has failed or has not answered in time. It may
-     * replace `body`, so that the next attempt asks the same question in another form.
+     * Optional callback after an attempt that AWS has failed, throttled or not answered in time. It
+     * may replace `body`, so that the next attempt asks the same question in another form.
      */
     void (*rephrase)(struct aws_call *c, void *arg);
     void *arg;                   /* second argument of the callbacks */

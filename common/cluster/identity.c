@@ -227,8 +227,8 @@ choose_by_name(const struct identity_facts *f)
         return NULL;
     }
     if (is_living(i)) {
-        /* A stopped instance that has lost the address is usually a predecessor. */
-        bool may_be_detached = i->is_recorded && is_on(i);
+        /* A stopped instance that has lost the address may also be a predecessor. */
+        bool may_be_detached = i->is_recorded && (is_on(i) || i->is_named);
 
         return has_rival(f, i, is_living) || (misses_address(f, i) && !may_be_detached) ? NULL : i;
     }

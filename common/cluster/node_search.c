@@ -392,7 +392,8 @@ node_search_explain(const struct node_search *s, const struct node_query *q, str
     case IDENTITY_COPY:
         (void)err_set(e, ERR_PARAM, "this node is a copy from %s, and %s is not in its %s",
                       s->own->recorded_vpc, name, s->own->vpc_id);
-        return err_advise(e, "%s", NODE_SEARCH_COPY_ADVICE);
+        return err_advise(
+            e, "if %s was not restored, remove it from this cluster; see ocf-aws check", name);
     case IDENTITY_UNKNOWN:
         (void)err_set(e, ERR_NOT_FOUND, "no instance of %s is known in region %s%s%s", name,
                       s->session->region, witnesses.len == 0 ? "" : ": ", buf_str(&witnesses));

@@ -62,9 +62,4 @@ bool node_search_names(const struct node_search *s, const struct node_query *q,
  */
 int node_search_explain(const struct node_search *s, const struct node_query *q, struct err *e);
 
-/* The advice for a node that is a copy. */
-#define NODE_SEARCH_COPY_ADVICE                                                                    \
-    "correct the fence devices, then run cibadmin --delete-all --force --xpath "                   \
-    "\"//nodes//nvpair[@name='" CLUSTER_NODE_INSTANCE "' or @name='" CLUSTER_NODE_VPC "']\""
-
 #endif

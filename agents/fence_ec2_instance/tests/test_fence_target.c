@@ -151,7 +151,7 @@ no_other_instance_is_stopped(void **state)
                   "pcs stonith confirm n2"}},
         {"this node is a copy", OFF(OLD), IN(copied),
          .script = {OWN_ID, {SHOWS(BY_ID OLD, N1 STRANGER)}, {SHOWS(OF_BOTH, N1 STRANGER)}}, FAILED,
-         .says = {"this node is a copy from " OTHER_VPC, "cibadmin --delete-all"}},
+         .says = {"this node is a copy from " OTHER_VPC, "remove it from this cluster"}},
         {"a stranger has the address in the VPC of a copy", OFF(OLD), IN(copied),
          .script = {OWN_ID, {SHOWS(BY_ID OLD, N1 STRANGER)}, {SHOWS(OF_BOTH, N1 N2 STRANGER)}},
          FAILED, .says = {"is uncertain", "pcs stonith confirm n2"}},

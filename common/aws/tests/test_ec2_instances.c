@@ -93,6 +93,24 @@ ec2_describe_instances_skips_unknown_ids_without_a_filter(void **state)
     assert_int_equal(ec2_describe_instances(&f->session, &query, &found, d, &e), -ERR_DENIED);
 }
 
+static void
+ec2_describe_instances_passes_ids_if_the_filter_is_throttled(void **state)
+{
+    static const char *const id = ID;
+    static const struct ec2_instance_query query = {
+        .filter = EC2_FILTER_ID, .values = &id, .n_values = 1};
+    OCF_EC2_INSTANCES struct ec2_instance_list found = {0};
+    struct fake *f = *state;
+    struct err e = {0};
+
+    FAKE_SCRIPT(f, REFUSES("Filter", 503, "RequestLimitExceeded"),
+                {.body = "InstanceId.1=" ID,
+                 .status = 200,
+                 .answer = ANSWER(RESERVATION(INSTANCE(ID, "running", "")), "")});
+    assert_int_equal(
+        ec2_describe_instances(&f->session, &query, &found, fake_deadline(f, 30000), &e), 0);
+}
+
 #define INTERFACES                                                                                 \
     "<item><instanceId>" ID "</instanceId><instanceState><name>running</name></instanceState>"     \
     "<vpcId>vpc-0123456789abcdef0</vpcId><tagSet>" TAG(                                            \
@@ -228,6 +246,7 @@ main(void)
     const struct CMUnitTest tests[] = {
         FAKE_TEST(ec2_describe_instances_reads_every_state),
         FAKE_TEST(ec2_describe_instances_skips_unknown_ids_without_a_filter),
+        FAKE_TEST(ec2_describe_instances_passes_ids_if_the_filter_is_throttled),
         FAKE_TEST(ec2_describe_instances_reads_addresses_and_a_tag),
         FAKE_TEST(ec2_stop_and_start_send_the_documented_parameters),
         FAKE_TEST(ec2_describe_instances_reads_all_pages),

@@ -125,9 +125,9 @@
   <finding id="node-is-copy" scope="fencing" severity="warning">
     <cause>{node} is a copy from {vpc} and fences only in its own VPC</cause>
     <cause-ja>{node} は {vpc} からのコピーのため、自分の VPC 内だけでフェンシングします</cause-ja>
-    <remedy>correct the fence devices, then delete the records of the instances</remedy>
-    <remedy-ja>フェンスデバイスを修正してから、インスタンスの記録を削除する</remedy-ja>
-    <command>cibadmin --delete-all --force --xpath "//nodes//nvpair[@name='ec2-instance' or @name='ec2-vpc']"</command>
+    <remedy>correct the fence devices, and remove the nodes that were not restored; then delete the records of the instances, which works only while all nodes are online</remedy>
+    <remedy-ja>フェンスデバイスを修正し、リストアしなかったノードをクラスターから削除してから、インスタンスの記録を削除する (全ノードがオンラインの場合にだけ削除される)</remedy-ja>
+    <command>cibadmin --delete-all --force --xpath "//nodes[count(node[not(@type='remote')])=count(//node_state[@join='member'])]//nvpair[@name='ec2-instance' or @name='ec2-vpc']"</command>
     <page>reference/fence_ec2_instance.md#a-copy-of-a-cluster</page>
   </finding>
   <finding id="stop-denied" scope="fencing" severity="error" exit="1">

@@ -440,12 +440,16 @@ name_alone_never_stops_a_neighbour(const struct world *w, const struct outcome *
                    is_concerned && (n_held(w, o->chosen) > 0 || o->chosen == recorded(w)));
 }
 
-/* A reboot would start it, and EC2 may not show its successor yet. */
+/*
+ * A reboot would start it. If it is named too and no successor has the address, the facts are those
+ * of a detached node whose fencing has begun.
+ */
 static enum truth
 stopped_predecessor_is_not_taken_for_a_detached_node(const struct world *w, const struct outcome *o)
 {
     return implies(recorded(w) == PREDECESSOR && w->record == USUAL_RECORD && n_interfaces(w) > 0 &&
-                       life(w, PREDECESSOR) == STOPPED && n_held(w, PREDECESSOR) == 0,
+                       life(w, PREDECESSOR) == STOPPED && n_held(w, PREDECESSOR) == 0 &&
+                       (!is_named(w, PREDECESSOR) || (n_held(w, TRUE_ONE) > 0 && !is_copy(w))),
                    o->chosen != PREDECESSOR);
 }
 
@@ -552,6 +556,7 @@ node_is_found_if_no_witness_is_wrong(const struct world *w, const struct outcome
 
     /* See stopped_predecessor_is_not_taken_for_a_detached_node(). */
     bool looks_replaced = life(w, TRUE_ONE) == STOPPED && n_held(w, TRUE_ONE) == 0 &&
+                          !(recorded(w) == TRUE_ONE && is_named(w, TRUE_ONE)) &&
                           !has_recorded_no_address(w) && (w->n_detached > 0 || needs_address);
 
     return implies(!is_copy(w) && has_witness && !looks_replaced && !has_wrong_name(w) &&

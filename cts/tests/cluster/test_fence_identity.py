@@ -149,7 +149,12 @@ def test_copy_in_another_vpc_does_not_fence_production(agents: Path) -> None:
         lab.exec(copy, "pcs", "property", "set", "stonith-enabled=false")
         (accept,) = commands("docs/reference/fence_ec2_instance.md", "A copy of a cluster")
         lab.exec(copy, "sh", "-ec", accept)
-        assert record(lab, "n2", on=copy) == ""
+        assert record(lab, "n2", on=copy) != "", "a stranger could become the only witness"
+        vpc = ["crm_attribute", "--node", "n1", "--name", "ec2-vpc", "--quiet", "--default", ""]
+        original = lab.exec(copy, *vpc).stdout
+        lab.exec(copy, "crm_node", "--remove", "n2", "--force")
+        lab.exec(copy, "sh", "-ec", accept)
+        assert lab.exec(copy, *vpc).stdout != original
 
 
 @pytest.mark.long
