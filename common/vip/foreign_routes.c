@@ -30,24 +30,40 @@ struct survey {
 
 /* --- the nodes -------------------------------------------------------------------------------- */
 
-/* Read the nodes once. With a ticket, nodes of another cluster may own the resource, too. */
-static void
-read_nodes(const struct survey *s)
+static bool
+is_cut_short(int rc)
+{
+    return rc == -ERR_TIMEOUT || rc == -ERR_DEADLINE || rc == -ERR_CANCELLED;
+}
+
+/*
+ * Read the nodes once. With a ticket, nodes of another cluster may own the resource, too. A cluster
+ * that answers too late is an error, because without nodes each interface counts as a node's.
+ */
+static int
+read_nodes(const struct survey *s, struct err *e)
 {
     OCF_CLEANUP(cib_done) struct cib c = {0};
-    struct err e = {0};
+    struct err failure = {0};
+    int rc = 0;
 
     if (s->f->has_read_nodes) {
-        return;
+        return 0;
+    }
+    rc = cib_read(s->in->deadline, &c, &failure);
+    if (rc < 0 ? !is_cut_short(rc) : xml_select(c.root, "constraints/rsc_ticket") == NULL) {
+        rc = cluster_nodes_read(cib_deadline(s->in->deadline), &s->f->nodes, &failure);
+    }
+    if (is_cut_short(rc)) {
+        cluster_nodes_done(&s->f->nodes);
+        *e = failure;
+        return rc;
+    }
+    if (rc < 0) {
+        log_info("the nodes of the cluster are not known: %s", failure.text);
     }
     s->f->has_read_nodes = true;
-    if (cib_read(s->in->deadline, &c, &e) == 0 &&
-        xml_select(c.root, "constraints/rsc_ticket") != NULL) {
-        return;
-    }
-    if (cluster_nodes_read(cib_deadline(s->in->deadline), &s->f->nodes, &e) < 0) {
-        log_info("the nodes of the cluster are not known: %s", e.text);
-    }
+    return 0;
 }
 
 /* Look up the interfaces of the nodes in a VPC. The IAM policy need not allow this. */
@@ -157,7 +173,7 @@ judge_interface(struct survey *s, const char *vpc_id, const struct ec2_route *r,
     if (sees_rivals && (r->blackhole || is_for_address(s, r)) && !rivals_of(s, r).exist) {
         return 0;
     }
-    read_nodes(s);
+    TRY(read_nodes(s, e));
     if (leads_to_node(s, r)) {
         return 0;
     }

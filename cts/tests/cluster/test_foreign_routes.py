@@ -142,3 +142,14 @@ def test_only_interface_in_the_known_tables_is_not_taken_for_the_owner(cloud: Ec
     cloud.lab.fault("ec2", "e503", lists=True)
     waited = vip.start("n2", api_timeout="1s", timeout_ms=5000, grace_ms=60000)
     assert (waited.code, cloud.writes(waited)) == (FAILED, [])
+
+
+def test_slow_cluster_makes_no_stranger_a_node(cloud: Ec2) -> None:
+    slow = "printf '#!/bin/sh\\nexec sleep 600\\n' | install -D /dev/stdin /srv/slow/cibadmin"
+    cloud.lab.exec("n2", "sh", "-ec", slow)
+    vip = Runner(cloud.lab, "route-table-vip", ip=VIP, on_drift="repair")
+    cloud.set_route("private-c", cloud.eni("client"))
+    assert vip.start("n2").code == OK
+    seen = vip.monitor("n2", environment={"PATH": "/srv/slow:/usr/sbin:/usr/bin"})
+    assert (seen.code, cloud.writes(seen)) == (DEGRADED, [])
+    assert "does not end in time" in seen.stderr
