@@ -11,8 +11,10 @@
 
 #define KILL_MS 2000 /* time for killing a check that hangs */
 
-/* The parameters with which the service worked before its last stop. */
-#define LAST_KEY "last-parameters"
+/* The parameters of a service whose stop was given changed checks, and the time of that stop. */
+#define LAST_KEY    "last-parameters"
+#define STOPPED_KEY "last-stop"
+#define RESTART_MS  300000 /* a later start is not the second half of a restart */
 
 static int
 run_command(const struct ocf_ctx *ctx, struct deadline d, struct err *e)
@@ -66,6 +68,24 @@ is_about_checks(const struct param *p)
     return text_begins_with(p->name, "check");
 }
 
+bool
+checks_are_changed(const struct ocf_ctx *ctx)
+{
+    return ocf_changed_param(ctx, is_about_checks) != NULL;
+}
+
+static void
+stop_with_old_checks(const struct ocf_ctx *ctx)
+{
+    OCF_BUF struct buf set = BUF_INIT_SECRET(CACHE_ENTRY_MAX);
+
+    if (ocf_load_stored(ctx, OCF_PARAMS_KEY, is_about_checks)) {
+        (void)ocf_entry_get(ctx, OCF_PARAMS_KEY, &set);
+        ocf_entry_put(ctx, LAST_KEY, &set);
+        ocf_time_note(ctx, STOPPED_KEY);
+    }
+}
+
 int
 checks_try_changed(const struct ocf_ctx *ctx, struct err *e)
 {
@@ -74,11 +94,11 @@ checks_try_changed(const struct ocf_ctx *ctx, struct err *e)
     struct checks_result r;
 
     if (ctx->operation == OCF_OP_START || ctx->operation == OCF_OP_VALIDATE ||
-        ocf_changed_param(ctx, is_about_checks) == NULL) {
+        !checks_are_changed(ctx)) {
         return 0;
     }
     if (ctx->operation == OCF_OP_STOP) {
-        (void)ocf_load_stored(ctx, OCF_PARAMS_KEY, is_about_checks);
+        stop_with_old_checks(ctx);
         return 0;
     }
     checks_run(ctx, deadline_cap(ctx->deadline, limit_ms), &r);
@@ -92,22 +112,14 @@ checks_try_changed(const struct ocf_ctx *ctx, struct err *e)
     return err_advise(e, "correct the check");
 }
 
-void
-checks_remember(const struct ocf_ctx *ctx)
-{
-    OCF_BUF struct buf set = BUF_INIT_SECRET(CACHE_ENTRY_MAX);
-
-    if (ocf_entry_get(ctx, OCF_PARAMS_KEY, &set)) {
-        ocf_entry_put(ctx, LAST_KEY, &set);
-    }
-}
-
 bool
 checks_fall_back(const struct ocf_ctx *ctx)
 {
     struct checks_result r;
+    uint64_t ago_ms = 0;
 
-    if (!ocf_load_stored(ctx, LAST_KEY, is_about_checks)) {
+    if (!ocf_time_since(ctx, STOPPED_KEY, &ago_ms) || ago_ms > RESTART_MS ||
+        !ocf_load_stored(ctx, LAST_KEY, is_about_checks)) {
         return false;
     }
     checks_run(ctx, deadline_cap(ctx->deadline, deadline_left_ms(ctx->deadline) / 4), &r);
@@ -117,6 +129,13 @@ checks_fall_back(const struct ocf_ctx *ctx)
         (void)ocf_load_stored(ctx, OCF_PARAMS_KEY, is_about_checks);
     }
     return r.why.code == 0;
+}
+
+void
+checks_end_restart(const struct ocf_ctx *ctx)
+{
+    ocf_entry_drop(ctx, LAST_KEY);
+    ocf_entry_drop(ctx, STOPPED_KEY);
 }
 
 bool

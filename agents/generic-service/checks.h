@@ -23,15 +23,18 @@ void checks_run(const struct ocf_ctx *ctx, struct deadline d, struct checks_resu
  */
 int checks_try_changed(const struct ocf_ctx *ctx, struct err *e) OCF_MUST_CHECK;
 
-/*! \brief Keep the checks that have passed, for checks_fall_back(). */
-void checks_remember(const struct ocf_ctx *ctx);
+/*! \brief Whether this action has other checks than those with which the service runs. */
+bool checks_are_changed(const struct ocf_ctx *ctx);
 
 /*!
- * \brief In a start, put the checks of the last run into effect if they differ and pass
+ * \brief In a restart for changed checks, put the old ones into effect if they pass
  *
  * After a refresh, Pacemaker applies a changed check by a restart instead of a reload.
  */
 bool checks_fall_back(const struct ocf_ctx *ctx);
+
+/*! \brief Forget these old checks, at the end of a start. */
+void checks_end_restart(const struct ocf_ctx *ctx);
 
 /*! \brief Whether the service is known not to work, as opposed to a check that could not be run. */
 bool checks_have_failed(const struct checks_result *r);

@@ -16,6 +16,8 @@
 #define PAUSE_FIRST_MS 100
 #define PAUSE_MAX_MS   1000
 
+#define TRIAL_MS 4000
+
 /* --- monitor ---------------------------------------------------------------------------------- */
 
 /* Return the state of a service that has been started on this node. */
@@ -48,6 +50,7 @@ record_working(const struct ocf_ctx *ctx, const struct unit *u, struct life *l)
     struct err e = {0};
 
     life_confirm(l);
+    l->check_needs_unit = l->check_needs_unit && !checks_are_changed(ctx);
     /* A daemon that cannot get its port may end between the query of systemd and the look. */
     l->had_own = l->had_own || (u != NULL && u->has_main_process);
     life_save(ctx, l);
@@ -221,6 +224,19 @@ start_by_command(const struct ocf_ctx *ctx, struct err *e)
     return rc;
 }
 
+/* systemd watches a unit, so its check may be one that always passes. Try it before the start. */
+static bool
+check_needs_unit(const struct ocf_ctx *ctx)
+{
+    const struct params *p = ctx->params;
+    struct checks_result r = {0};
+
+    if (p->unit != NULL && p->check_port == NULL && p->check_url == NULL) {
+        checks_run(ctx, deadline_cap(ctx->deadline, TRIAL_MS), &r);
+    }
+    return r.why.code == -ERR_SERVICE;
+}
+
 /* After a failed start Pacemaker runs the stop, which ends the processes. */
 static int
 start_service(const struct ocf_ctx *ctx, struct err *e)
@@ -228,7 +244,7 @@ start_service(const struct ocf_ctx *ctx, struct err *e)
     const struct params *p = ctx->params;
     struct unit u = {.name = p->unit, .kill_leftovers = p->kill_leftovers};
 
-    life_begin(ctx);
+    life_begin(ctx, check_needs_unit(ctx));
     TRY(active_marker_set(ctx, e));
     if (p->unit == NULL) {
         return start_by_command(ctx, e);
@@ -262,7 +278,8 @@ static void
 done(struct ocf_ctx *ctx)
 {
     if (ctx->operation == OCF_OP_START) {
-        life_begin(ctx);
+        life_begin(ctx, false);
+        checks_end_restart(ctx);
     }
 }
 

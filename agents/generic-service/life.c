@@ -17,7 +17,7 @@
 #define KEY       "life"
 #define N_NUMBERS 4
 
-enum { HAD_OWN = 1, HAD_OUTSIDE = 2, IS_DELEGATED = 4, WAS_OPEN = 8 };
+enum { HAD_OWN = 1, HAD_OUTSIDE = 2, IS_DELEGATED = 4, WAS_OPEN = 8, CHECK_NEEDS_UNIT = 16 };
 
 /* The listeners of check_port and check_url. */
 struct ports {
@@ -63,19 +63,22 @@ life_load(const struct ocf_ctx *ctx, struct life *ret)
     const char *rest = ocf_entry_get(ctx, KEY, &text) ? buf_str(&text) : "";
     uint64_t n[N_NUMBERS] = {0};
 
-    *ret = (struct life){0};
+    *ret = (struct life){.was_open = true};
     if (read_line(&rest, n) && n[0] != LIFE_STOPPED) {
         *ret = (struct life){.phase = n[0] == LIFE_STARTING ? LIFE_STARTING : LIFE_RUNNING,
                              .had_own = (n[1] & HAD_OWN) != 0,
                              .had_outside = (n[1] & HAD_OUTSIDE) != 0,
                              .is_delegated = (n[1] & IS_DELEGATED) != 0,
+                             .check_needs_unit = (n[1] & CHECK_NEEDS_UNIT) != 0,
                              .was_open = (n[1] & WAS_OPEN) != 0,
                              .start_ticks = n[2],
                              .sockets = n[3]};
     } else if (active_marker_state(ctx, &(struct err){0}) == OCF_ACTIVE) {
         /* Version 0.3.0 has started the service, or the record could not be written. */
-        *ret = (struct life){
-            .phase = LIFE_RUNNING, .is_delegated = true, .start_ticks = ticks_of_marker(ctx)};
+        *ret = (struct life){.phase = LIFE_RUNNING,
+                             .is_delegated = true,
+                             .was_open = true,
+                             .start_ticks = ticks_of_marker(ctx)};
     }
     while (read_line(&rest, n) && n[0] <= ROLE_OTHER_PROGRAM) {
         struct known_process k = {{.pid = n[2], .start_ticks = n[3]}, (enum life_role)n[0], n[1]};
@@ -93,7 +96,8 @@ life_save(const struct ocf_ctx *ctx, const struct life *l)
     OCF_BUF struct buf before = BUF_INIT(CACHE_ENTRY_MAX);
     OCF_BUF struct buf text = BUF_INIT(CACHE_ENTRY_MAX);
     int flags = (l->had_own ? HAD_OWN : 0) | (l->had_outside ? HAD_OUTSIDE : 0) |
-                (l->is_delegated ? IS_DELEGATED : 0) | (l->was_open ? WAS_OPEN : 0);
+                (l->is_delegated ? IS_DELEGATED : 0) | (l->was_open ? WAS_OPEN : 0) |
+                (l->check_needs_unit ? CHECK_NEEDS_UNIT : 0);
 
     write_line(&text, (const uint64_t[]){l->phase, (uint64_t)flags, l->start_ticks, l->sockets});
     for (size_t i = 0; i < l->n_known; i++) {
@@ -110,6 +114,23 @@ life_save(const struct ocf_ctx *ctx, const struct life *l)
             log_warning("the processes of the service are not recorded: %s", e.text);
             cache_drop(&ctx->cache, key); /* an outdated record could vouch for a stop */
         }
+    }
+}
+
+void
+life_begin(const struct ocf_ctx *ctx, bool check_needs_unit)
+{
+    OCF_LIFE struct life before = {0};
+    OCF_LIFE struct life l = {.phase = LIFE_STARTING,
+                              .start_ticks = process_own_start(),
+                              .check_needs_unit = check_needs_unit};
+
+    life_load(ctx, &before);
+    if (before.phase == LIFE_STOPPED) {
+        /* Without a cgroup no process is an own one, so this records only the listeners. */
+        l.was_open = life_look(ctx, "", &l, NULL) < 0 || l.n_known > 0;
+        l.sockets = 0;
+        life_save(ctx, &l);
     }
 }
 
@@ -183,23 +204,6 @@ find_ports(const struct params *p, struct ports *ret, struct err *e)
         TRY(listeners_find(&s, &ret->of[1], e));
     }
     return 0;
-}
-
-void
-life_begin(const struct ocf_ctx *ctx)
-{
-    OCF_CLEANUP(ports_done) struct ports ports = {0};
-    OCF_LIFE struct life l = {0};
-
-    life_load(ctx, &l);
-    if (l.phase == LIFE_STOPPED) {
-        bool was_open =
-            find_ports(ctx->params, &ports, NULL) < 0 || ports.of[0].n + ports.of[1].n > 0;
-
-        life_save(ctx, &(struct life){.phase = LIFE_STARTING,
-                                      .start_ticks = process_own_start(),
-                                      .was_open = was_open});
-    }
 }
 
 static bool
@@ -336,7 +340,7 @@ life_look(const struct ocf_ctx *ctx, const char *cgroup, struct life *l, struct 
 }
 
 int
-life_add_descendants(struct life *l, struct err *e)
+life_add_descendants(struct life *l, bool spares_daemons, struct err *e)
 {
     OCF_PROCESSES struct process_list all = {0};
     size_t n_known = l->n_known;
@@ -350,7 +354,10 @@ life_add_descendants(struct life *l, struct err *e)
             all.items[j].is_member = is_holder && is_same(&all.items[j], &k.process);
         }
         for (size_t j = processes_gather(&all); j > 0; j--) {
-            remember(l, (struct known_process){all.items[j - 1], k.role, k.port});
+            if (!spares_daemons ||
+                getsid((pid_t)all.items[j - 1].pid) == getsid((pid_t)k.process.pid)) {
+                remember(l, (struct known_process){all.items[j - 1], k.role, k.port});
+            }
         }
     }
     return 0;

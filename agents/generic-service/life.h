@@ -41,12 +41,13 @@ struct known_process {
 
 struct life {
     enum life_phase phase;
-    uint64_t start_ticks; /* when the start began; 0 if unknown */
-    uint64_t sockets;     /* the sum of the listeners' inodes, which shows a change */
-    bool had_own;         /* own processes existed when the service last worked */
-    bool had_outside;     /* a holder that is no own process has been seen since then */
-    bool is_delegated;    /* a start by the cluster does not give the agent the processes either */
-    bool was_open;        /* a port of the checks was open before the start */
+    uint64_t start_ticks;  /* when the start began; 0 if unknown */
+    uint64_t sockets;      /* the sum of the listeners' inodes, which shows a change */
+    bool had_own;          /* own processes existed when the service last worked */
+    bool had_outside;      /* a holder that is no own process has been seen since then */
+    bool is_delegated;     /* a start by the cluster does not give the agent the processes either */
+    bool was_open;         /* a port of the checks may have been open before the start */
+    bool check_needs_unit; /* the check has failed while the unit was stopped */
     struct known_process *known;
     size_t n_known;
 };
@@ -58,7 +59,7 @@ void life_load(const struct ocf_ctx *ctx, struct life *ret);
 void life_save(const struct ocf_ctx *ctx, const struct life *l);
 
 /*! \brief Record that a start begins, unless the service has not been stopped. */
-void life_begin(const struct ocf_ctx *ctx);
+void life_begin(const struct ocf_ctx *ctx, bool check_needs_unit);
 
 /*!
  * \brief Bring the known processes up to date. Returns 0 or -ERR_SYSTEM
@@ -68,8 +69,12 @@ void life_begin(const struct ocf_ctx *ctx);
 int life_look(const struct ocf_ctx *ctx, const char *cgroup, struct life *l,
               struct err *e) OCF_MUST_CHECK;
 
-/*! \brief Count the descendants of holders as holders. Returns 0 or -ERR_SYSTEM. */
-int life_add_descendants(struct life *l, struct err *e) OCF_MUST_CHECK;
+/*!
+ * \brief Count the descendants of holders as holders. Returns 0 or -ERR_SYSTEM
+ *
+ * \param[in] spares_daemons  leave out those in another session, which others may use too
+ */
+int life_add_descendants(struct life *l, bool spares_daemons, struct err *e) OCF_MUST_CHECK;
 
 /*! \brief Note that the service works with the processes of the last look. */
 void life_confirm(struct life *l);

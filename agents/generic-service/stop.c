@@ -94,10 +94,7 @@ look_before(const struct ocf_ctx *ctx, struct stop *s, struct err *e)
         }
     }
     s->had_own_holder = life_find(l, ROLE_OWN_HOLDER) != NULL;
-    /* Without kill_leftovers, a child of the service may be a daemon that others use. */
-    if (p->kill_leftovers) {
-        TRY(life_add_descendants(l, e));
-    }
+    TRY(life_add_descendants(l, !p->kill_leftovers, e));
     life_save(ctx, l);
     return 0;
 }
@@ -153,7 +150,10 @@ find_life(const struct ocf_ctx *ctx, const struct stop *s, bool *was_found, stru
 static int
 verify_stopped(const struct ocf_ctx *ctx, struct stop *s, struct err *e)
 {
-    bool was_found = false;
+    const struct life *l = &s->life;
+    /* A listener that was there before the start may be the service, so it must not hang. */
+    bool was_found =
+        l->phase == LIFE_RUNNING && l->was_open && !l->had_own && life_has_only_others(l);
     int rc = 0;
 
     do {
@@ -239,7 +239,8 @@ stop_unit(const struct ocf_ctx *ctx, struct unit *u, struct stop *s, struct err 
     /* A check could activate the unit again through a socket, or reach another program. */
     s->skips_checks = life_has_only_others(&s->life)
                           ? s->life.had_own || s->life.phase != LIFE_RUNNING
-                          : life_is_own(&s->life) && s->fault.code == 0 && u->kill_leftovers;
+                          : life_is_own(&s->life) && s->fault.code == 0 && u->kill_leftovers &&
+                                !s->life.check_needs_unit;
     return verify_stopped(ctx, s, e);
 }
 
@@ -258,9 +259,6 @@ stop_service(struct ocf_ctx *ctx, struct err *e)
     TRY(p->stop != NULL ? stop_by_command(ctx, &s, e)
                         : end_processes(ctx, stop_times_within(ctx->deadline), 0, e));
     active_marker_remove(ctx);
-    if (s.life.phase == LIFE_RUNNING) {
-        checks_remember(ctx);
-    }
     s.life.phase = LIFE_STOPPED; /* the next probe must still know the other programs */
     life_save(ctx, &s.life);
     return 0;

@@ -35,6 +35,7 @@
  *   lost-routes AGENT RESOURCE     see vip/known_routes.h
  *   parameters AGENT RESOURCE      see OCF_PARAMS_KEY in ocf/agent.h
  *   claim THING                    see ocf/claims.c
+ *   last-stop AGENT RESOURCE       see checks.c of generic-service
  *   last-parameters AGENT RESOURCE see checks.c of generic-service
  *   earlier-parameters AGENT RESOURCE
  *                                  see ocf/running_params.c

@@ -31,11 +31,20 @@ bool ocf_own_part(const struct ocf_ctx *ctx, const char *set, size_t len, struct
  */
 bool ocf_restore_params(const struct ocf_ctx *ctx);
 
+/*! \brief As ocf_restore_params(), with only the part that ocf_own_part() leaves. */
+bool ocf_restore_held_params(const struct ocf_ctx *ctx);
+
+/*! \brief Copy the parameters of the environment into a set. */
+void ocf_get_params(const struct ocf_ctx *ctx, struct buf *ret);
+
+/*! \brief Put the parameters of a set into the environment: all, unless \p matters is given. */
+void ocf_set_params(const struct ocf_ctx *ctx, const struct buf *set, param_filter *matters);
+
 /*! \brief As ocf_changed_param(), for the parameters that need a restart, such as an address. */
 const char *ocf_changed_identity(const struct ocf_ctx *ctx);
 
 /*!
- * \brief As ocf_restore_params(), for the next identity that the resource has had without a stop
+ * \brief As ocf_restore_held_params(), for the next identity that it has had without a stop
  *
  * \param[in,out] position  0 in the first call
  *

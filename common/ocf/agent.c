@@ -165,17 +165,6 @@ run_with_wrong_params(struct ocf_ctx *ctx, const struct err *wrong)
     return monitor_with_wrong_params(ctx, wrong);
 }
 
-static bool
-has_params(const struct ocf_ctx *ctx)
-{
-    for (struct param_walk w = {.table = ctx->agent->metadata.tables}; param_next(&w);) {
-        if (getenv(w.variable) != NULL) {
-            return true;
-        }
-    }
-    return false;
-}
-
 static int
 load_and_run(struct ocf_ctx *ctx)
 {
@@ -215,39 +204,51 @@ unload(struct ocf_ctx *ctx)
     ctx->client = (struct aws_client){.options = &ctx->aws_params->client, .cache = &ctx->cache};
 }
 
-/* A user's stop command may fail, or end something else, if its service has long gone. */
-static bool
-has_ended_unseen(struct ocf_ctx *ctx)
+/* Stop with the parameters of the environment, after a stop with other ones. */
+static int
+stop_again(struct ocf_ctx *ctx)
 {
-    bool has_ended = false;
+    bool is_absent = false;
 
+    no_memory_exits_with(PCMK_OCF_UNKNOWN_ERROR);
+    unload(ctx);
+    /* A user's stop command may fail, or end something else, if its service does not run. */
     if (ctx->agent->runs_user_commands) {
         ctx->operation = OCF_OP_PROBE;
-        has_ended = load_and_run(ctx) == PCMK_OCF_NOT_RUNNING;
+        is_absent = load_and_run(ctx) == PCMK_OCF_NOT_RUNNING;
+        no_memory_exits_with(PCMK_OCF_UNKNOWN_ERROR);
         unload(ctx);
         ctx->operation = OCF_OP_STOP;
     }
-    return has_ended;
+    return is_absent ? PCMK_OCF_OK : load_and_run(ctx);
 }
 
 /*
  * A cleanup or a refresh makes Pacemaker forget the parameters of the start. A stop then gets the
- * changed ones, or none if the resource was deleted from the configuration.
+ * changed ones, or none if the resource was deleted from the configuration. What the changed ones
+ * name may be active too, because a probe stores nothing.
  */
 static int
 stop_what_is_held(struct ocf_ctx *ctx)
 {
+    OCF_BUF struct buf given = BUF_INIT_SECRET(CACHE_ENTRY_MAX);
+    bool holds_other = false;
     int code = PCMK_OCF_OK;
 
     param_tidy_environment(ctx->agent->metadata.tables);
-    if (!has_params(ctx) || ocf_changed_identity(ctx) != NULL) {
+    ocf_get_params(ctx, &given);
+    if (given.len == 0) {
         (void)ocf_restore_params(ctx);
+    } else {
+        holds_other = ocf_changed_identity(ctx) != NULL && ocf_restore_held_params(ctx);
     }
     code = load_and_run(ctx);
+    if (code == PCMK_OCF_OK && holds_other) {
+        ocf_set_params(ctx, &given, NULL);
+        code = stop_again(ctx);
+    }
     for (size_t position = 0; code == PCMK_OCF_OK && ocf_restore_earlier_params(ctx, &position);) {
-        no_memory_exits_with(PCMK_OCF_UNKNOWN_ERROR);
-        unload(ctx);
-        code = has_ended_unseen(ctx) ? PCMK_OCF_OK : load_and_run(ctx);
+        code = stop_again(ctx);
     }
     return code;
 }
@@ -262,7 +263,7 @@ probe_what_is_held(struct ocf_ctx *ctx)
 
     no_memory_exits_with(code);
     changed = code == PCMK_OCF_NOT_RUNNING ? ocf_changed_identity(ctx) : NULL;
-    if (changed == NULL || !ocf_restore_params(ctx)) {
+    if (changed == NULL || !ocf_restore_held_params(ctx)) {
         return code;
     }
     no_memory_exits_with(PCMK_OCF_UNKNOWN_ERROR);

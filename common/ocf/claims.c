@@ -11,22 +11,25 @@
 
 #define SEPARATORS ", \t\n"
 
-/* Returns whether the thing is not another resource's. */
+/*
+ * Returns whether the thing is not another resource's. A claim has the key of its holder's stored
+ * parameters, and ends when a stop removes these.
+ */
 static bool
 visit_thing(const struct ocf_ctx *ctx, const char *thing, bool takes)
 {
     OCF_BUF struct buf key = BUF_INIT(CACHE_ENTRY_MAX);
     OCF_BUF struct buf holder = BUF_INIT(CACHE_ENTRY_MAX);
+    OCF_FREE char *own = ocf_key(ctx, OCF_PARAMS_KEY);
 
     BUF_CAT(&key, "claim ", thing);
-    if (cache_get(&ctx->cache, buf_str(&key), &holder) &&
-        strcmp(buf_str(&holder), ctx->instance) == 0) {
+    if (cache_get(&ctx->cache, buf_str(&key), &holder) && strcmp(buf_str(&holder), own) == 0) {
         return true;
     }
     if (takes) {
-        cache_put(&ctx->cache, buf_str(&key), ctx->instance, strlen(ctx->instance));
+        cache_put(&ctx->cache, buf_str(&key), own, strlen(own));
     }
-    return takes || holder.len == 0;
+    return takes || holder.len == 0 || state_has(&ctx->cache, buf_str(&holder), NULL) <= 0;
 }
 
 static bool
@@ -68,7 +71,7 @@ visit_set(const struct ocf_ctx *ctx, const char *set, size_t len, bool takes, st
             buf_adds(ret_own, value);
         }
         buf_add(ret_own, "", 1);
-        if ((w.p->flags & PARAM_RELOADABLE) == 0) {
+        if ((w.p->flags & PARAM_RELOADABLE) == 0 || ctx->agent->runs_user_commands) {
             BUF_CAT(&whole, " ", w.p->name, "=", value);
         }
     }

@@ -57,19 +57,25 @@ ocf_changed_identity(const struct ocf_ctx *ctx)
 }
 
 void
+ocf_get_params(const struct ocf_ctx *ctx, struct buf *ret)
+{
+    for (struct param_walk w = {.table = ctx->agent->metadata.tables}; param_next(&w);) {
+        const char *value = getenv(w.variable);
+
+        if (value != NULL) {
+            buf_addf(ret, "%s=", w.variable);
+            buf_add(ret, value, strlen(value) + 1);
+        }
+    }
+}
+
+void
 ocf_keep_params(const struct ocf_ctx *ctx)
 {
     OCF_BUF struct buf kept = BUF_INIT_SECRET(CACHE_ENTRY_MAX);
     OCF_BUF struct buf text = BUF_INIT_SECRET(CACHE_ENTRY_MAX);
 
-    for (struct param_walk w = {.table = ctx->agent->metadata.tables}; param_next(&w);) {
-        const char *value = getenv(w.variable);
-
-        if (value != NULL) {
-            buf_addf(&text, "%s=", w.variable);
-            buf_add(&text, value, strlen(value) + 1);
-        }
-    }
+    ocf_get_params(ctx, &text);
     if (!ocf_entry_get(ctx, OCF_PARAMS_KEY, &kept) || kept.len != text.len ||
         memcmp(buf_str(&kept), buf_str(&text), text.len) != 0) {
         if (ocf_changed_identity(ctx) != NULL) {
@@ -82,9 +88,8 @@ ocf_keep_params(const struct ocf_ctx *ctx)
     ocf_claim(ctx, text.data, text.len);
 }
 
-/* `matters` is NULL for all parameters. */
-static void
-set_environment(const struct ocf_ctx *ctx, const struct buf *set, param_filter *matters)
+void
+ocf_set_params(const struct ocf_ctx *ctx, const struct buf *set, param_filter *matters)
 {
     for (struct param_walk w = {.table = ctx->agent->metadata.tables}; param_next(&w);) {
         const char *value = envz_get(set->data, set->len, w.variable);
@@ -103,12 +108,24 @@ restore_own_part(const struct ocf_ctx *ctx, const char *set, size_t len)
     if (!ocf_own_part(ctx, set, len, &own)) {
         return false;
     }
-    set_environment(ctx, &own, NULL);
+    ocf_set_params(ctx, &own, NULL);
     return true;
 }
 
 bool
 ocf_restore_params(const struct ocf_ctx *ctx)
+{
+    OCF_BUF struct buf kept = BUF_INIT_SECRET(CACHE_ENTRY_MAX);
+
+    if (!ocf_entry_get(ctx, OCF_PARAMS_KEY, &kept)) {
+        return false;
+    }
+    ocf_set_params(ctx, &kept, NULL);
+    return true;
+}
+
+bool
+ocf_restore_held_params(const struct ocf_ctx *ctx)
 {
     OCF_BUF struct buf kept = BUF_INIT_SECRET(CACHE_ENTRY_MAX);
 
@@ -146,7 +163,7 @@ ocf_load_stored(const struct ocf_ctx *ctx, const char *what, param_filter *matte
         find_change(ctx, &set, matters) == NULL) {
         return false;
     }
-    set_environment(ctx, &set, matters);
+    ocf_set_params(ctx, &set, matters);
     memset(ctx->params, 0, ctx->agent->params_size);
     return param_load(ctx->agent->metadata.tables, ctx->params, &(struct err){0}) == 0;
 }

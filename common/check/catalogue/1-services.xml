@@ -119,15 +119,15 @@
   <finding id="stop-cannot-end" scope="resource" severity="error">
     <cause>the agent has not started the processes of {resource}, and the stop command is true, so the next stop gets its node fenced</cause>
     <cause-ja>{resource} のプロセスはエージェントが起動したものではなく、停止コマンドも true のため、次の停止でノードがフェンシングされます</cause-ja>
-    <remedy>if it was started by hand, end it by hand when clients can wait, and the cluster starts it again; otherwise set a stop command that ends it</remedy>
-    <remedy-ja>手動で起動した場合は、サービスを中断できるときに手動で終了する (クラスターが起動し直す)。それ以外の場合は、サービスを終了できる停止コマンドを設定する</remedy-ja>
+    <remedy>if it was started by hand, end it by hand when clients can wait, and the cluster starts it again; otherwise set a stop command that ends it, in maintenance mode and followed by a refresh</remedy>
+    <remedy-ja>手動で起動した場合は、サービスを中断できるときに手動で終了する (クラスターが起動し直す)。それ以外の場合は、メンテナンスモードで、サービスを終了できる停止コマンドを設定して refresh を実行する</remedy-ja>
     <page>reference/generic-service.md#the-stop</page>
   </finding>
   <finding id="stop-command-only" scope="resource" severity="note">
     <cause>{resource} runs outside the processes of its start, as in Docker or the kernel, so its node is fenced if the stop command fails</cause>
     <cause-ja>{resource} は Docker やカーネルなど、起動したプロセスの外で動いているため、停止コマンドが失敗するとノードがフェンシングされます</cause-ja>
-    <remedy>use a stop command that ends even a hanging service, and that succeeds if the service has already ended</remedy>
-    <remedy-ja>応答のないサービスも終了でき、終了済みの場合にも成功する停止コマンドを使う</remedy-ja>
+    <remedy>use a stop command that ends even a hanging service, and that succeeds if the service has already ended; change it in maintenance mode, followed by a refresh</remedy>
+    <remedy-ja>応答のないサービスも終了でき、終了済みの場合にも成功する停止コマンドを使う (変更はメンテナンスモードで行い、続けて refresh を実行する)</remedy-ja>
     <page>reference/generic-service.md#the-stop</page>
   </finding>
   <finding id="repaired" scope="resource" severity="note">

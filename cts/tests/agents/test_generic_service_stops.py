@@ -40,7 +40,7 @@ cd {HOME}
 case $2$4 in
 start) sh ./exec-start && echo active >unit ;;
 stop) echo failed >unit; . ./exec-stop && echo inactive >unit ;;
-show*) printf 'LoadState=loaded\\nActiveState='; cat unit ;;
+show*) printf 'MainPID=%s\\nLoadState=loaded\\nActiveState=' "${{MAIN_PID-0}}"; cat unit ;;
 esac
 exit 0
 """
@@ -230,6 +230,67 @@ def test_restart_with_a_mistyped_check_uses_the_old_one(jobs: Runner) -> None:
     stop(jobs, OK)
     assert (jobs.start("n1").code, jobs.monitor("n1").code) == (OK, DEGRADED)
     assert jobs.monitor("n1", check="true").code == OK
+
+
+def test_check_that_was_changed_while_the_service_was_elsewhere_counts(jobs: Runner) -> None:
+    bring_up(jobs, "agent")
+    stop(jobs, OK)
+    assert jobs.start("n1", check="false", timeout_ms=3000, grace_ms=20000).code == FAILED
+
+
+def test_replacement_that_only_a_probe_has_seen_is_stopped_too(jobs: Runner) -> None:
+    former = {"start": "sleep 601 &", "check_url": None, "check": "pgrep -fx 'sleep 601'"}
+    assert jobs.start("n1", **former).code == OK
+    sh(jobs, START)
+    jobs.parameters["stop"] = END
+    assert jobs.probe("n1").code == OK
+    stop(jobs, OK)
+    assert not runs_jobs(jobs)
+
+
+@pytest.mark.parametrize(("check", "code"), [(ASK, FAILED), ("true", OK)])
+def test_check_of_a_unit_counts_if_it_can_fail(jobs: Runner, check: str, code: int) -> None:
+    """The main process of the unit is only a wrapper of the daemon."""
+    sh(jobs, f"echo inactive >{HOME}/unit; echo true >{HOME}/exec-stop; {MANAGER}")
+    jobs.parameters |= {"unit": "jobs", "start": None, "stop": None}
+    jobs.parameters |= {"check_url": None, "check": check}
+    assert jobs.start("n1", environment=PATH | {"MAIN_PID": "4242"}).code == OK
+    stop(jobs, code)
+
+
+def test_job_is_awaited_without_kill_leftovers(jobs: Runner) -> None:
+    job = "os.setsid(); os.spawnlp(os.P_NOWAIT, 'sleep', 'sleep', '602')"
+    write(jobs.lab, "busy", DAEMON.replace("os.setsid()", job))
+    jobs.parameters |= {"start": f"{HOME}/busy", "stop": END, "kill_leftovers": "false"}
+    bring_up(jobs, "agent")
+    stop(jobs, FAILED)
+    assert jobs.stop("n1", kill_leftovers="true", stop="true").code == OK
+
+
+def test_start_may_have_its_proxy_restarted(jobs: Runner) -> None:
+    sh(jobs, f"{START}; {MANAGER}")
+    enter(jobs, "503")
+    jobs.parameters |= {"start": f"sleep 600 & {END}; {ASK_MANAGER}", "stop": f"{ASK}/503"}
+    bring_up(jobs, "agent")
+    stop(jobs, OK)
+
+
+@pytest.mark.parametrize("state", ["closed", "hanging"])
+def test_other_program_turns_out_to_be_the_service(jobs: Runner, state: str) -> None:
+    sh(jobs, START)
+    enter(jobs, "503")
+    assert jobs.start("n1").code == FAILED
+    stop(jobs, OK)
+    enter(jobs, "healthy")
+    jobs.parameters["stop"] = f"{ASK}/{state}"
+    assert jobs.monitor("n1").code == OK
+    stop(jobs, FAILED)
+
+
+def test_resources_with_the_same_start_keep_their_old_checks(jobs: Runner) -> None:
+    bring_up(jobs, "agent")
+    assert jobs.monitor("n1", instance="twin").code == OK
+    assert jobs.monitor("n1", check="tesst").code == DEGRADED
 
 
 def test_former_port_may_go_to_another_program(jobs: Runner) -> None:
