@@ -69,7 +69,7 @@ probe(struct ocf_ctx *ctx, struct ocf_probe *ret)
     const struct deadline whole = ctx->deadline;
 
     ret->local = vip_look(ctx, &p->vip, &ret->why);
-    ctx->deadline = unseen_routes_probe_deadline(ctx);
+    ctx->deadline = known_ids_probe_deadline(ctx);
     link_probe(ctx, false, ret);
     ctx->deadline = whole;
     vip_conclude(ctx, &p->vip, ret);

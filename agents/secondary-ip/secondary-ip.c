@@ -2,6 +2,7 @@
 /* Moves a secondary private IP address by assigning it to the ENI of the active node. */
 #include "assignment.h"
 #include "check/check.h"
+#include "vip/known_ids.h"
 #include "vip/node_interfaces.h"
 
 static const struct param rows[] = {
@@ -31,9 +32,12 @@ static void
 probe(struct ocf_ctx *ctx, struct ocf_probe *ret)
 {
     const struct secondary *s = ctx->params;
+    const struct deadline whole = ctx->deadline;
 
     ret->local = vip_look(ctx, &s->vip, &ret->why);
+    ctx->deadline = known_ids_probe_deadline(ctx);
     link_probe(ctx, !s->vip.assign_address, ret);
+    ctx->deadline = whole;
     vip_conclude(ctx, &s->vip, ret);
 }
 

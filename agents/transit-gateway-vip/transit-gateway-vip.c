@@ -8,6 +8,8 @@
 #include "vip/attachment_subnets.h"
 #include "vip/unseen_routes.h"
 
+#include <sys/param.h>
+
 #define FOREIGN_ADVICE "if its subnets must reach this resource, point it to a transit gateway"
 
 static const struct param rows[] = {
@@ -77,7 +79,7 @@ probe(struct ocf_ctx *ctx, struct ocf_probe *ret)
     const struct deadline whole = ctx->deadline;
 
     ret->local = vip_look(ctx, &t->vip, &ret->why);
-    ctx->deadline = unseen_routes_probe_deadline(ctx);
+    ctx->deadline = known_ids_probe_deadline(ctx);
     takeover_probe(ctx, ret);
     ctx->deadline = whole;
     vip_conclude(ctx, &t->vip, ret);
@@ -227,18 +229,33 @@ routes_to_interface(const struct ec2_route_tables *all)
     return false;
 }
 
+/* A read by id may miss the routes to an interface. This node's VPC would have such routes. */
+static bool
+is_conclusive(const struct takeover *t, const struct tgw_region *r)
+{
+    for (size_t i = 0; i < r->vpc_tables.n; i++) {
+        if (r->list_error.code == 0 || strcmp(r->vpc_tables.tables[i].vpc_id, t->nic.vpc_id) == 0) {
+            return true;
+        }
+    }
+    return routes_to_interface(&r->vpc_tables);
+}
+
 /* Only the region of the active node routes the addresses to an interface. */
 static int
 locate(struct ocf_ctx *ctx, struct err *e)
 {
     struct takeover *t = ctx->params;
+    uint64_t *limit_ms = &t->aws.client.api_timeout_ms;
 
+    /* A list that hangs must leave time for the read by id. */
+    *limit_ms = MIN(*limit_ms, deadline_left_ms(ctx->deadline) / 2 + 1);
     TRY(regions_begin(ctx, t, e));
     TRY(regions_read_rest(ctx, t, e));
     for (size_t i = 0; i < t->n_regions; i++) {
         const struct tgw_region *r = &t->regions[i];
 
-        if (r->answered && r->vpc_tables.n > 0) {
+        if (r->answered && is_conclusive(t, r)) {
             bool is_here = routes_to_interface(&r->vpc_tables) == (i == 0);
 
             ocf_print_location(r->name, is_here ? OCF_LOCATION_HERE : OCF_LOCATION_ELSEWHERE);

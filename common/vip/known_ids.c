@@ -4,11 +4,16 @@
 
 #include "base/fields.h"
 #include "base/log.h"
+#include "ocf/region_guard.h"
 
 #include <stdio.h>
 
 #define KEY_FORMAT "known-ids %s %s" /* never change this name, see base/state.h */
 #define TABLES     "tables"
+
+#define FIRST_KEY        "first-monitor"
+#define FIRST_MONITOR_MS 1000
+#define FIRST_WITHIN_MS  60000
 
 /* A start usually confirms its writes within this time, and so waits for only one list. */
 #define PREFER_IDS_MS OCF_READ_LAG_MS
@@ -55,7 +60,8 @@ known_ids_load(const struct ocf_ctx *ctx, const char *kind, const char *place, s
     char key[FIELD_MAX];
 
     (void)snprintf(key, sizeof(key), KEY_FORMAT, kind, place);
-    if (ctx->operation != OCF_OP_START || !ocf_entry_get(ctx, key, &text)) {
+    if ((ctx->operation != OCF_OP_START && !ocf_is_asked_for_location(ctx)) ||
+        !ocf_entry_get(ctx, key, &text)) {
         return;
     }
     for (const char *rest = buf_str(&text); fields_next_line(&rest, f) == 1;) {
@@ -71,9 +77,12 @@ known_ids_load(const struct ocf_ctx *ctx, const char *kind, const char *place, s
 void
 known_ids_note_failure(struct ocf_ctx *ctx, const struct err *failure)
 {
-    log_notice("start: %s; reading by id", failure->text);
+    log_notice("%s; reading by id", failure->text);
     ctx->list_error = *failure;
     ctx->list_error_ms = deadline_now_ms(ctx->deadline);
+    if (ctx->operation == OCF_OP_START) {
+        ocf_time_note(ctx, FIRST_KEY);
+    }
 }
 
 bool
@@ -81,6 +90,20 @@ known_ids_are_preferred(const struct ocf_ctx *ctx)
 {
     return ctx->list_error.code < 0 &&
            deadline_now_ms(ctx->deadline) - ctx->list_error_ms < PREFER_IDS_MS;
+}
+
+struct deadline
+known_ids_probe_deadline(const struct ocf_ctx *ctx)
+{
+    uint64_t ago_ms = 0;
+
+    if (!ocf_is_active_monitor(ctx) || ctx->aws_params->on_unknown == ON_UNKNOWN_FAIL ||
+        !ocf_time_since(ctx, FIRST_KEY, &ago_ms)) {
+        return ctx->deadline;
+    }
+    ocf_entry_drop(ctx, FIRST_KEY);
+    /* The age ends the haste even if the entry cannot be removed. */
+    return ago_ms < FIRST_WITHIN_MS ? deadline_cap(ctx->deadline, FIRST_MONITOR_MS) : ctx->deadline;
 }
 
 int

@@ -32,7 +32,7 @@ void known_ids_store(const struct ocf_ctx *ctx, const char *kind, const char *pl
 void known_ids_store_tables(const struct ocf_ctx *ctx, const char *kind, const char *place,
                             const struct ec2_route_tables *tables);
 
-/*! \brief In a start, add these ids to \p ret. Other actions get none. */
+/*! \brief Add these ids to \p ret, but only for a start and for the guard that it asks. */
 void known_ids_load(const struct ocf_ctx *ctx, const char *kind, const char *place,
                     struct ec2_ids *ret);
 
@@ -41,6 +41,14 @@ void known_ids_note_failure(struct ocf_ctx *ctx, const struct err *failure);
 
 /*! \brief Whether a list has failed so recently that the start does not wait for another one. */
 bool known_ids_are_preferred(const struct ocf_ctx *ctx);
+
+/*!
+ * \brief Return the deadline for the reads of probe()
+ *
+ * Pacemaker may start the service only after the first monitor of its address has ended. Directly
+ * after a start by id, that one monitor therefore hardly waits for the list.
+ */
+struct deadline known_ids_probe_deadline(const struct ocf_ctx *ctx);
 
 /*! \brief Return the error of the list, with a code that lets the start read again. */
 int known_ids_await_list(const struct ocf_ctx *ctx, struct err *e);

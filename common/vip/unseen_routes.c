@@ -6,11 +6,8 @@
 
 #include <stdio.h>
 
-#define KEY              "started-by-id" /* never change this name, see base/state.h */
-#define FIRST_KEY        "first-monitor"
-#define FIRST_MONITOR_MS 1000
-#define FIRST_WITHIN_MS  60000
-#define LINE_FORMAT      "%s %s\n"
+#define KEY         "started-by-id" /* never change this name, see base/state.h */
+#define LINE_FORMAT "%s %s\n"
 
 void
 unseen_routes_note(const struct ocf_ctx *ctx)
@@ -32,21 +29,6 @@ unseen_routes_note(const struct ocf_ctx *ctx)
         }
     }
     ocf_entry_put(ctx, KEY, &seen); /* without the entry, a monitor reports the routes as drift */
-    ocf_time_note(ctx, FIRST_KEY);
-}
-
-struct deadline
-unseen_routes_probe_deadline(const struct ocf_ctx *ctx)
-{
-    uint64_t ago_ms = 0;
-
-    if (!ocf_is_active_monitor(ctx) || ctx->aws_params->on_unknown == ON_UNKNOWN_FAIL ||
-        !ocf_time_since(ctx, FIRST_KEY, &ago_ms)) {
-        return ctx->deadline;
-    }
-    ocf_entry_drop(ctx, FIRST_KEY);
-    /* The age ends the haste even if the entry cannot be removed. */
-    return ago_ms < FIRST_WITHIN_MS ? deadline_cap(ctx->deadline, FIRST_MONITOR_MS) : ctx->deadline;
 }
 
 static bool

@@ -14,14 +14,6 @@
 void unseen_routes_note(const struct ocf_ctx *ctx);
 
 /*!
- * \brief Return the deadline for the reads of probe()
- *
- * Pacemaker may start the service only after the first monitor of its address has ended. Directly
- * after a start by id, that one monitor therefore hardly waits for the list.
- */
-struct deadline unseen_routes_probe_deadline(const struct ocf_ctx *ctx);
-
-/*!
  * \brief Write the routes that the start has missed. Implements write_deferred() of an agent
  *
  * The links and \p p are updated. After a failure, the next monitor tries again.

@@ -45,14 +45,16 @@ def standby(cloud: Ec2, agent: str, ip: str = VIP) -> Runner:
     return runner
 
 
-def take_over(runner: Runner, kind: str = "e503", api_timeout: str = "2s") -> None:
+def take_over(
+    runner: Runner, kind: str = "e503", api_timeout: str = "2s", first_code: int = DEGRADED
+) -> None:
     runner.lab.fault("ec2", kind, lists=True)
     started = runner.start("n2", api_timeout=api_timeout, timeout_ms=LONG_MS)
     assert started.code == OK, started.stderr
     # The service may wait for the first monitor, which must end without a list.
     first = runner.begin("n2", "monitor", interval_ms=INTERVAL_MS, timeout_ms=2 * LONG_MS)
     until(first.ended, LONG_MS / 1000, "the first monitor to end")
-    assert runner.end(first).code == (OK if runner.agent == "secondary-ip" else DEGRADED)
+    assert runner.end(first).code == first_code
     runner.lab.clear_faults()
     assert "reading by id" in runner.log("n2")
 
@@ -135,8 +137,15 @@ def test_start_goes_on_when_the_name_of_the_api_resolves_again(cloud: Ec2) -> No
 
 def test_secondary_addresses_are_taken_from_the_known_interface(cloud: Ec2) -> None:
     cloud.assign(cloud.eni("n1"), IP, IP6)
-    take_over(standby(cloud, "secondary-ip", f"{IP} {IP6}"))
+    take_over(standby(cloud, "secondary-ip", f"{IP} {IP6}"), first_code=OK)
     assert {cloud.interface_of(IP), cloud.interface_of(IP6)} == {cloud.eni("n2")}
+
+
+def test_first_monitor_waits_for_no_list_while_the_metadata_lags(cloud: Ec2) -> None:
+    cloud.assign(cloud.eni("n1"), IP)
+    second = standby(cloud, "secondary-ip", IP)
+    cloud.lab.fault("imds", "stale", param=600)
+    take_over(second)
 
 
 def test_secondary_address_of_an_unseen_interface_stays_there(cloud: Ec2) -> None:
@@ -163,3 +172,17 @@ def test_all_regions_are_read_by_id_and_completed(labs: Callable[[str], Lab]) ->
     assert cloud.targets() == wanted | {late: before[late]}
     assert vip.monitor("n2", api_timeout="10s", timeout_ms=LONG_MS).code == OK
     assert cloud.targets() == wanted
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("kind", ["e503", "hang"])
+def test_guard_of_a_region_sees_by_id_what_a_start_sees(
+    labs: Callable[[str], Lab], kind: str
+) -> None:
+    cloud = Transit(labs("regions"))
+    cloud.reset()
+    vip = standby(cloud, "transit-gateway-vip")
+    cloud.lab.fault("ec2", kind, lists=True)
+    asked = vip("n2", "validate-all", depth=10, environment={"OCF_AWS_LOCATE": "1"})
+    cloud.lab.clear_faults()
+    assert " elsewhere" in asked.stdout
