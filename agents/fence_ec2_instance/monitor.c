@@ -78,7 +78,7 @@ look_at_nodes(struct fence *f, const struct cib *c, struct err *e)
         *e = s.own_error;
         return e->code;
     }
-    /* A record that could not be read must not be overwritten as if it were missing. */
+    /* Without the addresses of Corosync, a record would say that the node has none. */
     if (f->options->by_pacemaker && f->nodes.is_complete) {
         node_record_own(&f->nodes, &f->own, f->deadline);
         for (size_t i = 0; i < n; i++) {

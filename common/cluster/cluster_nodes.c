@@ -180,6 +180,7 @@ cluster_nodes_read(struct deadline d, struct cluster_nodes *ret, struct err *e)
         }
         log_info("the names of the nodes are those of Corosync: %s", no_configuration.text);
     }
+    ret->lacks_records = no_configuration.code < 0;
     ret->is_complete = has_corosync && no_configuration.code == 0;
     for (size_t i = 0; i < members.n; i++) {
         const struct cluster_node *member = &members.items[i];

@@ -37,7 +37,8 @@ struct cluster_node {
 struct cluster_nodes {
     struct cluster_node *items;
     size_t n;
-    bool is_complete; /* both Corosync and Pacemaker have answered */
+    bool is_complete;   /* both Corosync and Pacemaker have answered */
+    bool lacks_records; /* Pacemaker has not answered, so the recorded instances are unknown */
 };
 
 /*!

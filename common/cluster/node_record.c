@@ -54,6 +54,10 @@ try_record(struct cluster_nodes *nodes, const struct cluster_node *node, const s
 {
     struct err e = {0};
 
+    /* A record that could not be read must not be overwritten as if it were missing. */
+    if (nodes->lacks_records) {
+        return false;
+    }
     if (write_record(&nodes->items[node - nodes->items], r, d, &e) < 0) {
         log_warning("the instance of %s is not recorded: %s", node->name, e.text);
     }
