@@ -68,10 +68,16 @@ is_about_checks(const struct param *p)
     return text_begins_with(p->name, "check");
 }
 
+static bool
+is_check(const struct param *p)
+{
+    return is_about_checks(p) && p->type == PARAM_STRING;
+}
+
 bool
 checks_are_changed(const struct ocf_ctx *ctx)
 {
-    return ocf_changed_param(ctx, is_about_checks) != NULL;
+    return ocf_changed_param(ctx, is_check) != NULL;
 }
 
 static void
@@ -94,7 +100,7 @@ checks_try_changed(const struct ocf_ctx *ctx, struct err *e)
     struct checks_result r;
 
     if (ctx->operation == OCF_OP_START || ctx->operation == OCF_OP_VALIDATE ||
-        !checks_are_changed(ctx)) {
+        ocf_changed_param(ctx, is_about_checks) == NULL) {
         return 0;
     }
     if (ctx->operation == OCF_OP_STOP) {

@@ -50,7 +50,7 @@ record_working(const struct ocf_ctx *ctx, const struct unit *u, struct life *l)
     struct err e = {0};
 
     life_confirm(l);
-    l->check_needs_unit = l->check_needs_unit && !checks_are_changed(ctx);
+    l->trial = checks_are_changed(ctx) ? TRIAL_UNKNOWN : l->trial;
     /* A daemon that cannot get its port may end between the query of systemd and the look. */
     l->had_own = l->had_own || (u != NULL && u->has_main_process);
     life_save(ctx, l);
@@ -90,13 +90,26 @@ shows_sick_service(const struct ocf_ctx *ctx, const struct checks_result *r)
            !(look(ctx, NULL, &l) && life_has_only_others(&l));
 }
 
-/* Whether the service has outlived its unit. */
+/* Whether the service has outlived its unit. A listener that is new must pass the checks. */
 static bool
 has_left_unit(const struct ocf_ctx *ctx, const struct unit *u)
 {
+    OCF_LIFE struct life before = {0};
     OCF_LIFE struct life l = {0};
+    struct checks_result r;
 
-    return look(ctx, u, &l) && l.phase != LIFE_STOPPED && life_holder(&l) != NULL;
+    if (!look(ctx, u, &l) || l.phase == LIFE_STOPPED || life_holder(&l) == NULL) {
+        return false;
+    }
+    life_load(ctx, &before);
+    for (size_t i = 0; i < before.n_known; i++) {
+        if (before.known[i].role != ROLE_OTHER_PROGRAM &&
+            !process_has_ended(&before.known[i].process)) {
+            return true;
+        }
+    }
+    checks_run(ctx, ctx->deadline, &r);
+    return r.why.code != -ERR_SERVICE;
 }
 
 /*
@@ -225,16 +238,21 @@ start_by_command(const struct ocf_ctx *ctx, struct err *e)
 }
 
 /* systemd watches a unit, so its check may be one that always passes. Try it before the start. */
-static bool
-check_needs_unit(const struct ocf_ctx *ctx)
+static void
+begin_unit(const struct ocf_ctx *ctx, struct unit *u)
 {
-    const struct params *p = ctx->params;
     struct checks_result r = {0};
 
-    if (p->unit != NULL && p->check_port == NULL && p->check_url == NULL) {
-        checks_run(ctx, deadline_cap(ctx->deadline, TRIAL_MS), &r);
+    /* After a stop by hand and a probe, Pacemaker runs no stop. */
+    if (unit_state(u, ctx->deadline, &r.why) == UNIT_STOPPED && !has_left_unit(ctx, u)) {
+        life_end(ctx, &(struct life){0});
     }
-    return r.why.code == -ERR_SERVICE;
+    checks_run(ctx, deadline_cap(ctx->deadline, TRIAL_MS), &r);
+    if (r.why.code == 0) {
+        life_begin(ctx, TRIAL_PASSED);
+    } else if (r.why.code == -ERR_SERVICE) {
+        life_begin(ctx, TRIAL_FAILED);
+    }
 }
 
 /* After a failed start Pacemaker runs the stop, which ends the processes. */
@@ -244,7 +262,10 @@ start_service(const struct ocf_ctx *ctx, struct err *e)
     const struct params *p = ctx->params;
     struct unit u = {.name = p->unit, .kill_leftovers = p->kill_leftovers};
 
-    life_begin(ctx, check_needs_unit(ctx));
+    if (p->unit != NULL) {
+        begin_unit(ctx, &u);
+    }
+    life_begin(ctx, TRIAL_UNKNOWN);
     TRY(active_marker_set(ctx, e));
     if (p->unit == NULL) {
         return start_by_command(ctx, e);
@@ -278,7 +299,7 @@ static void
 done(struct ocf_ctx *ctx)
 {
     if (ctx->operation == OCF_OP_START) {
-        life_begin(ctx, false);
+        life_begin(ctx, TRIAL_UNKNOWN);
         checks_end_restart(ctx);
     }
 }

@@ -17,7 +17,8 @@
 #define KEY       "life"
 #define N_NUMBERS 4
 
-enum { HAD_OWN = 1, HAD_OUTSIDE = 2, IS_DELEGATED = 4, WAS_OPEN = 8, CHECK_NEEDS_UNIT = 16 };
+/* FLAGS also has the bits of enum life_trial. */
+enum { HAD_OWN = 1, HAD_OUTSIDE = 2, IS_DELEGATED = 4, WAS_OPEN = 8, IS_DOUBTFUL = 64 };
 
 /* The listeners of check_port and check_url. */
 struct ports {
@@ -69,7 +70,8 @@ life_load(const struct ocf_ctx *ctx, struct life *ret)
                              .had_own = (n[1] & HAD_OWN) != 0,
                              .had_outside = (n[1] & HAD_OUTSIDE) != 0,
                              .is_delegated = (n[1] & IS_DELEGATED) != 0,
-                             .check_needs_unit = (n[1] & CHECK_NEEDS_UNIT) != 0,
+                             .is_doubtful = (n[1] & IS_DOUBTFUL) != 0,
+                             .trial = (enum life_trial)(n[1] & (TRIAL_FAILED | TRIAL_PASSED)),
                              .was_open = (n[1] & WAS_OPEN) != 0,
                              .start_ticks = n[2],
                              .sockets = n[3]};
@@ -97,7 +99,7 @@ life_save(const struct ocf_ctx *ctx, const struct life *l)
     OCF_BUF struct buf text = BUF_INIT(CACHE_ENTRY_MAX);
     int flags = (l->had_own ? HAD_OWN : 0) | (l->had_outside ? HAD_OUTSIDE : 0) |
                 (l->is_delegated ? IS_DELEGATED : 0) | (l->was_open ? WAS_OPEN : 0) |
-                (l->check_needs_unit ? CHECK_NEEDS_UNIT : 0);
+                (l->is_doubtful ? IS_DOUBTFUL : 0) | (int)l->trial;
 
     write_line(&text, (const uint64_t[]){l->phase, (uint64_t)flags, l->start_ticks, l->sockets});
     for (size_t i = 0; i < l->n_known; i++) {
@@ -118,12 +120,11 @@ life_save(const struct ocf_ctx *ctx, const struct life *l)
 }
 
 void
-life_begin(const struct ocf_ctx *ctx, bool check_needs_unit)
+life_begin(const struct ocf_ctx *ctx, enum life_trial trial)
 {
     OCF_LIFE struct life before = {0};
-    OCF_LIFE struct life l = {.phase = LIFE_STARTING,
-                              .start_ticks = process_own_start(),
-                              .check_needs_unit = check_needs_unit};
+    OCF_LIFE struct life l = {
+        .phase = LIFE_STARTING, .start_ticks = process_own_start(), .trial = trial};
 
     life_load(ctx, &before);
     if (before.phase == LIFE_STOPPED) {
@@ -132,6 +133,14 @@ life_begin(const struct ocf_ctx *ctx, bool check_needs_unit)
         l.sockets = 0;
         life_save(ctx, &l);
     }
+}
+
+void
+life_end(const struct ocf_ctx *ctx, struct life *l)
+{
+    active_marker_remove(ctx);
+    l->phase = LIFE_STOPPED;
+    life_save(ctx, l);
 }
 
 void
@@ -243,14 +252,14 @@ forget_ended(struct life *l, const struct ports *ports)
 }
 
 static void
-remember_oldest_own(struct life *l, const struct process_list *all)
+remember_oldest_own(struct life *l, const struct process_list *all, uint64_t from_ticks)
 {
     const struct process *oldest = NULL;
 
     for (size_t i = 0; i < all->n; i++) {
         const struct process *p = &all->items[i];
 
-        if (p->is_member && strcmp(p->name, KEEPER_NAME) != 0 &&
+        if (p->is_member && p->start_ticks >= from_ticks && strcmp(p->name, KEEPER_NAME) != 0 &&
             (oldest == NULL || p->start_ticks < oldest->start_ticks)) {
             oldest = p;
         }
@@ -264,19 +273,25 @@ remember_oldest_own(struct life *l, const struct process_list *all)
 static void
 remember_listener(struct life *l, const struct process *p, uint16_t port, bool is_unwatched)
 {
-    bool is_older = p->pid == 1 || (is_unwatched && life_find(l, ROLE_OLDEST_OWN) != NULL) ||
-                    p->start_ticks < l->start_ticks;
-    enum life_role outside = is_older ? ROLE_OTHER_PROGRAM : ROLE_OUTSIDE_HOLDER;
+    struct known_process new = {*p, p->is_member ? ROLE_OWN_HOLDER : ROLE_OTHER_PROGRAM, port};
 
-    for (size_t i = 0; !p->is_member && i < l->n_known; i++) {
+    for (size_t i = 0; i < l->n_known; i++) {
         struct known_process *k = &l->known[i];
 
-        if (k->role == ROLE_OTHER_PROGRAM && k->port == port) {
-            k->process = *p;
+        if (k->role == ROLE_OTHER_PROGRAM && k->port == port &&
+            (!p->is_member || process_has_ended(&k->process))) {
+            *k = new;
             return;
         }
     }
-    remember(l, (struct known_process){*p, p->is_member ? ROLE_OWN_HOLDER : outside, port});
+    if (!p->is_member && p->pid != 1 && p->start_ticks >= l->start_ticks) {
+        if (is_unwatched && life_find(l, ROLE_OLDEST_OWN) != NULL) {
+            l->is_doubtful = true;
+        } else {
+            new.role = ROLE_OUTSIDE_HOLDER;
+        }
+    }
+    remember(l, new);
 }
 
 static void
@@ -298,6 +313,19 @@ names_port(const struct param *p)
     return strcmp(p->name, "check_port") == 0 || strcmp(p->name, "check_url") == 0;
 }
 
+/* Whether nobody has looked at this port since the start: after an upgrade, or for a new check. */
+static bool
+is_port_unwatched(const struct ocf_ctx *ctx, const struct life *l, uint16_t port)
+{
+    for (size_t i = 0; i < l->n_known; i++) {
+        if (l->known[i].port == port) {
+            return false;
+        }
+    }
+    return l->phase == LIFE_RUNNING &&
+           (l->sockets == 0 || (life_is_own(l) && ocf_changed_param(ctx, names_port) != NULL));
+}
+
 int
 life_look(const struct ocf_ctx *ctx, const char *cgroup, struct life *l, struct err *e)
 {
@@ -305,10 +333,12 @@ life_look(const struct ocf_ctx *ctx, const char *cgroup, struct life *l, struct 
     OCF_CLEANUP(ports_done) struct ports ports = {0};
     OCF_PROCESSES struct process_list all = {0};
     uint64_t sockets = 1; /* 0 means that no look is recorded */
-    bool is_unwatched = false;
+    bool is_unwatched[ARRAY_LEN(ports.of)];
+    bool has_failed_start = l->phase == LIFE_STARTING && ctx->operation == OCF_OP_STOP;
 
     TRY(find_ports(ctx->params, &ports, e));
     for (const struct listeners *s = ports.of; s < ports.of + ARRAY_LEN(ports.of); s++) {
+        is_unwatched[s - ports.of] = is_port_unwatched(ctx, l, s->port);
         for (size_t i = 0; i < s->n; i++) {
             sockets += s->inodes[i];
         }
@@ -318,10 +348,8 @@ life_look(const struct ocf_ctx *ctx, const char *cgroup, struct life *l, struct 
         return 0;
     }
     TRY(processes_list(mark, cgroup, &all, e));
-    remember_oldest_own(l, &all);
-    is_unwatched =
-        l->phase == LIFE_RUNNING &&
-        (l->sockets == 0 || (life_is_own(l) && ocf_changed_param(ctx, names_port) != NULL));
+    /* A shared daemon of an earlier start says nothing about a failed one. */
+    remember_oldest_own(l, &all, has_failed_start ? l->start_ticks : 0);
     for (const struct listeners *s = ports.of; s < ports.of + ARRAY_LEN(ports.of); s++) {
         if (ctx->operation == OCF_OP_STOP && l->was_open && !l->had_own) {
             adopt_if_port_is_given_up(l, s);
@@ -331,7 +359,7 @@ life_look(const struct ocf_ctx *ctx, const char *cgroup, struct life *l, struct 
 
             /* Workers come and go, so their parent stands for them. */
             if (listeners_are_held_by(s, p->pid) && !listeners_are_held_by(s, p->parent)) {
-                remember_listener(l, p, s->port, is_unwatched);
+                remember_listener(l, p, s->port, is_unwatched[s - ports.of]);
             }
         }
     }

@@ -19,7 +19,7 @@
  * and the start has left no own process, a listener that gives the port up is the service.
  */
 
-/* The numbers of both enums are stored. */
+/* The numbers of these enums are stored. */
 enum life_phase {
     LIFE_STOPPED = 0,
     LIFE_STARTING = 1, /* the checks have not passed since the start began */
@@ -33,6 +33,13 @@ enum life_role {
     ROLE_OTHER_PROGRAM = 3,
 };
 
+/* What the checks of a unit said before its start. Those that passed show nothing at a stop. */
+enum life_trial {
+    TRIAL_UNKNOWN = 0,
+    TRIAL_FAILED = 16,
+    TRIAL_PASSED = 32,
+};
+
 struct known_process {
     struct process process;
     enum life_role role;
@@ -41,13 +48,14 @@ struct known_process {
 
 struct life {
     enum life_phase phase;
-    uint64_t start_ticks;  /* when the start began; 0 if unknown */
-    uint64_t sockets;      /* the sum of the listeners' inodes, which shows a change */
-    bool had_own;          /* own processes existed when the service last worked */
-    bool had_outside;      /* a holder that is no own process has been seen since then */
-    bool is_delegated;     /* a start by the cluster does not give the agent the processes either */
-    bool was_open;         /* a port of the checks may have been open before the start */
-    bool check_needs_unit; /* the check has failed while the unit was stopped */
+    uint64_t start_ticks; /* when the start began; 0 if unknown */
+    uint64_t sockets;     /* the sum of the listeners' inodes, which shows a change */
+    bool had_own;         /* own processes existed when the service last worked */
+    bool had_outside;     /* a holder that is no own process has been seen since then */
+    bool is_delegated;    /* a start by the cluster does not give the agent the processes either */
+    bool was_open;        /* a port of the checks may have been open before the start */
+    bool is_doubtful;     /* a listener that counts as another program is younger than the start */
+    enum life_trial trial;
     struct known_process *known;
     size_t n_known;
 };
@@ -59,7 +67,10 @@ void life_load(const struct ocf_ctx *ctx, struct life *ret);
 void life_save(const struct ocf_ctx *ctx, const struct life *l);
 
 /*! \brief Record that a start begins, unless the service has not been stopped. */
-void life_begin(const struct ocf_ctx *ctx, bool check_needs_unit);
+void life_begin(const struct ocf_ctx *ctx, enum life_trial trial);
+
+/*! \brief Record that the service has ended. The next probe still knows the other programs. */
+void life_end(const struct ocf_ctx *ctx, struct life *l);
 
 /*!
  * \brief Bring the known processes up to date. Returns 0 or -ERR_SYSTEM

@@ -15,7 +15,6 @@
 #include "checks.h"
 #include "command.h"
 #include "life.h"
-#include "ocf/active_marker.h"
 #include "params.h"
 #include "processes.h"
 #include "stop_times.h"
@@ -109,7 +108,8 @@ relies_on_command(const struct params *p, const struct life *l)
     if (p->unit != NULL) {
         return l->phase == LIFE_RUNNING && !l->had_own;
     }
-    return l->phase == LIFE_RUNNING && !life_is_own(l) && !text_begins_with(p->stop, OLD_NAT_STOP);
+    return l->phase == LIFE_RUNNING && (!life_is_own(l) || l->is_doubtful) &&
+           !text_begins_with(p->stop, OLD_NAT_STOP);
 }
 
 /* Rules 3 and 4. Returns 1, with the sign of life in `e`; 0 if there is none; or an error. */
@@ -217,6 +217,24 @@ end_own_holders(struct life *l, int signal_number, struct deadline d)
     }
 }
 
+/* Whether checks that pass after the stop of a unit show its service. */
+static bool
+unit_needs_checks(const struct params *p, const struct stop *s)
+{
+    const struct life *l = &s->life;
+    const struct process *other = life_find(l, ROLE_OTHER_PROGRAM);
+    bool has_command = p->check != NULL && strcmp(basename(p->check), "true") != 0;
+
+    if (other != NULL && (other->pid == 1 || l->phase != LIFE_RUNNING)) {
+        return false; /* they would activate the unit through a socket, or reach another program */
+    }
+    if (l->trial != TRIAL_UNKNOWN) {
+        return l->trial == TRIAL_FAILED;
+    }
+    return (has_command || p->check_url != NULL || (p->check_port != NULL && other == NULL)) &&
+           (!life_is_own(l) || s->fault.code < 0 || !p->kill_leftovers);
+}
+
 static int
 stop_unit(const struct ocf_ctx *ctx, struct unit *u, struct stop *s, struct err *e)
 {
@@ -236,11 +254,7 @@ stop_unit(const struct ocf_ctx *ctx, struct unit *u, struct stop *s, struct err 
         end_own_holders(&s->life, SIGTERM, until.term);
         end_own_holders(&s->life, SIGKILL, ctx->deadline);
     }
-    /* A check could activate the unit again through a socket, or reach another program. */
-    s->skips_checks = life_has_only_others(&s->life)
-                          ? s->life.had_own || s->life.phase != LIFE_RUNNING
-                          : life_is_own(&s->life) && s->fault.code == 0 && u->kill_leftovers &&
-                                !s->life.check_needs_unit;
+    s->skips_checks = !unit_needs_checks(ctx->params, s);
     return verify_stopped(ctx, s, e);
 }
 
@@ -258,8 +272,6 @@ stop_service(struct ocf_ctx *ctx, struct err *e)
     }
     TRY(p->stop != NULL ? stop_by_command(ctx, &s, e)
                         : end_processes(ctx, stop_times_within(ctx->deadline), 0, e));
-    active_marker_remove(ctx);
-    s.life.phase = LIFE_STOPPED; /* the next probe must still know the other programs */
-    life_save(ctx, &s.life);
+    life_end(ctx, &s.life);
     return 0;
 }

@@ -190,7 +190,8 @@ static int
 check_no_cycle(const char *unit, struct deadline d, struct err *e)
 {
     static const char *const later[] = {"pacemaker.service", "multi-user.target",
-                                        "graphical.target"};
+                                        "graphical.target", "cloud-final.service",
+                                        "cloud-init.target"};
     OCF_BUF struct buf after = BUF_INIT(OUTPUT_MAX);
 
     TRY(systemctl((const char *const[]){"show", unit, "--property=After"}, d, &after, e));

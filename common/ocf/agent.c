@@ -183,7 +183,7 @@ load_and_run(struct ocf_ctx *ctx)
         rc = 0;
     }
     code = rc < 0 ? run_with_wrong_params(ctx, &e) : actions[ctx->operation](ctx);
-    if (is_valid && code != PCMK_OCF_NOT_RUNNING &&
+    if (is_valid && (code == PCMK_OCF_OK || code == PCMK_OCF_DEGRADED) &&
         (ctx->operation == OCF_OP_RELOAD || ocf_is_active_monitor(ctx))) {
         no_memory_exits_with(code);
         ocf_keep_params(ctx);

@@ -11,6 +11,7 @@
 /*
  * A resource can get another identity without a stop, in maintenance mode. This entry has the sets
  * of parameters that were replaced in that way, the latest first. An empty string ends each set.
+ * A user's commands are not kept, because much later they may find and stop something else.
  */
 #define EARLIER_KEY "earlier-parameters"
 
@@ -78,7 +79,7 @@ ocf_keep_params(const struct ocf_ctx *ctx)
     ocf_get_params(ctx, &text);
     if (!ocf_entry_get(ctx, OCF_PARAMS_KEY, &kept) || kept.len != text.len ||
         memcmp(buf_str(&kept), buf_str(&text), text.len) != 0) {
-        if (ocf_changed_identity(ctx) != NULL) {
+        if (ocf_changed_identity(ctx) != NULL && !ctx->agent->runs_user_commands) {
             buf_add(&kept, "", 1);
             (void)ocf_entry_get(ctx, EARLIER_KEY, &kept);
             ocf_entry_put(ctx, EARLIER_KEY, &kept);

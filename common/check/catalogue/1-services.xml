@@ -111,8 +111,8 @@
   <finding id="started-outside-cluster" scope="resource" severity="warning">
     <cause>{resource} was started by hand or under another name, so its node is fenced if the stop command does not end it</cause>
     <cause-ja>{resource} は手動または別の名前で起動されたため、停止コマンドで終了できないとノードがフェンシングされます</cause-ja>
-    <remedy>make sure that no other program has its port (ss -ltnp), and that the stop command can end it; then restart it through the cluster, when clients can wait</remedy>
-    <remedy-ja>ポートを他のプログラムが使っていないこと (ss -ltnp) と、停止コマンドで終了できることを確認し、サービスを中断できるときにクラスターから再起動する</remedy-ja>
+    <remedy>if a proxy or another program has the checked port (ss -ltnp), first check the service directly instead; make sure that the stop command can end it; then restart it through the cluster, when clients can wait</remedy>
+    <remedy-ja>監視するポートをプロキシなど他のプログラムが持つ場合 (ss -ltnp) は、先にサービスを直接監視するよう変更する。停止コマンドで終了できることを確認し、サービスを中断できるときにクラスターから再起動する</remedy-ja>
     <command>crm_resource --restart --resource {resource}</command>
     <page>reference/generic-service.md#the-stop</page>
   </finding>

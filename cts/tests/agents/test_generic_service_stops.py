@@ -61,7 +61,7 @@ STOPS = {"works": END, "lies": "true", "fails": "false", "hangs": "exec sleep 60
 def machine(agents: Path) -> Iterator[Lab]:
     with Lab.running(lab_name("stops"), nodes=1, with_cluster=False, agents=agents) as lab:
         lab.exec("n1", "sh", "-ec", f"mkdir {HOME}; mkfifo {HOME}/request {HOME}/reply")
-        for name, text in (("jobd", DAEMON), ("systemctl", SYSTEMCTL), ("exec-start", ASK_MANAGER)):
+        for name, text in (("jobd", DAEMON), ("systemctl", SYSTEMCTL)):
             write(lab, name, text)
         yield lab
 
@@ -93,6 +93,7 @@ def bring_up(jobs: Runner, origin: str) -> None:
         sh(jobs, f"echo inactive >{HOME}/unit; {MANAGER}")
         jobs.parameters["start"] = ASK_MANAGER
     if origin == "unit":
+        write(jobs.lab, "exec-start", ASK_MANAGER)
         write(jobs.lab, "exec-stop", jobs.parameters["stop"])
         jobs.parameters |= {"unit": "jobs", "start": None, "stop": None}
     if origin != "hand":
@@ -248,14 +249,71 @@ def test_replacement_that_only_a_probe_has_seen_is_stopped_too(jobs: Runner) -> 
     assert not runs_jobs(jobs)
 
 
-@pytest.mark.parametrize(("check", "code"), [(ASK, FAILED), ("true", OK)])
-def test_check_of_a_unit_counts_if_it_can_fail(jobs: Runner, check: str, code: int) -> None:
-    """The main process of the unit is only a wrapper of the daemon."""
-    sh(jobs, f"echo inactive >{HOME}/unit; echo true >{HOME}/exec-stop; {MANAGER}")
-    jobs.parameters |= {"unit": "jobs", "start": None, "stop": None}
-    jobs.parameters |= {"check_url": None, "check": check}
-    assert jobs.start("n1", environment=PATH | {"MAIN_PID": "4242"}).code == OK
+def use_unit(jobs: Runner, start: str, **more: str | None) -> None:
+    """The stop of this unit ends nothing."""
+    for name, text in (("unit", "inactive"), ("exec-start", start), ("exec-stop", "true")):
+        write(jobs.lab, name, text)
+    jobs.parameters |= {"unit": "jobs", "start": None, "stop": None, **more}
+
+
+@pytest.mark.parametrize("main_pid", ["4242", "0"], ids=["wrapper", "oneshot"])
+@pytest.mark.parametrize(("check", "code"), [(ASK, FAILED), ("test -d /", OK)])
+def test_check_of_a_unit_counts_if_it_can_fail(
+    jobs: Runner, main_pid: str, check: str, code: int
+) -> None:
+    sh(jobs, MANAGER)
+    use_unit(jobs, ASK_MANAGER, check_url=None, check=check)
+    environment = PATH | {"MAIN_PID": main_pid}
+    assert jobs.start("n1", environment=environment).code == OK
+    jobs.parameters["check_timeout"] = "19s"
+    assert jobs.monitor("n1", environment=environment).code == OK
     stop(jobs, code)
+
+
+def test_unit_that_still_answers_through_its_proxy(jobs: Runner) -> None:
+    sh(jobs, START)
+    enter(jobs, "503")
+    use_unit(jobs, f"{ASK}/healthy")
+    assert jobs.start("n1", environment=PATH | {"MAIN_PID": "4242"}).code == OK
+    stop(jobs, FAILED)
+
+
+def test_unit_that_was_stopped_by_hand_is_forgotten(jobs: Runner) -> None:
+    sh(jobs, MANAGER)
+    use_unit(jobs, ASK_MANAGER)
+    bring_up(jobs, "agent")
+    sh(jobs, f"{END}; {START}; {ASK}/503")
+    use_unit(jobs, "false")
+    write(jobs.lab, "exec-stop", "false")
+    assert jobs.probe("n1", environment=PATH).code == NOT_RUNNING
+    assert jobs.start("n1", environment=PATH).code == FAILED
+    stop(jobs, OK)
+
+
+def test_new_path_of_the_check_does_not_hide_a_restart_by_hand(jobs: Runner) -> None:
+    jobs.parameters |= {"start": f"sleep 600 & {START}", "stop": f"{ASK}/503"}
+    bring_up(jobs, "agent")
+    sh(jobs, f"{END}; {START}")
+    jobs.parameters["check_url"] = "http://127.0.0.1:8080/"
+    assert jobs.monitor("n1").code == OK
+    stop(jobs, FAILED)
+
+
+def test_leftover_that_the_start_has_replaced_has_no_successors(jobs: Runner) -> None:
+    sh(jobs, f"{START}; {ASK}/503")
+    jobs.parameters |= {"start": f"{END}; {START}", "stop": f"{ASK}/503"}
+    bring_up(jobs, "restarted")
+    stop(jobs, FAILED)
+
+
+def test_shared_daemon_of_an_earlier_start_fences_no_standby(jobs: Runner) -> None:
+    jobs.parameters |= {"start": f"sleep 600 & {START}", "stop": END, "kill_leftovers": "false"}
+    bring_up(jobs, "agent")
+    stop(jobs, OK)
+    jobs.parameters |= {"start": "false", "stop": "false"}
+    assert jobs.start("n1").code == FAILED
+    stop(jobs, OK)
+    assert jobs.stop("n1", kill_leftovers="true").code == OK
 
 
 def test_job_is_awaited_without_kill_leftovers(jobs: Runner) -> None:
@@ -300,8 +358,8 @@ def test_former_port_may_go_to_another_program(jobs: Runner) -> None:
     jobs.parameters |= {"check_url": None, "check": f"test -e {HOME}/up"}
     assert jobs.monitor("n1").code == OK
     sh(jobs, START)
-    enter(jobs, "503")
     stop(jobs, OK)
+    assert runs_jobs(jobs)
 
 
 def test_check_may_be_changed_to_go_through_a_younger_proxy(jobs: Runner) -> None:
