@@ -329,10 +329,10 @@ AGENTS = [
             **dict.fromkeys((MONITOR, STANDBY), _LOOK * 3),
             RELOAD: (*_LOOK * 5, *_GATEWAYS * 3, *_DRIFTED),
             REPAIR: (*_LOOK * 9, *_GATEWAYS * 3, *_DRIFTED),
-            # It also reads the routes of the return path, and checks the permission for each route.
+            # It also reads the return path and the interfaces of the attachments, and tries each write.
             VALIDATE: (
                 *(*_LOOK * 5, _FIND_ROUTES, *_GATEWAYS * 3),
-                *(*_OWN_TABLES * 3, _FIND_HOLDER),
+                *(*_OWN_TABLES * 3, _FIND_HOLDER, _FIND_HOLDER),
             ),
             # It writes every route, and at the end it reads its own region again.
             START: (*_LOOK * 4, *_GATEWAYS * 3, *_OWN_TABLES * 3),
