@@ -211,8 +211,10 @@ misses_address(const struct identity_facts *f, const struct identity_instance *i
 {
     bool is_neighbour =
         f->n_addresses > 0 && f->own_network == IDENTITY_NETWORK_EC2 && is_in_own_vpc(f, i);
+    bool had_address =
+        f->n_addresses > 0 && f->recorded_vpc[0] != '\0' && !f->is_recorded_without_address;
 
-    return !is_holder(i) && (f->is_address_recorded || (is_neighbour && !record_denies_address(f)));
+    return !is_holder(i) && (had_address || (is_neighbour && !record_denies_address(f)));
 }
 
 /* Rules 4 and 5. Returns NULL if they accept no instance. */
@@ -228,7 +230,8 @@ choose_by_name(const struct identity_facts *f)
     }
     if (is_living(i)) {
         /* A stopped instance that has lost the address may also be a predecessor. */
-        bool may_be_detached = i->is_recorded && (is_on(i) || i->is_named);
+        bool may_be_detached =
+            f->is_address_recorded && i->is_recorded && (is_on(i) || i->is_named);
 
         return has_rival(f, i, is_living) || (misses_address(f, i) && !may_be_detached) ? NULL : i;
     }

@@ -29,7 +29,7 @@
  *        b. Another named instance lives. Against a terminated record, it must be on.
  *        c. The instance lives, and lacks an address that it should have: by the record, or as a
  *           neighbour of this node with no sign of rule 2. A recorded instance that is on or named
- *           may lack it, because its interface may be detached.
+ *           may lack the very address of its record, because its interface may be detached.
  *        d. The instance is terminated, and either the search is missing, or no address is
  *           recorded and the map names an instance that EC2 does not list.
  *   5. A node that is recorded in another VPC is a copy. Its addresses, records and maps name the

@@ -75,7 +75,7 @@ node_record_own(struct cluster_nodes *nodes, struct own_instance *own, struct de
     if (identity_is_copy(own->vpc_id, own->recorded_vpc)) {
         r.vpc_id = own->recorded_vpc;
         r.address = own->node->recorded_address;
-    } else if (!own->is_listed) {
+    } else if (!own->is_listed || !nodes->is_complete) {
         r.address = own->node->recorded_address;
     }
     if (try_record(nodes, own->node, &r, d)) {

@@ -507,6 +507,24 @@ copy_stays_in_its_vpc(const struct world *w, const struct outcome *o)
                        (o->to_record == NOBODY || place(w, o->to_record) == OWN_VPC));
 }
 
+/* A copy in the VPC of its original has new addresses, so its records have other ones. */
+static enum truth
+copy_with_new_addresses_leaves_the_original_alone(const struct world *w, const struct outcome *o)
+{
+    struct identity result;
+    struct view v;
+
+    (void)o;
+    if (w->search != SEARCH_WORKS || w->record != USUAL_RECORD || recorded(w) != PREDECESSOR ||
+        n_interfaces(w) == 0 || n_held(w, PREDECESSOR) > 0) {
+        return NOT_CONCERNED;
+    }
+    (void)decide(w, IDENTITY_SEARCH_DONE, &v);
+    v.facts.is_address_recorded = false;
+    result = identity_decide(&v.facts);
+    return implies(lives(w, PREDECESSOR), who_is(result.instance) != PREDECESSOR);
+}
+
 /* Without records, only the addresses that a search shows can reveal a copy. */
 static enum truth
 copy_without_records_leaves_the_original_alone(const struct world *w, const struct outcome *o)
@@ -559,9 +577,13 @@ node_is_found_if_no_witness_is_wrong(const struct world *w, const struct outcome
                           !(recorded(w) == TRUE_ONE && is_named(w, TRUE_ONE)) &&
                           !has_recorded_no_address(w) && (w->n_detached > 0 || needs_address);
 
-    return implies(!is_copy(w) && has_witness && !looks_replaced && !has_wrong_name(w) &&
-                       !has_wrong_record(w) && (!has_other_holder(w) || is_plain(w)) &&
-                       life(w, TRUE_ONE) != UNLISTED && w->search == SEARCH_WORKS,
+    /* Only a record with the address tells a detached node from the original of a copy. */
+    bool looks_copied = needs_address && n_held(w, TRUE_ONE) == 0 && w->record == OLD_RECORD;
+
+    return implies(!is_copy(w) && has_witness && !looks_replaced && !looks_copied &&
+                       !has_wrong_name(w) && !has_wrong_record(w) &&
+                       (!has_other_holder(w) || is_plain(w)) && life(w, TRUE_ONE) != UNLISTED &&
+                       w->search == SEARCH_WORKS,
                    o->chosen == TRUE_ONE);
 }
 
@@ -653,6 +675,7 @@ static struct property properties[] = {
     PROPERTY(unlisted_instance_proves_nothing),
     PROPERTY(own_instance_is_never_taken_for_another_node),
     PROPERTY(copy_stays_in_its_vpc),
+    PROPERTY(copy_with_new_addresses_leaves_the_original_alone),
     PROPERTY(copy_without_records_leaves_the_original_alone),
     PROPERTY(failed_search_is_not_taken_for_an_empty_one),
     PROPERTY(search_would_not_have_found_another_instance),

@@ -221,7 +221,7 @@ class TestUnit:
         assert act(machine, "stop").code == OK
 
     def test_child_that_has_left_the_unit_is_ended(self, machine: Lab) -> None:
-        job = "systemd-run --scope --uid=nobody sleep 6001"
+        job = "systemd-run --scope --uid=nobody sh -c 'exec sleep 6001'"
         server = f'ExecStart=/bin/sh -c "{job} & exec python3 -m http.server 8080"'
         install_unit(machine, "ExecStart=", server, "User=root")
         assert act(machine, "start", check_port="8080").code == OK
