@@ -112,9 +112,8 @@ class Crash:
     def _all(self, action: str) -> Iterator[Cell]:
         seen = set()
         for point in self.points(action):
-            outcome = self._crash(action, point)
+            _outcome, wrong = self._crash(action, point)
             left = self._left_behind()
-            wrong = list(self._check_interrupted(point, outcome))
             wrong += self._succeeds(self.runner.stop(ACTIVE))
             wrong += self._check_cleanup()
             yield Cell(self.agent.name, self.row, f"{action} before {point}", wrong=tuple(wrong))
@@ -149,8 +148,7 @@ class Crash:
     def cell(self, action: str, point: Point, recovery: str) -> Cell:
         """Crash at one point and check the recovery."""
         name = f"{action} before {point}, {recovery}"
-        outcome = self._crash(action, point)
-        wrong = list(self._check_interrupted(point, outcome))
+        outcome, wrong = self._crash(action, point)
         wrong += self._check_next_action(action) if recovery != FENCED else ()
         wrong += {AGAIN: self._again, STOPPED: self._stopped, FENCED: self._fenced}[recovery](
             action
@@ -160,14 +158,17 @@ class Crash:
             wrong.insert(0, f"{point} is {point.shown}, {outcome}")
         return Cell(self.agent.name, self.row, name, wrong=tuple(wrong))
 
-    def _crash(self, action: str, point: Point) -> Outcome:
-        for _ in range(TRIES):
+    def _crash(self, action: str, point: Point) -> tuple[Outcome, list[str]]:
+        for left in reversed(range(TRIES)):
             self._arrange(action)
             outcome = self._begin(action, crashing(TRACE, point, self.signal)).wait()
             self.lab.clear_faults()
-            if reached(self._trace(), point):
+            if not left or reached(self._trace(), point):
                 break
-        return outcome
+            # A run with fewer connections has fewer threads and sends, so its numbers are lower.
+            same = [each for each in points(self._trace(), LOG_FILE) if each.call == point.call]
+            point = same[-1] if same else point
+        return outcome, list(self._check_interrupted(point, outcome))
 
     def _left_behind(self) -> str:
         """Return all that a recovery can find: AWS's state, and the node's addresses, processes and
