@@ -132,6 +132,7 @@ class AgentTester:
         self.lab, self.agent, self.conditions = lab, agent, conditions
         self.runner = Runner(lab, agent.name, **agent.parameters(lab) | self._api_timeout(5))
         self._drifted = False
+        self._stored: dict[Path, bytes] = {}
 
     def run(self, row: Row) -> Iterator[Cell]:
         """Run one row and yield its cells."""
@@ -242,6 +243,11 @@ class AgentTester:
         if self.agent.drift is not None:
             self.agent.drift.cause(self.lab, self.agent.other)
             self._drifted = True
+            self._stored = self._stored_parameters()
+
+    def _stored_parameters(self) -> dict[Path, bytes]:
+        entries = [path for path in self.runner.state_dir(ACTIVE).glob("*") if path.is_file()]
+        return {path: data for path in entries if b"OCF_RESKEY_" in (data := path.read_bytes())}
 
     def undo_drift(self) -> None:
         """Restore the whole resource of ACTIVE after drift."""
@@ -249,6 +255,16 @@ class AgentTester:
             self.agent.place(self.lab, ACTIVE)
             self.agent.drift.undo(self.lab)
             self._drifted = False
+            if self.agent.drift.parameters:
+                self._restore_parameters()
+
+    def _restore_parameters(self) -> None:
+        """A further address was only given to make drift possible. A stop would release it too."""
+        for path, data in self._stored_parameters().items():
+            if path not in self._stored:
+                path.unlink()
+            elif data != self._stored[path]:
+                path.write_bytes(self._stored[path])
 
     def _add_rule(self, rule: Rule, action: str) -> None:
         service = self.agent.service if rule.service == API else rule.service
