@@ -313,7 +313,10 @@ AGENTS = [
         health_probe_parameters,
         _listening,
         _place_nothing,
-        dict.fromkeys((DEEP, VALIDATE), ("DescribeTargetHealth",)),
+        {
+            DEEP: ("DescribeTargetHealth",),
+            VALIDATE: ("DescribeTargetHealth", "DescribeTargetGroupAttributes"),
+        },
         depth=20,
         deep_code=DEGRADED,
         deep_texts=(": Target.NotInUse; ",),

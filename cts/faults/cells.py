@@ -246,8 +246,8 @@ class AgentTester:
             self._stored = self._stored_parameters()
 
     def _stored_parameters(self) -> dict[Path, bytes]:
-        entries = [path for path in self.runner.state_dir(ACTIVE).glob("*") if path.is_file()]
-        return {path: data for path in entries if b"OCF_RESKEY_" in (data := path.read_bytes())}
+        files = self.runner.state_files(ACTIVE)
+        return {path: data for path, data in files.items() if b"OCF_RESKEY_" in data}
 
     def undo_drift(self) -> None:
         """Restore the whole resource of ACTIVE after drift."""

@@ -175,9 +175,9 @@ class Crash:
         files, without unfinished ones, which nobody reads.
         """
         files = {
-            path.name: CHANGING.sub("", path.read_text())
-            for path in sorted(self.runner.state_dir(ACTIVE).iterdir())
-            if path.is_file() and not path.match(ASIDE)
+            path.name: CHANGING.sub("", content.decode())
+            for path, content in self.runner.state_files(ACTIVE).items()
+            if not path.match(ASIDE)
         }
         aws = CHANGING.sub("", repr(self.lab.state()))
         addresses = self.lab.exec(ACTIVE, "ip", "-brief", "address").stdout

@@ -372,9 +372,17 @@ class Runner:
     def empty_cache(self, where: str) -> None:
         """Empty the caches of a node. The markers of started resources are empty, and stay."""
         self.learn_secrets(where)
-        for entry in self.state_dir(where).glob("*"):
-            if entry.is_file() and entry.stat().st_size > 0:
-                entry.unlink()
+        for entry, content in self.state_files(where).items():
+            if content:
+                entry.unlink(missing_ok=True)
+
+    def state_files(self, where: str) -> dict[Path, bytes]:
+        """Read the state files of a node. A tickler that ends meanwhile removes its own."""
+        found = {}
+        for entry in sorted(filter(Path.is_file, self.state_dir(where).glob("*"))):
+            with contextlib.suppress(FileNotFoundError):
+                found[entry] = entry.read_bytes()
+        return found
 
     def clean(self) -> None:
         """Forget the outcomes, and empty the caches and logs of all nodes."""
