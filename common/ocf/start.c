@@ -190,6 +190,20 @@ act_on(struct ocf_ctx *ctx, struct start *s, const struct ocf_probe *p, struct e
     return rc;
 }
 
+static void
+note_probe(const struct ocf_ctx *ctx, struct start *s, const struct ocf_probe *p, struct err *why)
+{
+    /* If the probe only ran out of time, keep the earlier error, which explains more. */
+    if (why->code == 0 || !deadline_has_cut_short(ctx->deadline, p->why.code)) {
+        *why = p->why;
+    }
+    if (p->state == OCF_UNKNOWN && !deadline_has_cut_short(ctx->deadline, p->why.code)) {
+        s->last_error.code = 0;
+    }
+    s->is_propagating =
+        p->state == OCF_PROPAGATING || (p->state == OCF_UNKNOWN && s->is_propagating);
+}
+
 /*
  * Probe and acquire until everything is active. Returns 0, or an error. Stores the reason in *why.
  */
@@ -210,15 +224,7 @@ start_until_active(struct ocf_ctx *ctx, struct waiting *w, struct err *why)
             }
             return 0;
         }
-        /* If the probe only ran out of time, keep the earlier error, which explains more. */
-        if (why->code == 0 || !deadline_has_cut_short(ctx->deadline, p.why.code)) {
-            *why = p.why;
-        }
-        if (p.state == OCF_UNKNOWN && !deadline_has_cut_short(ctx->deadline, p.why.code)) {
-            s.last_error.code = 0;
-        }
-        s.is_propagating =
-            p.state == OCF_PROPAGATING || (p.state == OCF_UNKNOWN && s.is_propagating);
+        note_probe(ctx, &s, &p, why);
         if (p.state == OCF_UNKNOWN && err_class(why->code) == ERR_CLASS_THROTTLED) {
             /* The AWS client has already retried the throttled call until the time ran out. */
             return end_waiting(ctx, &s, -ERR_DEADLINE, why);

@@ -180,7 +180,8 @@ def test_guard_of_a_region_sees_by_id_what_a_start_sees(
     labs: Callable[[str], Lab], kind: str
 ) -> None:
     cloud = Transit(labs("regions"))
-    cloud.reset()
+    for table, target in cloud.wanted("n1").items():
+        cloud.set_target(table, target)
     vip = standby(cloud, "transit-gateway-vip")
     cloud.lab.fault("ec2", kind, lists=True)
     asked = vip("n2", "validate-all", depth=10, environment={"OCF_AWS_LOCATE": "1"})
