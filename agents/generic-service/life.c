@@ -112,22 +112,6 @@ life_save(const struct ocf_ctx *ctx, const struct life *l)
 }
 
 void
-life_begin(const struct ocf_ctx *ctx, enum life_trial trial)
-{
-    OCF_LIFE struct life before = {0};
-    OCF_LIFE struct life l = {
-        .phase = LIFE_STARTING, .start_ticks = process_own_start(), .trial = trial};
-
-    life_load(ctx, &before);
-    if (before.phase == LIFE_STOPPED) {
-        /* Without a cgroup no process is an own one, so this records only the listeners. */
-        l.was_open = life_look(ctx, "", &l, NULL) < 0 || l.n_known > 0;
-        l.sockets = 0;
-        life_save(ctx, &l);
-    }
-}
-
-void
 life_end(const struct ocf_ctx *ctx, struct life *l)
 {
     active_marker_remove(ctx);

@@ -185,6 +185,22 @@ life_look(const struct ocf_ctx *ctx, const char *cgroup, struct life *l, struct 
     return 0;
 }
 
+void
+life_begin(const struct ocf_ctx *ctx, enum life_trial trial)
+{
+    OCF_LIFE struct life before = {0};
+    OCF_LIFE struct life l = {
+        .phase = LIFE_STARTING, .start_ticks = process_own_start(), .trial = trial};
+
+    life_load(ctx, &before);
+    if (before.phase == LIFE_STOPPED) {
+        /* Without a cgroup no process is an own one, so this records only the listeners. */
+        l.was_open = life_look(ctx, "", &l, NULL) < 0 || l.n_known > 0;
+        l.sockets = 0;
+        life_save(ctx, &l);
+    }
+}
+
 int
 life_add_descendants(struct life *l, bool spares_daemons, struct err *e)
 {
