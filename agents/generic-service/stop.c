@@ -5,7 +5,7 @@
  *
  * 1. The own processes have ended, unless kill_leftovers is false.
  * 2. The stop command has succeeded, or the service consisted of own processes that have ended, or
- *    it has never worked here.
+ *    it has never worked here and its start has left no process.
  * 3. The holders of its ports have ended.
  * 4. The checks do not find the service.
  */

@@ -13,7 +13,7 @@
  *   2. If a list has failed for api_timeout, a start reads these ids instead. It remembers nothing
  *      but ids, so each decision still rests on a read.
  *   3. Such a read may miss objects. It justifies no conclusion from the absence of an object, so
- *      no other action uses it, and a start that finds too little waits for the list.
+ *      only a start and its guard use it, and a start that finds too little waits for the list.
  *   4. A monitor writes the routes that the start has missed; see vip/unseen_routes.h.
  */
 
