@@ -155,12 +155,16 @@ $(B)/catalogue.c: $(RECOMMENDED) $(CATALOGUE) common/check/catalogue/. Makefile
 	  echo '"</catalogue>";'; } >$@
 
 # The parts of `ocf-aws setup`, as one string. The recommended values are the first part.
+# The files of the steps follow, without their licence lines.
 PARTS := $(sort $(wildcard xml/parts/*.xml))
+STEPS := $(sort $(wildcard xml/parts/*/*.sh))
 
-$(B)/parts.c: $(RECOMMENDED) $(PARTS) xml/parts/.
+$(B)/parts.c: $(RECOMMENDED) $(PARTS) $(STEPS) xml/parts/.
 	@mkdir -p $(@D)
 	{ echo 'const char parts_xml[] = "<parts><part>"'; \
-	  { $(call each_recommended,<set name="\1" value="\2"/>); echo '</part>'; cat $(PARTS); } | \
+	  { $(call each_recommended,<set name="\1" value="\2"/>); echo '</part>'; cat $(PARTS); \
+	    echo '<part>'; for f in $(STEPS); do echo "<source name=\"$${f#xml/parts/}\">"; \
+	    sed '1d; s/&/\&amp;/g; s/</\&lt;/g; s/>/\&gt;/g' $$f; echo '</source>'; done; echo '</part>'; } | \
 	  sed 's/[\\"?]/\\&/g; s/.*/"&\\n"/'; echo '"</parts>";'; } >$@
 
 $(B)/bin/$(COMMAND) $(B)/tests/test_plan_properties: $(B)/parts.o
@@ -368,7 +372,7 @@ AGENT_DIR := $(DESTDIR)$(OCF_ROOT)/resource.d/aws
 FENCE_DIR := $(DESTDIR)$(SBINDIR)
 WRAPPER_DIR := $(DESTDIR)$(OCF_ROOT)/resource.d/ocf-aws
 PROGRAM_DIR := $(DESTDIR)$(LIBEXECDIR)/ocf-aws
-EXAMPLES  := $(filter-out xml/parts/%.xml xml/scenarios/%,$(wildcard xml/*/*))
+EXAMPLES  := $(filter-out xml/parts/% xml/scenarios/%,$(wildcard xml/*/*)) xml/parts/README.md
 ACCEPTANCE := ocf-aws-acceptance
 COMPLETION := $(DESTDIR)$(DATADIR)/bash-completion/completions/$(COMMAND)
 DOCS      := README.md README.ja.md COPYING cts/README.md cts/lab/README.md \

@@ -41,7 +41,8 @@ static parts_visitor add_element;
 static void
 add_children(struct parts *p, const struct xml_node *from, const struct xml_node *to)
 {
-    static const char *const not_planned[] = {"option", "require", "set", "add", "template"};
+    static const char *const not_planned[] = {"option", "require",  "set",
+                                              "add",    "template", "source"};
 
     for (const struct xml_node *n = xml_first(from); n != NULL; n = xml_next(n)) {
         bool is_planned = true;
@@ -70,7 +71,11 @@ add_element(struct parts *p, const struct xml_node *n, void *context)
         }
     }
     if (plan_is(n, "step")) {
-        xml_set_attribute(planned, "text", xml_text(n, ""));
+        const struct xml_node *source =
+            xml_select(p->root, "part/source[@name='%s/%s']", cib_attribute(n, "of"),
+                       cib_attribute(n, "file"));
+
+        xml_set_attribute(planned, "text", xml_text(source, ""));
     }
     if (template != NULL) {
         add_children(p, xml_select(p->root, "part/template[@name='%s']", template), planned);

@@ -29,16 +29,6 @@
     <op name="migrate_to" timeout="20s"/>
     <op name="migrate_from" timeout="20s"/>
   </resource>
-  <step of="node" rank="30" uses="watchdog_settings" en="sbd with the watchdog; this restarts the cluster on the node" ja="sbd とウォッチドッグの設定 (ノードのクラスターを再起動する)"><![CDATA[
-need sbd 'the package sbd'
-timeout="//nvpair[@name='stonith-watchdog-timeout' or @name='fencing-watchdog-timeout']"
-if ! systemctl is-active --quiet sbd || ! cibadmin --query --xpath "$timeout" >/dev/null 2>&1; then
-    # shellcheck disable=SC2086 # a list
-    /usr/libexec/ocf-aws/watchdog prepare $watchdog_settings
-fi
-]]></step>
-  <step of="cluster" rank="10"><![CDATA[
-cibadmin --query --xpath "//nvpair[@name='have-watchdog'][@value='true']" >/dev/null 2>&1 ||
-    fail "the cluster runs without sbd; run node.sh on each node"
-]]></step>
+  <step of="node" file="sbd.sh" rank="30" uses="watchdog_settings" en="sbd with the watchdog; this restarts the cluster on the node" ja="sbd とウォッチドッグの設定 (ノードのクラスターを再起動する)"/>
+  <step of="cluster" file="sbd.sh" rank="10"/>
 </part>

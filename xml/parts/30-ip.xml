@@ -31,11 +31,5 @@
       en="Each monitor reads the routes. An outage of the AWS API does not stop the resource."
       ja="監視のたびにルートを読み取る。AWS の API の障害では、リソースを停止しない。"/>
   </resource>
-  <step of="aws" rank="35" uses="ip transit_gateway" if="transit_gateway" en="routes of the Transit Gateway and its VPCs" ja="Transit Gateway と接続先 VPC のルート"><![CDATA[
-take "$first"
-for destination in $ip; do
-    route_in_gateway "$transit_gateway" "$destination" fixed
-done
-echo "routers on premises must send $ip to the Transit Gateway; BGP announces it"
-]]></step>
+  <step of="aws" file="ip.sh" rank="35" uses="ip transit_gateway" if="transit_gateway" en="routes of the Transit Gateway and its VPCs" ja="Transit Gateway と接続先 VPC のルート"/>
 </part>

@@ -18,13 +18,5 @@
       en="Route 53 limits the requests of the whole account, so the interval is long."
       ja="Route 53 のリクエスト数の上限はアカウント全体で共有するため、監視間隔を長くする。"/>
   </resource>
-  <step of="aws" rank="10" uses="dns_zone"><![CDATA[
-# The record. The agent creates it.
-zones=$(aws route53 list-hosted-zones --query "HostedZones[?Name=='$(echo "$dns_zone" | tr '[:upper:]' '[:lower:]').' && Config.PrivateZone].Id")
-[ -n "$zones" ] || fail "there is no private hosted zone $dns_zone; create it for the VPCs of nodes and clients, or give --dns-zone"
-allow route53:ListHostedZonesByName '*'
-allow 'route53:GetHostedZone route53:ListResourceRecordSets route53:ChangeResourceRecordSets' \
-    "$(for zone in $zones; do echo "arn:$partition:route53:::hostedzone/${zone##*/}"; done)"
-allow route53:GetChange "arn:$partition:route53:::change/*"
-]]></step>
+  <step of="aws" file="dns-name.sh" rank="10" uses="dns_zone"/>
 </part>

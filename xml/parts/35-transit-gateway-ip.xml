@@ -27,19 +27,5 @@
       en="The monitor also writes the routes of a region that comes back, within one interval."
       ja="監視は、復旧したリージョンのルートも 1 間隔以内に書き換える。"/>
   </resource>
-  <step of="aws" rank="35" uses="transit_gateway_ip transit_gateways" en="routes of the Transit Gateways and their VPCs" ja="各 Transit Gateway と接続先 VPC のルート"><![CDATA[
-tables='' gateway_tables=''
-for destination in $transit_gateway_ip; do
-    take "$first"
-    route_in_vpc "$network" "$destination" --network-interface-id "$eni"
-    for entry in $transit_gateways; do
-        use_region "${entry%=*}"
-        route_in_gateway "${entry#*=}" "$destination" moving
-    done
-done
-allow 'ec2:DescribeTransitGatewayRouteTables ec2:DescribeTransitGatewayAttachments
-    ec2:DescribeTransitGatewayPeeringAttachments ec2:SearchTransitGatewayRoutes' '*'
-allow ec2:ReplaceRoute "$tables"
-allow ec2:ReplaceTransitGatewayRoute "$gateway_tables"
-]]></step>
+  <step of="aws" file="transit-gateway-ip.sh" rank="35" uses="transit_gateway_ip transit_gateways" en="routes of the Transit Gateways and their VPCs" ja="各 Transit Gateway と接続先 VPC のルート"/>
 </part>

@@ -167,18 +167,6 @@
   <add name="networks" each="n,a in nodes" value="{a}/32" if="!a@clients !a@ipv6"/>
   <add name="networks" each="n,a in nodes" value="{a}/128" if="!a@clients a@ipv6"/>
 
-  <step of="node" rank="60" en="the database: created or imported on the first node, copied on the others" ja="データベースの準備 (最初のノードで作成または取り込み、他のノードへ複製)"><![CDATA[
-# The operator may have added sources=.
-for pair in postgresql.conf=postgresql.conf password=postgresql.password; do
-    [ ! -e "/etc/ocf-aws/${pair#*=}" ] || diff -q -I ^sources= "${pair%=*}" "/etc/ocf-aws/${pair#*=}" >/dev/null ||
-        fail "/etc/ocf-aws/${pair#*=} differs from ${pair%=*}. A cluster has only one replicated database; if it has none yet, remove that file"
-done
-install -d -m 755 /etc/ocf-aws
-grep -qs ^sources= /etc/ocf-aws/postgresql.conf || install -m 644 postgresql.conf /etc/ocf-aws/postgresql.conf
-install -m 600 password /etc/ocf-aws/postgresql.password
-/usr/libexec/ocf-aws/postgresql prepare
-]]></step>
-  <step of="cluster" rank="50" en="the database stops, for the cluster to start it" ja="クラスターに引き渡すためのデータベースの停止"><![CDATA[
-/usr/libexec/ocf-aws/postgresql hand-over
-]]></step>
+  <step of="node" file="replication.sh" rank="60" en="the database: created or imported on the first node, copied on the others" ja="データベースの準備 (最初のノードで作成または取り込み、他のノードへ複製)"/>
+  <step of="cluster" file="replication.sh" rank="50" en="the database stops, for the cluster to start it" ja="クラスターに引き渡すためのデータベースの停止"/>
 </part>

@@ -3,8 +3,5 @@
   <resource id="{prefix}service">
     <param name="unit" value="{service_argument}" en="The cluster starts the unit instead of systemd." ja="systemd に代わり、クラスターがユニットを起動する。"/>
   </resource>
-  <step of="node" rank="50" uses="service_argument" en="the unit is stopped and disabled" ja="ユニットの停止と無効化"><![CDATA[
-systemctl cat "$service_argument" >/dev/null || fail "$node has no unit $service_argument; install it"
-leave_to_cluster "$service_argument"
-]]></step>
+  <step of="node" file="systemd.sh" rank="50" uses="service_argument" en="the unit is stopped and disabled" ja="ユニットの停止と無効化"/>
 </part>

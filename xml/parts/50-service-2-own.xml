@@ -22,20 +22,6 @@
     <op name="monitor" interval="{interval}s" timeout="30s"/>
     <op name="reload-agent" timeout="60s"/>
   </template>
-  <step of="node" rank="5" uses="user" if="user"><![CDATA[
-id -- "$user" >/dev/null || fail "$node has no user $user; create it, with the same number on all nodes"
-]]></step>
-  <step of="cluster" rank="50" uses="user import" if="data=disk"><![CDATA[
-if [ ! -e "$directory/.ocf-aws-filled" ]; then
-    # The user may have left links here, which root must not follow. cp opens the directory again when it ends.
-    if [ -n "$import" ]; then
-        install -d -o root -g root -m 700 "$directory"
-        cp -a --remove-destination "$import/." "$directory"
-    fi
-    [ -z "$user" ] || chown -- "$user:" "$directory"
-    sync --file-system "$directory"
-    rm -f "$directory/.ocf-aws-filled"
-    dd if=/dev/null of="$directory/.ocf-aws-filled" conv=excl status=none
-fi
-]]></step>
+  <step of="node" file="own.sh" rank="5" uses="user" if="user"/>
+  <step of="cluster" file="own.sh" rank="50" uses="user import" if="data=disk"/>
 </part>

@@ -13,14 +13,6 @@
     <op name="monitor" interval="{interval}s" timeout="30s"/>
     <op name="reload" timeout="40s"/>
   </resource>
-  <step of="node" rank="5" uses="nginx_config"><![CDATA[
-need nginx nginx
-[ -e "$nginx_config" ] || fail "$node has no $nginx_config; create it, or correct --nginx-config"
-]]></step>
-  <step of="cluster" rank="50" uses="import" if="data=disk import"><![CDATA[
-copy() {
-    cp -a "$import" "$new"
-}
-create_once "$directory/data" copy
-]]></step>
+  <step of="node" file="nginx.sh" rank="5" uses="nginx_config"/>
+  <step of="cluster" file="nginx.sh" rank="50" uses="import" if="data=disk import"/>
 </part>

@@ -46,51 +46,10 @@
       en="This monitor hangs with the volume, whose check must fail first. Otherwise fencing would wait for a stop that hangs, too. So the timeout is longer than the interval and the timeout of that check together."
       ja="ボリュームが応答しないと、この監視も終わらない。この監視が先に失敗すると、終わらない停止処理を待つ分だけフェンシングが遅れる。そのため、タイムアウトはボリュームの監視の間隔とタイムアウトの合計より長くする。"/>
   </resource>
-  <step of="node" rank="5" uses="programs"><![CDATA[
-need "$programs/pg_ctl" PostgreSQL
-]]></step>
-  <step of="node" rank="5" if="data=replication"><![CDATA[
-# Only the first node imports, and only once.
-if [ "$node" = "$first_node" ] && ! is_configured; then old_data=$import; else old_data=''; fi
-/usr/libexec/ocf-aws/postgresql can-replicate "$programs" "$old_data"
-]]></step>
-  <step of="node" rank="5"><![CDATA[
-for unit in $units; do
-    served=$(directory_of "$unit") || cannot_look "$unit"
-    [ -n "$served" ] || continue
-    files=$(find "$served/base" -ignore_readdir_race -printf '%f\n') || cannot_look "$unit"
-    # The files of a new database have numbers below 16384.
-    echo "$files" | awk '$0 + 0 >= 16384 { exit 1 }' || spare "$unit" "$served"
-done
-]]></step>
-  <step of="node" rank="45" uses="service_user"><![CDATA[
-[ -d /var/log/postgresql ] || install -d -o "$service_user" -g "$service_user" /var/log/postgresql
-]]></step>
-  <step of="node" rank="50" uses="prefix port sockets" if="data=disk"><![CDATA[
-# A database of an earlier version keeps its socket in /tmp.
-configured=$sockets
-! is_configured || configured=$(crm_resource --resource "${prefix}postgres" --get-parameter socketdir)
-[ "$configured" != "$sockets" ] || /usr/libexec/ocf-aws/postgresql reserve-socket "$port"
-]]></step>
-  <step of="cluster" rank="50" uses="sockets programs import port clients service_user" if="data=disk" en="the database, only if the disk has none" ja="データベースの作成または取り込み (未作成の場合のみ)"><![CDATA[
-as_owner() {
-    runuser -u "$service_user" -- env --chdir=/ "$@"
-}
-
-create_database() {
-    if [ -n "$import" ]; then
-        /usr/libexec/ocf-aws/postgresql copy-data "$import" "$new" "$clients"
-    else
-        install -d -o "$service_user" -g "$service_user" -m 700 "$new"
-        as_owner "$programs/initdb" -D "$new" --data-checksums -E UTF8 --locale=C.UTF-8 \
-            --auth-local=peer --auth-host=scram-sha-256 >/dev/null
-        for network in $clients; do
-            echo "host all all $network scram-sha-256"
-        done | as_owner tee -a "$new/pg_hba.conf" >/dev/null
-    fi
-    printf '%s\n' "listen_addresses = '*'" "port = $port" "unix_socket_directories = '$sockets'" |
-        as_owner tee -a "$new/postgresql.conf" >/dev/null
-}
-create_once "$directory/postgresql" create_database
-]]></step>
+  <step of="node" file="postgresql.sh" rank="5" uses="programs"/>
+  <step of="node" file="postgresql-2.sh" rank="5" if="data=replication"/>
+  <step of="node" file="postgresql-3.sh" rank="5"/>
+  <step of="node" file="postgresql-4.sh" rank="45" uses="service_user"/>
+  <step of="node" file="postgresql-5.sh" rank="50" uses="prefix port sockets" if="data=disk"/>
+  <step of="cluster" file="postgresql.sh" rank="50" uses="sockets programs import port clients service_user" if="data=disk" en="the database, only if the disk has none" ja="データベースの作成または取り込み (未作成の場合のみ)"/>
 </part>

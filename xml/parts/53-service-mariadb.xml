@@ -34,31 +34,6 @@
     <line text="innodb_flush_log_at_trx_commit = 1" en="A commit is acknowledged once both disks have it. Only InnoDB keeps this promise." ja="両方のディスクに書き込んでからコミットを完了する。これを保証できるのは InnoDB だけである。"/>
     <line text="sync_binlog = 1"/>
   </file>
-  <step of="node" rank="5"><![CDATA[
-need /usr/bin/mysqld_safe 'the server of MariaDB'
-for unit in $units; do
-    served=$(directory_of "$unit") || cannot_look "$unit"
-    [ -n "$served" ] || continue
-    # The unit may be one of MySQL 8, whose tables have no .frm.
-    files=$(find "$served" -ignore_readdir_race '(' -name '*.frm' -o -name '*.ibd' ')' -printf '%P\n') || cannot_look "$unit"
-    ! printf %s "$files" | grep -qvE '^(mysql|performance_schema|sys)/' || spare "$unit" "$served"
-done
-]]></step>
-  <step of="cluster" rank="50" uses="import service_user" en="the database, only if the disk has none" ja="データベースの作成または取り込み (未作成の場合のみ)"><![CDATA[
-create_database() {
-    if [ -n "$import" ]; then
-        [ -d "$import/mysql" ] || fail "$import is no data directory of MariaDB; correct --import"
-        [ -z "$(find /proc/[0-9]*/cwd -maxdepth 0 -lname "$(realpath "$import")" 2>/dev/null)" ] ||
-            fail "a process uses $import; stop the database"
-        cp -a "$import" "$new"
-    else
-        install -d -o "$service_user" -g "$service_user" -m 700 "$new"
-        runuser -u "$service_user" -- env --chdir=/ \
-            mysql_install_db --no-defaults --auth-root-socket-user="$service_user" --datadir="$new" --skip-test-db --skip-name-resolve >/dev/null
-    fi
-}
-[ -e "$directory/my.cnf" ] || install -m 644 my.cnf "$directory"
-create_once "$directory/mariadb" create_database
-echo "on the active node, connect with: mysql --defaults-file=$directory/my.cnf"
-]]></step>
+  <step of="node" file="mariadb.sh" rank="5"/>
+  <step of="cluster" file="mariadb.sh" rank="50" uses="import service_user" en="the database, only if the disk has none" ja="データベースの作成または取り込み (未作成の場合のみ)"/>
 </part>

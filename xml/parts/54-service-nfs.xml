@@ -53,26 +53,7 @@
     <op name="stop" timeout="120s"/>
     <op name="monitor" interval="{interval}s" timeout="20s"/>
   </resource>
-  <step of="node" rank="5"><![CDATA[
-need exportfs 'the NFS server'
-for unit in $units; do
-    systemctl is-active --quiet "$unit" || continue
-    served=$(exportfs -s) || cannot_look "$unit"
-    [ -z "$served" ] || echo "$served" | while read -r each _; do
-        spare "$unit" "$each"
-    done
-done
-]]></step>
-  <step of="node" rank="46"><![CDATA[
-# nfsdcld would go on keeping the list of clients on the node's own disk, and they would lose their locks.
-is_active_here || ! systemctl is-active --quiet nfsdcld || systemctl stop nfsdcld
-]]></step>
-  <step of="cluster" rank="50" uses="import" en="the exported directory, only if the disk has none" ja="エクスポートするディレクトリの作成 (未作成の場合のみ)"><![CDATA[
-# All users may create files. The server treats a client's root as nobody.
-create_export() {
-    if [ -n "$import" ]; then cp -a "$import" "$new"; else install -d -m 777 "$new"; fi
-}
-create_once "$directory/data" create_export
-mkdir -p "$directory/state"
-]]></step>
+  <step of="node" file="nfs.sh" rank="5"/>
+  <step of="node" file="nfs-2.sh" rank="46"/>
+  <step of="cluster" file="nfs.sh" rank="50" uses="import" en="the exported directory, only if the disk has none" ja="エクスポートするディレクトリの作成 (未作成の場合のみ)"/>
 </part>

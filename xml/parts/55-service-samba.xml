@@ -36,27 +36,6 @@
     <line text="read only = no"/>
     <line text="strict sync = yes" en="A client's flush returns once both disks have the data." ja="クライアントのフラッシュは、両方のディスクに書き込んでから完了する。"/>
   </file>
-  <step of="node" rank="5" uses="samba_user"><![CDATA[
-need smbd Samba
-id -- "$samba_user" >/dev/null || fail "$node has no user $samba_user; create it, with the same number on all nodes"
-# A new installation shares directories only for printing.
-for unit in $units; do
-    case $unit in nmb*) continue ;; esac
-    systemctl is-active --quiet "$unit" || continue
-    served=$(testparm -s 2>/dev/null) || cannot_look "$unit"
-    printf '%s\n' "$served" | sed -n 's/^\tpath = //p' | while read -r each; do
-        case $each in /var/tmp | /var/spool/samba | /var/lib/samba/*) ;; *) spare "$unit" "$each" ;; esac
-    done
-done
-]]></step>
-  <step of="cluster" rank="50" uses="import samba_user" en="the share and its user, only if the disk has none" ja="共有とユーザーの作成 (未作成の場合のみ)"><![CDATA[
-create_share() {
-    if [ -n "$import" ]; then cp -a "$import" "$new"; else install -d -o "$samba_user" -m 750 "$new"; fi
-}
-create_once "$directory/data" create_share
-[ -e "$directory/smb.conf" ] || install -m 644 smb.conf "$directory"
-install -d -m 700 "$directory/samba"
-pdbedit --configfile="$directory/smb.conf" --list | grep -q "^$samba_user:" ||
-    cat password password | smbpasswd -c "$directory/smb.conf" -s -a "$samba_user"
-]]></step>
+  <step of="node" file="samba.sh" rank="5" uses="samba_user"/>
+  <step of="cluster" file="samba.sh" rank="50" uses="import samba_user" en="the share and its user, only if the disk has none" ja="共有とユーザーの作成 (未作成の場合のみ)"/>
 </part>

@@ -18,14 +18,6 @@
     <line text="table ip ocf_aws_{name} { chain out { type nat hook postrouting priority 100; }; }"/>
     <line text="add rule ip ocf_aws_{name} out ip saddr { {sources} } fib saddr type != local masquerade"/>
   </file>
-  <step of="node" rank="50" uses="name" en="the rule for NAT" ja="NAT のルール"><![CDATA[
-need nft nftables
-install -D -m 644 nat.nft "/etc/ocf-aws/$name.nft"
-]]></step>
-  <step of="aws" rank="81"><![CDATA[
-# The clients may send anything through the gateway.
-for source in $clients; do
-    change ec2 authorize-security-group-ingress --group-id "$group" --protocol all --cidr "$source"
-done
-]]></step>
+  <step of="node" file="nat.sh" rank="50" uses="name" en="the rule for NAT" ja="NAT のルール"/>
+  <step of="aws" file="nat.sh" rank="81"/>
 </part>

@@ -9,11 +9,5 @@
       en="Each monitor reads the routes. An outage of the AWS API does not stop the resource."
       ja="監視のたびにルートを読み取る。AWS の API の障害では、リソースを停止しない。"/>
   </resource>
-  <step of="node" rank="50" uses="gateways" en="gateways forward packets" ja="ゲートウェイでのパケット転送の有効化"><![CDATA[
-case " ${gateways:-$node} " in *" $node "*)
-    echo net.ipv4.ip_forward=1 >/etc/sysctl.d/ocf-aws.conf
-    sysctl --quiet --load /etc/sysctl.d/ocf-aws.conf
-    ;;
-esac
-]]></step>
+  <step of="node" file="forwarding.sh" rank="50" uses="gateways" en="gateways forward packets" ja="ゲートウェイでのパケット転送の有効化"/>
 </part>

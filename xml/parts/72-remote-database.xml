@@ -38,10 +38,6 @@
     <line text="replica={replica}"/>
     <line text="ticket={ticket_name}"/>
   </file>
-  <step of="node" rank="4" if="replica"><![CDATA[
-[ -s password ] || fail "copy the file password from the directory of the other region to $PWD"
-]]></step>
-  <step of="cluster" rank="89" if="!replica" en="this region becomes the active one" ja="このリージョンでのサービス開始"><![CDATA[
-/usr/libexec/ocf-aws/postgresql begin
-]]></step>
+  <step of="node" file="remote-database.sh" rank="4" if="replica"/>
+  <step of="cluster" file="remote-database.sh" rank="89" if="!replica" en="this region becomes the active one" ja="このリージョンでのサービス開始"/>
 </part>

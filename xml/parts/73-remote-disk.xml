@@ -24,13 +24,6 @@
     ja="必須。強制的な引き継ぎの後、復帰したノードにある未複製の書き込みを DRBD が上書きしないようにする。">
     <when attribute="{name}-mirror" is="eq" value="kept"/>
   </location>
-  <step of="node" rank="5"><![CDATA[
-need debugfs e2fsprogs
-]]></step>
-  <step of="cluster" rank="79"><![CDATA[
-# The standby reads this file without the journal, so it must exist when the disk is unmounted.
-# The user of the service may own the directory, and have a link of this name.
-rm -f "$directory/.ocf-aws-time"
-date +%s | dd of="$directory/.ocf-aws-time" conv=excl status=none
-]]></step>
+  <step of="node" file="remote-disk.sh" rank="5"/>
+  <step of="cluster" file="remote-disk.sh" rank="79"/>
 </part>

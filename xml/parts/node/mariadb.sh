@@ -1,0 +1,9 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+need /usr/bin/mysqld_safe 'the server of MariaDB'
+for unit in $units; do
+    served=$(directory_of "$unit") || cannot_look "$unit"
+    [ -n "$served" ] || continue
+    # The unit may be one of MySQL 8, whose tables have no .frm.
+    files=$(find "$served" -ignore_readdir_race '(' -name '*.frm' -o -name '*.ibd' ')' -printf '%P\n') || cannot_look "$unit"
+    ! printf %s "$files" | grep -qvE '^(mysql|performance_schema|sys)/' || spare "$unit" "$served"
+done

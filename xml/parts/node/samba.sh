@@ -1,0 +1,12 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+need smbd Samba
+id -- "$samba_user" >/dev/null || fail "$node has no user $samba_user; create it, with the same number on all nodes"
+# A new installation shares directories only for printing.
+for unit in $units; do
+    case $unit in nmb*) continue ;; esac
+    systemctl is-active --quiet "$unit" || continue
+    served=$(testparm -s 2>/dev/null) || cannot_look "$unit"
+    printf '%s\n' "$served" | sed -n 's/^\tpath = //p' | while read -r each; do
+        case $each in /var/tmp | /var/spool/samba | /var/lib/samba/*) ;; *) spare "$unit" "$each" ;; esac
+    done
+done
