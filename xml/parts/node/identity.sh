@@ -1,0 +1,37 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+# cib_has XPATH: whether the configuration of the cluster has an element. No answer ends the script.
+cib_has() {
+    cib_answer=$(cibadmin --query --xpath "/cib/configuration$1" 2>&1) && return 0
+    [ $? = 105 ] || fail "the configuration of the cluster cannot be read: $cib_answer"
+    return 1
+}
+
+# Whether the cluster had the service when the script began.
+is_configured() {
+    [ -n "$configured" ]
+}
+
+# value_for KEY LIST: print the value of the item KEY=VALUE.
+value_for() {
+    for item in $2; do
+        [ "${item%%=*}" != "$1" ] || printf '%s\n' "${item#*=}"
+    done
+}
+
+[ "$(id -u)" = 0 ] || fail "run this as root"
+cd "$(dirname "$0")"
+node=$(crm_node --name) || fail "the cluster does not run on this node; start it"
+node_address=$(value_for "$node" "$nodes")
+[ -n "$node_address" ] || fail "this node is $node, but the files are for $nodes; run ocf-aws setup again"
+# The nodes of two clusters, such as for test and production, often have the same names.
+if [ -n "$cluster_name" ]; then
+    found=$(corosync-cmapctl -g totem.cluster_name) || fail "Corosync does not tell the name of this cluster"
+    [ "${found#* = }" = "$cluster_name" ] ||
+        fail "this cluster is ${found#* = }, but the files are for $cluster_name; run ocf-aws setup here"
+fi
+[ -n "$(ip -o address show to "$node_address")" ] ||
+    fail "the files are for a node $node with the address $node_address, which this one lacks; run ocf-aws setup again"
+# A node that has not joined the others may have an old or empty configuration.
+cibadmin --query --xpath "/cib[@dc-uuid][@have-quorum='1' or @have-quorum='true']" --no-children >/dev/null 2>&1 ||
+    fail "$node is not in a cluster with quorum; start the other nodes, and wait until crm_mon -1 shows them"
+if cib_has "/resources//*[@id='$anchor']"; then configured=yes; else configured=''; fi
