@@ -2,9 +2,9 @@
 /* Evaluate the variables and the conditions of the parts. */
 #include "parts.h"
 
-#include "base/address.h"
 #include "base/memory.h"
 #include "base/program.h"
+#include "kinds.h"
 
 #include <glob.h>
 #include <unistd.h>
@@ -242,23 +242,17 @@ parts_fill(struct parts *p, const char *text)
 /* --- conditions ------------------------------------------------------------------------------- */
 
 static bool
-is_inside(const char *text, const char *networks)
+is_inside(const char *item, const char *list)
 {
-    struct addr a;
-    struct addr network;
-
-    if (!addr_parse(text, &a) && !addr_parse_cidr(text, &a)) {
-        return false;
-    }
-    for (const char **word = pool_split(networks, " "); *word != NULL; word++) {
-        if (addr_parse_cidr(*word, &network) && addr_contains(&network, &a)) {
+    for (const char **word = pool_split(list, " "); *word != NULL; word++) {
+        if (kind_contains(*word, item)) {
             return true;
         }
     }
     return false;
 }
 
-/* Evaluate NAME, NAME=ONE|OTHER or ADDRESS@NETWORKS. */
+/* Evaluate NAME, NAME=ONE|OTHER or ITEM@LIST. */
 static bool
 is_true(struct parts *p, const char *term)
 {

@@ -4,6 +4,7 @@
 #include "cluster/cluster_nodes.h"
 #include "cluster/known_services.h"
 #include "cluster/quorum.h"
+#include "kinds.h"
 #include "setup.h"
 
 #define FACTS_MS 20000
@@ -25,6 +26,20 @@ give_checked(const struct terminal *t, struct parts *p, const char *name, const 
         return NULL;
     }
     return setup_give_value(t, p, xml_select(p->root, "part/option[@name='%s']", name), value);
+}
+
+/* The name becomes part of names at AWS, which allow few characters. */
+static const char *
+cluster_name_of(const struct cib *c)
+{
+    char *name = pool_keep(strdup(cib_property(c, "cluster-name", "")));
+
+    for (char *at = name; *at != '\0'; at++) {
+        if (!kind_allows(kind_named("cluster"), pool_copy(at, 1))) {
+            *at = '-';
+        }
+    }
+    return name;
 }
 
 static const char *
@@ -61,6 +76,7 @@ read_nodes(const struct terminal *t, struct parts *p, struct deadline d)
         }
     }
     give(p, "node_numbers", numbers);
+    give(p, "cluster_name", cluster_name_of(&p->cib));
     give(p, "recorded_instances", instances);
     return give_checked(t, p, "nodes", nodes);
 }

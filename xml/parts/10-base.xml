@@ -5,8 +5,8 @@
   <option name="data" kind="choice" argument="DATA" en="How the data gets to the other nodes." ja="データを他のノードに引き継ぐ方法。"/>
   <option name="fencing" kind="choice" argument="FENCING" en="How a lost node is stopped." ja="応答しないノードを停止する方法。"/>
   <option name="clients" kind="network" argument="NETWORK,..." en="The networks of the clients. Default: the VPC." ja="クライアントのネットワーク。既定値は VPC。"/>
-  <option name="port" kind="port" argument="PORT" en="The TCP port for clients, if it is not the usual or the checked one." ja="クライアントが接続する TCP ポート。既定値は標準のポートまたは監視するポート。"/>
-  <option name="more_ports" kind="port" argument="PORT,..." en="Further TCP ports to open for clients." ja="クライアントに開放する追加の TCP ポート。"/>
+  <option name="port" kind="ports" argument="PORT" en="The port for clients, if it is not the usual or the checked one." ja="クライアントが接続するポート。既定値は標準のポートまたは監視するポート。"/>
+  <option name="more_ports" kind="ports" argument="PORT,..." en="Further ports to open for clients, such as 443,7000-7010,udp/514." ja="クライアントに開放する追加のポート (例: 443,7000-7010,udp/514)。"/>
   <option name="output" kind="directory" argument="DIRECTORY" en="Where to write. Default: ./NAME" ja="出力先。既定値は ./NAME。"/>
   <require name="region" if="nodes"/>
   <require name="name"/>
@@ -19,6 +19,12 @@
   <refuse if="name=fence|health|watchdog|active|with|then|meta|op|clone|rule|params|start|stop|master|slave|started|promoted"
     en="--name {name}: this word means something to the cluster or its tools; choose another name."
     ja="--name {name}: クラスターやそのツールが使用する語です。別の名前を指定してください。"/>
+  <refuse if="service=postgresql|mariadb|samba|nfs !port@tcp_ports"
+    en="--port {port}: {service} listens on one TCP port; give ranges and UDP by --more-ports."
+    ja="--port {port}: {service} が待ち受けるのは 1 つの TCP ポートです。範囲や UDP は --more-ports で指定してください。"/>
+  <refuse if="dns_name !dns_name@dns_zone"
+    en="--dns-name {dns_name} is outside --dns-zone {dns_zone}; the name must end with the zone."
+    ja="--dns-name {dns_name} は --dns-zone {dns_zone} に属していません。ゾーン名で終わる名前を指定してください。"/>
   <notice if="own_resources"
     en="The cluster has {name} already. cluster.sh does not change it."
     ja="{name} はクラスターに設定済みです。cluster.sh は既存の設定を変更しません。"/>
@@ -35,7 +41,7 @@
   <set name="fencing" value="ec2+watchdog" if="has_watchdog has_device"/>
   <set name="clients" value="{vpc_networks}"/>
   <add name="ports" value="{port}"/>
-  <add name="ports" value="{more_ports}"/>
+  <add name="ports" each="p in more_ports" value="{p}"/>
   <!-- The resources that lead clients here are in this group. Without one they follow `promoted`. -->
   <set name="group" value="{name}"/>
   <set name="anchor" value="{group}"/>
@@ -46,6 +52,7 @@
   <set name="address_group" value="{group}"/>
   <set name="one_address" each="a in addresses" value="{a}"/>
   <set name="interval" value="10"/>
+  <set name="tcp_ports" value="1-65535"/>
   <set name="ipv6" value="::/0"/>
   <set name="has_routes" value="{routed}{transit_gateway_ip}"/>
   <set name="has_gateways" value="{transit_gateway}{transit_gateway_ip}"/>

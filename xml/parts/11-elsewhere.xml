@@ -2,6 +2,7 @@
 <part en="Without a running cluster" ja="稼働中のクラスターがない場合">
   <option name="nodes" kind="address" keys="node" argument="NODE=ADDRESS,..." en="The nodes. Nothing is read then, so give --region and --clients, too." ja="ノード。クラスターとメタデータを参照しないため、--region と --clients も指定する。"/>
   <option name="region" kind="region" argument="REGION" en="The region of the nodes." ja="ノードのリージョン。"/>
+  <option name="cluster_name" kind="cluster" argument="NAME" en="The name of the cluster, as in corosync.conf." ja="corosync.conf に設定したクラスター名。"/>
   <option name="instances" kind="instance" keys="node" argument="NODE=ID,..." en="The instances of the nodes." ja="各ノードのインスタンス。"/>
   <option name="quorum_device" kind="flag" en="The cluster has a quorum device." ja="クラスターにクォーラムデバイスがある。"/>
   <option name="token" kind="number" argument="MILLISECONDS" en="Corosync's token. Default: 3000" ja="Corosync の token。既定値は 3000。"/>

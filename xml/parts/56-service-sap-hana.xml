@@ -1,7 +1,7 @@
 <!-- SPDX-License-Identifier: GPL-2.0-or-later -->
 <part option="service" value="sap-hana" en="SAP HANA, which replicates already" ja="システムレプリケーション構成済みの SAP HANA">
-  <option name="sid" kind="name" argument="SID" en="Its system id." ja="SID。"/>
-  <option name="instance_number" kind="word" argument="NN" en="Its instance number." ja="インスタンス番号。"/>
+  <option name="sid" kind="sid" argument="SID" en="Its system id." ja="SID。"/>
+  <option name="instance_number" kind="instance-number" argument="NN" en="Its instance number." ja="インスタンス番号。"/>
   <option name="hana_agent" kind="name" argument="AGENT" en="SAPHana (default), or SAPHanaController of SAPHanaSR-angi." ja="SAPHana (既定値)、または SAPHanaSR-angi の SAPHanaController。"/>
   <require name="sid"/>
   <require name="instance_number"/>
