@@ -6,7 +6,7 @@ import random
 import re
 import shlex
 import subprocess
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -17,7 +17,7 @@ from lab.handle import Lab
 from lab.state import until
 from lab.topology import VIP, VIP6
 
-from harness import machines, status
+from harness import aws_cli, machines, status
 from harness.clusters import logged_lab
 from harness.manual import administrator
 from harness.workstation import connected
@@ -109,16 +109,22 @@ class Operator:
     lab: Lab
     desk: str = "client"  # the machine with the AWS CLI
     cluster: str | None = None  # in a lab with several
+    plain_cli: bool = False  # start the AWS CLI anew for each call
     _key: list[str] = field(default_factory=list)
 
     @property
     def nodes(self) -> list[str]:
         return list(self.lab.topology.cluster(self.cluster))
 
-    def run(self, where: str, *argv: str) -> str:
+    def attempt(self, where: str, *argv: str) -> subprocess.CompletedProcess:
+        """Run a command that may fail; `stdout` has both of its streams."""
         line = f"cd {HOME}; exec {shlex.join(argv)} 2>&1"
         done = self.lab.exec(where, "sh", "-c", line, timeout_s=SCRIPT_S, check=False)
         print(f"{where}:\n{done.stdout}")
+        return done
+
+    def run(self, where: str, *argv: str) -> str:
+        done = self.attempt(where, *argv)
         assert done.returncode == 0, done.stdout
         return done.stdout
 
@@ -135,9 +141,21 @@ class Operator:
             unpack = self.lab.command(machine, "tar", "-C", HOME, "-x")
             subprocess.run(unpack, input=archive, check=True)
 
-    def run_aws(self, name: str, *options: str) -> str:
+    def as_administrator(self) -> list[str]:
+        """Return the prefix of a command on the desk that uses the AWS CLI."""
         self._key = self._key or administrator(self.lab)
-        return self.run(self.desk, "env", *self._key, "sh", f"{name}/aws.sh", *options)
+        cli = [] if self.plain_cli else aws_cli.preloaded(self.lab, self.desk)
+        return ["env", *self._key, *cli]
+
+    def try_aws(
+        self, name: str, *options: str, env: Sequence[str] = (), shell: str = "sh"
+    ) -> subprocess.CompletedProcess:
+        """Run aws.sh, which may fail. `env` has more arguments of env(1)."""
+        script = [*shell.split(), f"{name}/aws.sh", *options]
+        return self.attempt(self.desk, *self.as_administrator(), *env, *script)
+
+    def run_aws(self, name: str, *options: str) -> str:
+        return self.run(self.desk, *self.as_administrator(), "sh", f"{name}/aws.sh", *options)
 
     def run_on_nodes(self, name: str, form: str) -> str:
         """Run node.sh and cluster.sh, and return the output of cluster.sh."""

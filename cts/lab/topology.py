@@ -14,7 +14,7 @@ from functools import cached_property, lru_cache
 from pathlib import Path
 from typing import Any
 
-from lab import peered_vpcs
+from lab import neighbourhood, peered_vpcs
 from lab.aws.balancer_dns import CROSS_ZONE
 from lab.state import REPOSITORY, LabError, State
 
@@ -281,6 +281,14 @@ def _complete(nodes: int) -> dict[str, Any]:
     lab = _dns(nodes)
     lab["regions"][REGION]["elastic_ips"] = {"web": {"public_ip": PUBLIC_IP, "node": None}}
     return lab
+
+
+def _neighbourhood(nodes: int) -> dict[str, Any]:
+    """The scenario complete with a load balancer that has no targets yet, among other teams."""
+    lab = _complete(nodes)
+    lab["target_groups"] = {"web": _target_group([], WEB_PORT, {"interval_s": 30})}
+    lab["load_balancers"] = {"nlb": _balancer({80: "web"})}
+    return neighbourhood.around(lab)
 
 
 def _public(nodes: int) -> dict[str, Any]:
@@ -595,6 +603,7 @@ SCENARIOS: dict[str, Callable[[int], dict[str, Any]]] = {
     "nlb": _nlb,
     "dns": _dns,
     "complete": _complete,
+    "neighbourhood": _neighbourhood,
     "regions": _mesh,
     "regions-chain": _chain,
     "regions-two-clusters": _two_clusters,

@@ -7,7 +7,7 @@ Machines and their interfaces stay with the lab's account.
 
 Sources: VPC User Guide, "Responsibilities and permissions for owners and participants" (shared
 subnets); Transit Gateways guide, "Transit gateway sharing considerations": only the owner may use
-the APIs of attachments and route tables.
+the APIs of route tables. A participant sees the gateway and the attachments of its own VPCs.
 """
 
 from __future__ import annotations
@@ -16,10 +16,13 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from typing import Any
 
+from moto.ec2.models.route_tables import RouteTable
+from moto.ec2.models.subnets import Subnet
+from moto.ec2.models.vpcs import VPC
+
 from lab.aws import addresses
 from lab.aws.errors import AwsError
-
-_VPC_ATTACHMENTS = "DescribeTransitGatewayVpcAttachments"
+from lab.aws.transit_gateways import Gateway
 
 
 class Accounts:
@@ -30,6 +33,17 @@ class Accounts:
     def __init__(self, home: str) -> None:
         self._home = home
         self._owners: dict[str, str] = {}
+
+    def install(self) -> None:
+        """Let the models in this process name their true owners."""
+
+        def owner_of(attribute: str) -> property:
+            return property(
+                lambda item: self._owners.get(getattr(item, attribute), item.ec2_backend.account_id)
+            )
+
+        VPC.owner_id = Gateway.owner_id = owner_of("id")
+        Subnet.owner_id = RouteTable.owner_id = owner_of("vpc_id")
 
     def give(self, resource: str, account: str | None) -> None:
         """Make another account the owner of a resource; None gives it back."""
@@ -64,10 +78,7 @@ class Accounts:
             return {self.owner(item.vpc_id), *([self._home] if shared and explicit else [])}
 
         def attachment(item: Any) -> set[str]:
-            seen = {self.owner(item.gateway)}
-            return seen | (
-                {self.owner(item.join.resource)} if action == _VPC_ATTACHMENTS else set()
-            )
+            return {self.owner(item.gateway), self.owner_in(backend, item.id)}
 
         if "TransitGateway" in action:
             return {
@@ -115,6 +126,9 @@ class Accounts:
         table = backend.transit_gateways_route_tables.get(params.get("TransitGatewayRouteTableId"))
         if table is not None:
             owners.append(self.owner(table.gateway))
+        tagged = [value for name, value in params.items() if name.startswith("ResourceId.")]
+        tables = {*backend.route_tables, *backend.transit_gateways_route_tables}
+        owners += [self.owner_in(backend, resource) for resource in tagged if resource in tables]
         address = addresses.named(backend, params["Action"], params).get("AllocationId", "")
         if self._owners.get(address, account) != account:
             text = "You do not have permission to access the specified resource."

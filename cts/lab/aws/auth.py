@@ -9,7 +9,6 @@ header.
 from __future__ import annotations
 
 import calendar
-import functools
 import hashlib
 import hmac
 import re
@@ -26,7 +25,7 @@ from botocore.awsrequest import AWSRequest
 from botocore.compat import HTTPHeaders
 from botocore.credentials import Credentials
 
-from lab.aws import addresses, policy
+from lab.aws import addresses, iam, policy
 from lab.aws.cloud import Cloud, partition_of
 from lab.aws.errors import AwsError
 from lab.aws.httpd import Request
@@ -375,11 +374,6 @@ def _resources(
     return ["*"]
 
 
-@functools.lru_cache(maxsize=256)
-def _statements(text: str) -> tuple[policy.Statement, ...]:
-    return tuple(policy.load(text))
-
-
 class Authorizer:
     """The lab's IAM: the policies of moto's roles and users."""
 
@@ -387,41 +381,22 @@ class Authorizer:
         self._cloud = cloud
         self._region = region
 
-    def statements(self, principal: Principal) -> list[policy.Statement]:
-        """Return all statements of a caller's policies."""
+    def permissions(self, principal: Principal) -> iam.Permissions:
+        """Return the policies of a caller."""
         with self._cloud.lock:
-            iam = self._cloud.backend("iam", self._region, principal.account)
-            if principal.role is not None:
-                holder = next((r for r in iam.roles.values() if r.name == principal.role), None)
-                if holder is None:
-                    return []  # the role was deleted during its session
-            else:
-                holder = iam.users[principal.user]
-            holders = [holder]
+            backend = self._cloud.backend("iam", self._region, principal.account)
             if principal.user is not None:
-                holders += iam.get_groups_for_user(principal.user)
-            texts = [
-                text
-                for item in holders
-                for text in (
-                    *item.policies.values(),
-                    *(managed.document for managed in item.managed_policies.values()),
-                )
-            ]
-        return [statement for text in texts for statement in _statements(text)]
+                return iam.of_user(backend, principal.user)
+            role = next((r for r in backend.roles.values() if r.name == principal.role), None)
+            # A role can be deleted during its session.
+            return iam.Permissions([]) if role is None else iam.of_role(backend, role)
 
-    def authorize(
-        self,
-        principal: Principal,
-        service: str,
-        region: str,
-        action: str,
-        params: dict[str, str],
-        path: str,
-    ) -> None:
-        """Raise the service's error if the caller's policies do not allow an action."""
+    def resources(
+        self, service: str, region: str, action: str, params: dict[str, str], path: str
+    ) -> list[str]:
+        """Return the ARNs for which a request needs a permission."""
         if (service, action) in _FREE:
-            return
+            return []
 
         def owner(resource: str) -> str:
             return self._cloud.accounts.owner_in(self._cloud.backend("ec2", region), resource)
@@ -429,31 +404,37 @@ class Authorizer:
         with self._cloud.lock:
             if service == "ec2":
                 params = addresses.named(self._cloud.backend("ec2", region), action, params)
-            resources = _resources(service, region, action, params, path, owner)
-        self.require(principal, service, region, action, resources)
+            return _resources(service, region, action, params, path, owner)
 
     def require(
-        self, principal: Principal, service: str, region: str, action: str, resources: list[str]
+        self, principal: Principal, action: str, resources: list[str], context: policy.Context
     ) -> None:
-        """Raise the service's error unless the caller may use an action on all these resources."""
-        statements = self.statements(principal)
-        name = f"{service}:{action}"
-        context = {"aws:requestedregion": region}
+        """Raise the service's error unless the caller may use SERVICE:ACTION on all resources."""
+        permissions = self.permissions(principal)
         for resource in resources:
-            decision = policy.evaluate(statements, name, resource, context)
+            decision = permissions.decide(action, resource, context)
             if decision is not policy.Decision.ALLOW:
-                raise denied(principal, service, name, resource, decision)
+                by_boundary = permissions.of_boundary(action, resource, context) is decision
+                raise denied(principal, action, resource, decision, by_boundary)
 
 
 def denied(
-    principal: Principal, service: str, action: str, resource: str, decision: policy.Decision
+    principal: Principal,
+    action: str,
+    resource: str,
+    decision: policy.Decision,
+    by_boundary: bool = False,
 ) -> AwsError:
-    """Return the service's error for a denied action."""
+    """Return the service's error for a denied SERVICE:ACTION."""
+    service = action.partition(":")[0]
+    article, kind = (
+        ("a", "permissions boundary") if by_boundary else ("an", "identity-based policy")
+    )
     where = "" if resource == "*" and service == "ec2" else f" on resource: {resource}"
     if decision is policy.Decision.EXPLICIT_DENY:
-        why = "with an explicit deny in an identity-based policy"
+        why = f"with an explicit deny in {article} {kind}"
     else:
-        why = f"because no identity-based policy allows the {action} action"
+        why = f"because no {kind} allows the {action} action"
     text = f"User: {principal.arn} is not authorized to perform: {action}{where} {why}"
     if service == "ec2":
         message = f"You are not authorized to perform this operation. {text}"

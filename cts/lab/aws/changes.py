@@ -11,6 +11,7 @@ _KINDS = {
     "subnets": "subnet",
     "route_tables": "route_table",
     "enis": "eni",
+    "security_groups": "security_group",
     "addresses": "address",
     "load_balancers": "load_balancer",
     "target_groups": "target_group",

@@ -62,6 +62,14 @@ class Control:
         """Return the current state of AWS."""
         return self._call("GET", "/state")
 
+    def inventory(self) -> dict[str, Any]:
+        """Return everything that calls can change, in a flat form; see lab.aws.inventory."""
+        return self._call("GET", "/inventory")
+
+    def twin(self, account: str) -> dict[str, Any]:
+        """Build the scenario again in another account; returns credentials of its administrator."""
+        return self._call("POST", "/twin", {"account": account})
+
     def requests(self, since: float = 0) -> list[dict[str, Any]]:
         """Return the request log, from a time of the monotonic clock on."""
         return self._call("GET", "/requests", {"since": since})

@@ -11,6 +11,7 @@ import threading
 import time
 from collections import deque
 from collections.abc import Callable, Iterator
+from contextvars import ContextVar
 from typing import Any
 from urllib.parse import unquote, urlsplit
 
@@ -25,8 +26,10 @@ from lab.aws import (
     ec2_corrections,
     economy,
     elbv2,
+    iam,
     instance_filters,
     route53,
+    security_groups,
     transit_gateways,
     transit_gateways_api,
     vpcroutes,
@@ -37,6 +40,7 @@ from lab.aws.endpoints import SERVICES
 log = logging.getLogger(__name__)
 
 ACCOUNT = "123456789012"
+_acting = ContextVar("account", default=ACCOUNT)
 _MAX_VERSIONS = 256
 Answer = tuple[int, list[tuple[str, str]], bytes]
 Listener = Callable[[dict[str, Any], dict[str, Any], dict[str, Any]], None]
@@ -64,6 +68,7 @@ class Cloud:
         addresses.install()
         instance_filters.install()
         transit_gateways_api.install()
+        iam.install()
         elbv2.install(self)
         self.ledger = route53.Ledger()
         route53.install(self.ledger)
@@ -71,6 +76,8 @@ class Cloud:
         self.lock = threading.RLock()
         self.regions: list[str] = []
         self.accounts = Accounts(ACCOUNT)
+        self.accounts.install()
+        self.twins: list[str] = []  # accounts with a state of their own; see lab.aws.seed.twin
         self.owners: dict[str, str] = {}  # instance id -> name of the node or client
         self.keep_s = 0.0
         # Returns the result of health checks. Without a data plane there are none.
@@ -82,6 +89,21 @@ class Cloud:
         self._last: dict[str, Any] = {}
 
     # Calls.
+
+    @property
+    def account(self) -> str:
+        """The account whose state this thread uses."""
+        return _acting.get()
+
+    @contextlib.contextmanager
+    def acting_as(self, account: str) -> Iterator[None]:
+        """Let calls, backends and snapshots be those of an account, for a with statement."""
+        token = _acting.set(account)
+        try:
+            with self.lock:
+                yield
+        finally:
+            _acting.reset(token)
 
     def call(
         self,
@@ -114,6 +136,7 @@ class Cloud:
         for name, value in headers:
             environ["HTTP_" + name.upper().replace("-", "_")] = value
         environ["HTTP_HOST"] = host
+        environ["HTTP_X_MOTO_ACCOUNT_ID"] = self.account
         environ["CONTENT_TYPE"] = environ.pop("HTTP_CONTENT_TYPE", "")
         environ["CONTENT_LENGTH"] = str(len(body))
         environ.pop("HTTP_CONTENT_LENGTH", None)
@@ -167,11 +190,11 @@ class Cloud:
         )
         return AWSResponse(request.url, status, dict(answer_headers), _Body(answer))
 
-    def backend(self, service: str, region: str, account: str = ACCOUNT) -> Any:
+    def backend(self, service: str, region: str, account: str | None = None) -> Any:
         """Return moto's backend of a service in a region (for IAM and Route 53 in its
         partition).
         """
-        accounts = get_backend(SERVICES[service])[account]
+        accounts = get_backend(SERVICES[service])[account or self.account]
         if service in ("iam", "route53"):
             return accounts[partition_of(region)]
         return accounts[region]
@@ -196,7 +219,7 @@ class Cloud:
 
     def changed(self, cause: dict[str, Any]) -> None:
         """Compare the state with the previous one and notify the listeners of a change."""
-        with self.lock:
+        with self.acting_as(ACCOUNT):
             new = self.snapshot()
             if new == self._last:
                 return
@@ -279,6 +302,7 @@ class Cloud:
             ],
             "route_tables": [self._route_table(table) for table in ec2.route_tables.values()],
             "enis": [self._eni(eni) for eni in ec2.enis.values()],
+            "security_groups": security_groups.snapshot(ec2),
             "addresses": [
                 {
                     "id": address.allocation_id,
@@ -332,6 +356,7 @@ class Cloud:
             "ips": addresses.private_addresses(eni),
             "ips6": addresses.ipv6_addresses(eni),
             "source_dest_check": bool(eni.source_dest_check),
+            "groups": sorted(group.id for group in eni.group_set),
             "instance": instance.id if instance else None,
             "instance_state": instance.state if instance else None,
         }

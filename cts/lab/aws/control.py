@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Any
 
 from botocore.exceptions import BotoCoreError, ClientError
 
-from lab.aws import dns, instances, policy, purchase, seed, transit_gateways
+from lab.aws import dns, instances, inventory, policy, purchase, seed, transit_gateways
 from lab.aws.client import PREDECESSORS
 from lab.aws.cloud import ACCOUNT
 from lab.aws.endpoints import SERVICES
@@ -27,6 +27,7 @@ from lab.aws.instance_events import KINDS
 from lab.aws.policy import PolicyError
 from lab.aws.power import START_FAILURES
 from lab.aws.request_log import is_read
+from lab.aws.seed import twin
 from lab.aws.settings import Settings
 from lab.aws.sts import credential_document
 
@@ -80,6 +81,8 @@ class Control:
         self._routes: dict[tuple[str, str], Callable[[dict[str, Any]], Any]] = {
             ("GET", "/topology"): lambda _: daemon.topology,
             ("GET", "/state"): lambda _: daemon.context.cloud.snapshot(),
+            ("GET", "/inventory"): lambda _: inventory.take(daemon.context.cloud),
+            ("POST", "/twin"): self._twin,
             ("GET", "/requests"): self._requests,
             ("DELETE", "/requests"): lambda _: daemon.context.requests.clear(),
             ("GET", "/faults"): lambda _: daemon.context.faults.rules(),
@@ -327,6 +330,15 @@ class Control:
         with cloud.lock:
             cloud.accounts.give(resource, account)
         return {}
+
+    def _twin(self, document: dict[str, Any]) -> Any:
+        self._fields(document, "account")
+        account, context = self._account(document), self._daemon.context
+        if account == ACCOUNT:
+            raise _bad("account", account, "another account than the lab's")
+        lab = json.loads((self._daemon.state_dir / "lab.json").read_text())
+        caller = twin.build(context.cloud, lab, account)
+        return credential_document(context.store.issue(caller, ROLE_LIFETIME_S, context.now()))
 
     def _role(self, document: dict[str, Any]) -> Any:
         self._fields(document, "account", "name", "documents")

@@ -22,7 +22,7 @@ from moto.ec2.models.instances import Instance
 from moto.ec2.models.route_tables import Route, RouteTable
 from moto.ec2.responses import EC2Response
 
-from lab.aws import instances, pages, transit_gateways, vpcroutes
+from lab.aws import instances, pages, security_groups, transit_gateways, vpcroutes
 from lab.aws.errors import AwsError
 
 Network = ipaddress.IPv4Network | ipaddress.IPv6Network
@@ -53,6 +53,7 @@ _IDENTIFIERS = {
     "TransitGatewayAttachmentId": ("tgw-attach", "InvalidTransitGatewayAttachmentID"),
     "TransitGatewayAttachmentIds": ("tgw-attach", "InvalidTransitGatewayAttachmentID"),
 }
+_TAG_LENGTHS = {"Key": 128, "Value": 256}
 # Paged actions: the list in the answer, the smallest and largest page, and the ids that exclude
 # paging.
 _PAGED: dict[str, tuple[Any, ...]] = {
@@ -112,7 +113,7 @@ def _instance_id(route: Route) -> str | None:
 
 
 def _instance_owner_id(route: Route) -> str | None:
-    return route.route_table.owner_id if _instance_id(route) else None
+    return route.route_table.ec2_backend.account_id if _instance_id(route) else None
 
 
 def _state(route: Route) -> str:
@@ -425,6 +426,14 @@ def _modify_instance(backend: Any, params: dict[str, str]) -> None:
         with_one_interface(backend, params["InstanceId"])
 
 
+def _check_tags(params: dict[str, str]) -> None:
+    for name, value in params.items():
+        found = re.search(r"\bTag\.\d+\.(Key|Value)$", name)
+        if found and len(value) > (limit := _TAG_LENGTHS[found[1]]):
+            message = f"Tag {found[1].lower()} exceeds the maximum length of {limit} characters"
+            raise AwsError("InvalidParameterValue", message)
+
+
 _CHECKS: dict[str, Callable[[Any, dict[str, str]], None]] = {
     "ReplaceRoute": _replace_route,
     "CreateRoute": _create_route,
@@ -432,11 +441,13 @@ _CHECKS: dict[str, Callable[[Any, dict[str, str]], None]] = {
     "DeleteNetworkInterface": _delete_interface,
     "DetachNetworkInterface": _detach_interface,
     "ModifyInstanceAttribute": _modify_instance,
+    **security_groups.CHECKS,
 }
 
 
 def check(backend: Any, action: str, params: dict[str, str]) -> None:
     """Refuse invalid requests as EC2 does; may replace values in `params` by canonical ones."""
+    _check_tags(params)
     function = _CHECKS.get(action)
     if function is not None:
         function(backend, params)

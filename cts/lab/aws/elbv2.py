@@ -341,6 +341,7 @@ def load_balancers(backend: ELBv2Backend) -> list[dict[str, Any]]:
             "vpc": balancer.vpc_id,
             "subnets": [subnet.id for subnet in balancer.subnets],
             "addresses": _addresses(balancer, backend),
+            "groups": list(balancer.security_groups or []),
             "attributes": dict(balancer.attrs),
             "listeners": _listeners(balancer, backend),
         }

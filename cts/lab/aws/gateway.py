@@ -31,6 +31,7 @@ from lab.aws import (
     elbv2,
     errors,
     fault_responses,
+    iam,
     pages,
     policy,
     records,
@@ -294,18 +295,17 @@ class Gateway:
         assert principal is not None  # only calls to STS may be unsigned
         if call.service == "ec2":
             ec2_corrections.validate(operation, call.params)
-        if call.action == route53.CHANGE:
-            records.read_batch(call.request.body, operation.input_shape)
-        self._context.authorizer.authorize(
-            principal, call.service, call.region, call.action, call.params, call.request.path
-        )
+        self._check_permission(call, principal, operation)
         if call.service == "ec2" and not is_read(call.action):
             backend = self._cloud.backend("ec2", call.region)
             self._cloud.accounts.check_write(backend, principal.account, call.params)
         if call.service == "ec2" and call.params.get("DryRun") == "true":
             text = "Request would have succeeded, but DryRun flag is set."
             raise AwsError("DryRunOperation", text, 412)
-        if is_read(call.action):
+        if principal.account in self._cloud.twins:
+            with self._cloud.acting_as(principal.account):
+                answer = self._moto(call)
+        elif is_read(call.action):
             lag = max(self._settings.read_delay_s, effect.lag_s) if call.service == "ec2" else 0.0
             with self._cloud.as_of(call.region, lag):
                 answer = self._read(call, principal.account)
@@ -326,7 +326,19 @@ class Gateway:
 
     def _authorize(self, call: Call, now: float, resource: str) -> None:
         caller = self._caller(call, now)
-        self._context.authorizer.require(caller, call.service, call.region, call.action, [resource])
+        keys = {"aws:requestedregion": call.region}
+        self._context.authorizer.require(caller, f"{call.service}:{call.action}", [resource], keys)
+
+    def _check_permission(self, call: Call, caller: auth.Principal, operation: Any) -> None:
+        keys: dict[str, Any] = {"aws:requestedregion": call.region}
+        if call.action == route53.CHANGE:
+            batch = records.read_batch(call.request.body, operation.input_shape)
+            keys |= records.condition_keys(batch)
+        if "PermissionsBoundary" in call.params:
+            keys["iam:permissionsboundary"] = call.params["PermissionsBoundary"]
+        authorizer, path = self._context.authorizer, call.request.path
+        resources = authorizer.resources(call.service, call.region, call.action, call.params, path)
+        authorizer.require(caller, f"{call.service}:{call.action}", resources, keys)
 
     def _read(self, call: Call, account: str) -> tuple[int, list[tuple[str, str]], bytes]:
         """Execute a read with the resources that the caller's account sees."""
@@ -357,7 +369,7 @@ class Gateway:
             if call.service == "elasticloadbalancing":
                 elbv2.check(call.params)
             if call.service == "iam":
-                policy.check_parameters(call.params)
+                iam.check(self._cloud.backend("iam", call.region), call.action, call.params)
             body, target = urlencode(call.params).encode(), "/"
             headers = [("Content-Type", "application/x-www-form-urlencoded")]
         host = f"{call.service}.{call.region}.amazonaws.com"
@@ -407,4 +419,4 @@ class Gateway:
         unknown = auth.Principal(f"arn:aws:iam::{ACCOUNT}:user/unknown", "unknown")
         principal = credential.principal if credential is not None else unknown
         name = f"{call.service}:{call.action}"
-        return auth.denied(principal, call.service, name, "*", policy.Decision.IMPLICIT_DENY)
+        return auth.denied(principal, name, "*", policy.Decision.IMPLICIT_DENY)

@@ -25,12 +25,18 @@ def interfaces(
     """Create the interfaces of a machine of lab.json; returns their entries for the topology."""
     ec2 = cloud.client("ec2", machine["region"])
     primary = {key: machine.get(key) for key in ("subnet", "ip", "ip6")}
+    groups = [
+        lookup(vpc.get("security_groups", {}), group, f"{name}: security group")["id"]
+        for group in machine.get("security_groups", [])
+    ]
     created = []
     for index, wanted in enumerate([primary, *machine.get("extra_enis", [])]):
         subnet = lookup(vpc["subnets"], wanted["subnet"], f"{name}: subnet")
         options = _tagged("network-interface", {"Name": f"{name}:{index}" if index else name})
         if wanted.get("ip6"):
             options["Ipv6Addresses"] = [{"Ipv6Address": wanted["ip6"]}]
+        if groups:
+            options["Groups"] = groups
         eni = ec2.create_network_interface(
             SubnetId=subnet["id"], PrivateIpAddress=wanted["ip"], **options
         )["NetworkInterface"]

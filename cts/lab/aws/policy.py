@@ -12,6 +12,7 @@ import fnmatch
 import functools
 import json
 import re
+from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any
 
@@ -27,13 +28,19 @@ _KEYS = {
 }
 _CONDITION_KEYS = {
     "aws:requestedregion",
+    "iam:permissionsboundary",
     "kms:grantisforawsresource",
+    "route53:changeresourcerecordsetsactions",
+    "route53:changeresourcerecordsetsnormalizedrecordnames",
+    "route53:changeresourcerecordsetsrecordtypes",
     "sts:externalid",
     "sts:rolesessionname",
 }
 # Condition keys of a web identity, such as "oidc.example.com:sub".
 _IDENTITY_KEYS = (":sub", ":aud")
 _OPERATORS = {"Bool", "StringEquals", "StringNotEquals", "StringLike", "StringNotLike"}
+# The condition keys of a request, in lower case. Some have several values.
+Context = Mapping[str, str | list[str]]
 
 
 class PolicyError(ValueError):
@@ -71,11 +78,15 @@ class _Condition:
     key: str
     values: tuple[str, ...]
 
-    def holds(self, context: dict[str, str]) -> bool:
-        actual = context.get(self.key)
+    def holds(self, context: Context) -> bool:
+        given = context.get(self.key, [])
+        results = [self._matches(one) for one in ([given] if isinstance(given, str) else given)]
+        if self.operator.startswith(("ForAllValues:", "StringNot")):
+            return all(results)
+        return any(results)
+
+    def _matches(self, actual: str) -> bool:
         negated = "Not" in self.operator
-        if actual is None:
-            return negated
         if self.operator.endswith("Like"):
             found = any(_like(value, actual) for value in self.values)
         else:
@@ -95,7 +106,7 @@ class Statement:
     conditions: tuple[_Condition, ...]
     principals: tuple[str, ...]
 
-    def applies(self, action: str, resource: str, context: dict[str, str]) -> bool:
+    def applies(self, action: str, resource: str, context: Context) -> bool:
         """Return whether the statement applies to this action on this resource."""
         named = any(_like(pattern, action, fold=True) for pattern in self.actions)
         if named == self.inverse_actions:
@@ -111,7 +122,7 @@ def _conditions(document: Any) -> tuple[_Condition, ...]:
         raise PolicyError(f"Condition must be an object, not {document!r}")
     found = []
     for operator, keys in document.items():
-        if operator not in _OPERATORS:
+        if re.sub("^For(AllValues|AnyValue):", "", operator) not in _OPERATORS:
             allowed = ", ".join(sorted(_OPERATORS))
             raise PolicyError(f"condition operator {operator!r} is not supported ({allowed} are)")
         for key, values in keys.items():
@@ -197,9 +208,7 @@ def check_parameters(params: dict[str, Any]) -> None:
             load(params[name], trust=name.startswith("Assume"))
 
 
-def evaluate(
-    statements: list[Statement], action: str, resource: str, context: dict[str, str]
-) -> Decision:
+def evaluate(statements: list[Statement], action: str, resource: str, context: Context) -> Decision:
     """Evaluate statements by IAM's rule: an explicit Deny wins, then an Allow; the default is to
     deny.
     """

@@ -116,6 +116,24 @@ def read_batch(body: bytes, shape: Shape) -> dict[str, Any]:
     return _read(root[0], shape.members["ChangeBatch"])
 
 
+def condition_keys(batch: dict[str, Any]) -> dict[str, list[str]]:
+    """Return the values of a ChangeBatch that the conditions of a policy can test."""
+    sets = [change["ResourceRecordSet"] for change in batch["Changes"]]
+    prefix = "route53:changeresourcerecordsets"
+    return {
+        f"{prefix}actions": [change["Action"] for change in batch["Changes"]],
+        f"{prefix}normalizedrecordnames": [_normalized(item["Name"]) for item in sets],
+        f"{prefix}recordtypes": [item["Type"] for item in sets],
+    }
+
+
+def _normalized(name: str) -> str:
+    try:
+        return canonical_name(name).removesuffix(".")
+    except BatchError:
+        return name  # The change is refused later, with the batch's other errors.
+
+
 def _unexpected(tag: str, allowed: list[str]) -> AwsError:
     name = tag.rpartition("}")[2]
     text = "Invalid XML ; cvc-complex-type.2.4.a: Invalid content was found starting with "

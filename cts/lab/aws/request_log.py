@@ -24,7 +24,7 @@ _SECRET = re.compile(
 
 def is_read(action: str) -> bool:
     """Return whether an action does not change AWS's state."""
-    return action.startswith(("Describe", "Get", "List", "Search", "Lookup"))
+    return action.startswith(("Describe", "Get", "List", "Search", "Lookup", "Simulate"))
 
 
 def loggable(params: dict[str, str]) -> dict[str, str]:

@@ -200,8 +200,8 @@ class Sts:
         if allowed and (abroad or not any(item.effect == "Allow" for item in named)):
             # If the role belongs to another account or trusts the whole account, the caller's
             # policies decide.
-            mine = self.authorizer.statements(caller)
-            allowed = policy.evaluate(mine, "sts:AssumeRole", arn, context) is decision
+            mine = self.authorizer.permissions(caller)
+            allowed = mine.decide("sts:AssumeRole", arn, context) is decision
         if not allowed:
             raise AwsError("AccessDenied", refusal, 403)
         if caller.role is not None and int(params.get("DurationSeconds", "0")) > _CHAINED_S:

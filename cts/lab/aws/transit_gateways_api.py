@@ -191,7 +191,7 @@ def _filtered(items: list[Item], filters: dict[str, Any], paths: dict[str, str])
 
 def _gateway_item(gateway: Gateway) -> Item:
     backend = gateway.ec2_backend
-    place = f"{backend.region_name}:{backend.account_id}"
+    place = f"{backend.region_name}:{gateway.owner_id}"
     options = dict(gateway.options)
     for use in ("Association", "Propagation"):
         if gateway.enabled(f"DefaultRouteTable{use}"):
@@ -200,7 +200,7 @@ def _gateway_item(gateway: Gateway) -> Item:
         "TransitGatewayId": gateway.id,
         "TransitGatewayArn": f"arn:{backend.partition}:ec2:{place}:transit-gateway/{gateway.id}",
         "State": transit_gateways.AVAILABLE,
-        "OwnerId": backend.account_id,
+        "OwnerId": gateway.owner_id,
         "Description": gateway.description,
         "CreationTime": gateway.created,
         "Options": options,
@@ -222,9 +222,15 @@ def _table_item(table: Table) -> Item:
     }
 
 
+def _owner(attachment: Attachment, end: str) -> str:
+    """Return the account of the VPC or gateway at one end of an attachment."""
+    backend = attachment.ec2_backend
+    found = backend.vpcs.get(end) or backend.transit_gateways.get(end)
+    return backend.account_id if found is None else found.owner_id
+
+
 def _attachment_item(attachment: Attachment) -> Item:
     """Return one side of an attachment in the form of DescribeTransitGatewayAttachments."""
-    account = attachment.ec2_backend.account_id
     association = None
     if attachment.table is not None:
         association = {"TransitGatewayRouteTableId": attachment.table, "State": "associated"}
@@ -232,8 +238,8 @@ def _attachment_item(attachment: Attachment) -> Item:
         {
             "TransitGatewayAttachmentId": attachment.id,
             "TransitGatewayId": attachment.gateway,
-            "TransitGatewayOwnerId": account,
-            "ResourceOwnerId": account,
+            "TransitGatewayOwnerId": _owner(attachment, attachment.gateway),
+            "ResourceOwnerId": _owner(attachment, attachment.join.resource),
             "ResourceType": attachment.join.kind,
             "ResourceId": attachment.join.resource,
             "State": attachment.state,
@@ -249,7 +255,7 @@ def _vpc_item(attachment: Attachment) -> Item:
         "TransitGatewayAttachmentId": attachment.id,
         "TransitGatewayId": attachment.gateway,
         "VpcId": attachment.join.resource,
-        "VpcOwnerId": attachment.ec2_backend.account_id,
+        "VpcOwnerId": _owner(attachment, attachment.join.resource),
         "State": attachment.state,
         "SubnetIds": attachment.join.subnets,
         "CreationTime": attachment.created,

@@ -1047,14 +1047,20 @@ def test_changes_are_events(aws: Aws, ec2: Ec2, table: str, attachment: str) -> 
     assert changes["tgw_attachment"]["new"]["state"] == "deleted"
 
 
-def test_shared_gateway_is_visible_only_to_its_owner(aws: Aws, ec2: Ec2) -> None:
-    """Participants get empty lists and no error."""
+def test_shared_gateway_shows_a_participant_only_its_own_attachment(aws: Aws, ec2: Ec2) -> None:
+    """The list of tables is empty, without an error."""
     table = ec2.table("peers")
     aws.control.give(ec2.gateway(), "333333333333")
     try:
         for kind in KINDS:
             gateways = {row.get("TransitGatewayId") for row in ec2.describe(kind)}
-            assert (ec2.gateway() in gateways) == (kind == "vpc_attachments")
+            assert (ec2.gateway() in gateways) == (kind in ("attachments", "vpc_attachments"))
+        seen = {
+            (row["ResourceType"], row["TransitGatewayOwnerId"])
+            for row in ec2.describe("attachments")
+            if row["TransitGatewayId"] == ec2.gateway()
+        }
+        assert seen == {("vpc", "333333333333")}
         with refused("InvalidRouteTableID.NotFound"):
             ec2.routes(table)
         with refused("UnauthorizedOperation", 403):

@@ -12,7 +12,13 @@ from lab.aws import ec2_corrections, launch, policy
 from lab.aws.cloud import ACCOUNT, Cloud
 from lab.aws.endpoints import Endpoint
 from lab.aws.lab_json import LabError, lookup, need
-from lab.aws.seed import hosted_zones, load_balancers, transit_gateways, vpc_peerings
+from lab.aws.seed import (
+    hosted_zones,
+    load_balancers,
+    security_groups,
+    transit_gateways,
+    vpc_peerings,
+)
 from lab.state import REPOSITORY
 
 _TRUST = {
@@ -119,6 +125,7 @@ class Seeder:
             self._clear_default_vpc(region)
             for name, vpc in _not_of_stack(topology["regions"][region]["vpcs"]):
                 self._vpc(region, name, vpc)
+                security_groups.build(self._ec2(region), vpc)
         transit_gateways.build(self._cloud, topology)
         vpc_peerings.build(self._cloud, topology)
         for group in ("nodes", "clients"):
@@ -199,7 +206,8 @@ class Seeder:
         if "copy_of" in machine:
             self._ec2(region).stop_instances(InstanceIds=[instance])
         machine["instance"] = instance
-        self._cloud.owners[instance] = name
+        if self._cloud.account == ACCOUNT:
+            self._cloud.owners[instance] = name
 
     def _role(self, region: str, name: str) -> None:
         iam = self._cloud.client("iam", region)

@@ -30,7 +30,7 @@ def check(lab: dict[str, Any]) -> None:
         where = f"target group {name!r}"
         need(group, where, "region", "vpc", "port", "health_check", "targets")
         for target in group["targets"]:
-            lookup(lab["nodes"], target, f"{where}: target")
+            lookup(lab["nodes"] | lab.get("clients", {}), target, f"{where}: target")
     for name, balancer in lab.get("load_balancers", {}).items():
         where = f"load balancer {name!r}"
         need(balancer, where, "region", "vpc", "subnets", "listeners")
@@ -72,7 +72,8 @@ def _target_group(cloud: Cloud, topology: dict[str, Any], name: str, group: dict
         **options,
     )["TargetGroups"][0]["TargetGroupArn"]
     _attributes(elb.modify_target_group_attributes, group, TargetGroupArn=group["arn"])
-    targets = [{"Id": topology["nodes"][target]["instance"]} for target in group["targets"]]
+    machines = topology["nodes"] | topology.get("clients", {})
+    targets = [{"Id": machines[target]["instance"]} for target in group["targets"]]
     if targets:
         elb.register_targets(TargetGroupArn=group["arn"], Targets=targets)
 

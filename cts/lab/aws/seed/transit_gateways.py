@@ -6,7 +6,7 @@ from __future__ import annotations
 from typing import Any
 
 from lab.aws import transit_gateways
-from lab.aws.cloud import ACCOUNT, Cloud
+from lab.aws.cloud import Cloud
 from lab.aws.lab_json import LabError, lookup, need
 
 # The private 16-bit ASNs (RFC 6996); peered gateways should have different ones.
@@ -104,7 +104,7 @@ def _peer(cloud: Cloud, topology: dict[str, Any], peering: dict[str, Any]) -> No
     asked = clients[0].create_transit_gateway_peering_attachment(
         TransitGatewayId=hubs[0]["id"],
         PeerTransitGatewayId=hubs[1]["id"],
-        PeerAccountId=ACCOUNT,
+        PeerAccountId=cloud.account,
         PeerRegion=regions[1],
     )["TransitGatewayPeeringAttachment"]
     mine = asked["TransitGatewayAttachmentId"]
