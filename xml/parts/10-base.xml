@@ -55,7 +55,6 @@
   <set name="tcp_ports" value="1-65535"/>
   <set name="ipv6" value="::/0"/>
   <set name="has_routes" value="{routed}{transit_gateway_ip}"/>
-  <set name="has_gateways" value="{transit_gateway}{transit_gateway_ip}"/>
   <add name="all_instances" each="n,a in nodes" value="{n}={instances.{n}}" if="instances.{n}"/>
   <add name="all_instances" each="n,i in recorded_instances" value="{n}={i}" if="!instances.{n}"/>
 

@@ -14,5 +14,4 @@
       en="The monitor shows a device that no longer works before it is needed."
       ja="デバイスが使えなくなったことを、フェンシングが必要になる前に検出する。"/>
   </resource>
-  <step of="aws" file="stopping.sh" rank="70"/>
 </part>

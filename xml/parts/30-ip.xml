@@ -1,7 +1,7 @@
 <!-- SPDX-License-Identifier: GPL-2.0-or-later -->
 <part if="ip" en="Clients in the VPC, or behind a Transit Gateway" ja="VPC 内、または Transit Gateway 経由のクライアント">
   <option name="ip" kind="address" argument="ADDRESS,..." en="An unused address outside the VPC, which route tables lead to the active node." ja="VPC の範囲外の未使用アドレス。ルートテーブルで稼働系ノードに向ける。"/>
-  <option name="transit_gateway" kind="transit-gateway" argument="ID" en="Also route it in this gateway, and in the VPCs attached to it." ja="この Transit Gateway と、接続された VPC にもルートを作成する。"/>
+  <option name="transit_gateway" kind="transit-gateway" argument="ID" en="Also route it in this gateway, and in the VPCs of --clients." ja="この Transit Gateway と、--clients の VPC にもルートを作成する。"/>
   <refuse each="a in ip" if="a@vpc_networks"
     en="--ip {a} is inside the VPC ({vpc_networks}), where a route cannot move it. Choose an address outside, or take --secondary-ip for nodes in one subnet."
     ja="--ip {a} は VPC ({vpc_networks}) の範囲内にあり、ルートでは移動できません。範囲外のアドレスを選ぶか、ノードが同じサブネットにあれば --secondary-ip を指定してください。"/>
@@ -31,5 +31,4 @@
       en="Each monitor reads the routes. An outage of the AWS API does not stop the resource."
       ja="監視のたびにルートを読み取る。AWS の API の障害では、リソースを停止しない。"/>
   </resource>
-  <step of="aws" file="ip.sh" rank="35" uses="ip transit_gateway" if="transit_gateway" en="routes of the Transit Gateway and its VPCs" ja="Transit Gateway と接続先 VPC のルート"/>
 </part>

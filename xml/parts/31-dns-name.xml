@@ -18,5 +18,4 @@
       en="Route 53 limits the requests of the whole account, so the interval is long."
       ja="Route 53 のリクエスト数の上限はアカウント全体で共有するため、監視間隔を長くする。"/>
   </resource>
-  <step of="aws" file="dns-name.sh" rank="10" uses="dns_zone"/>
 </part>

@@ -15,5 +15,4 @@
     <param name="ip" value="{secondary_ip}" own="yes" en="An address of the nodes' subnet." ja="ノードのサブネットのアドレス。"/>
     <op name="monitor" interval="10s" timeout="30s"/>
   </resource>
-  <step of="aws" file="secondary-ip.sh" rank="10" uses="secondary_ip"/>
 </part>

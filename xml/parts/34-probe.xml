@@ -2,12 +2,16 @@
 <part if="probe_port" en="Clients of a Network Load Balancer" ja="Network Load Balancer のクライアント">
   <option name="probe_port" kind="port" argument="PORT" en="A free port for the health checks by HTTP, such as 3998." ja="HTTP ヘルスチェック用の空きポート (3998 など)。"/>
   <option name="target_group" kind="word" argument="ARN" en="Register the nodes in this target group, and set its health check." ja="このターゲットグループにノードを登録し、ヘルスチェックを設定する。"/>
-  <refuse if="ports.{probe_port}" en="--probe-port {probe_port} is a port of the service; the health checks need their own."
+  <refuse if="probe_port@ports" en="--probe-port {probe_port} is a port of the service; the health checks need their own."
     ja="--probe-port {probe_port} はサービスのポートです。ヘルスチェックには別のポートを指定してください。"/>
-  <notice if="!target_group" en="The target group must have all nodes, and check port {probe_port} by HTTP. With --target-group, aws.sh sees to that."
-    ja="ターゲットグループに全ノードを登録し、ポート {probe_port} を HTTP で確認するよう設定してください。--target-group を指定すると aws.sh が設定します。"/>
+  <notice if="!target_group" en="The target group must have all nodes, and check port {probe_port} by HTTP. With --target-group, aws.sh sees to that, and admits the load balancer instead of the whole VPC."
+    ja="ターゲットグループに全ノードを登録し、ポート {probe_port} を HTTP で確認するよう設定してください。--target-group を指定すると aws.sh が設定し、VPC 全体ではなくロードバランサーだけに通信を許可します。"/>
   <add name="ways" value="{prefix}probe"/>
-  <set name="balancer_ports" value="{probe_port} {ports}"/>
+  <!-- Without the target group, the addresses of the load balancer are unknown. -->
+  <set name="balancer" value="vpc"/>
+  <set name="balancer" value="load-balancer" if="target_group"/>
+  <add name="service_rules" value="in:{probe_port}={balancer}"/>
+  <add name="service_rules" value="in:{port_list}={balancer}" if="ports"/>
   <resource id="{prefix}probe" agent="ocf:aws:nlb-health-probe" like="aws" group="{group}" rank="85"
     en="Answers the health checks. It is the last of the group, so that the load balancer sends clients to a running service."
     ja="ヘルスチェックに応答する。起動済みのサービスに振り分けられるよう、グループの最後に置く。">
@@ -17,5 +21,4 @@
     <param name="protocol" value="http"/>
     <op name="monitor" interval="10s" timeout="30s"/>
   </resource>
-  <step of="aws" file="probe.sh" rank="40" uses="target_group probe_port" if="target_group" en="targets and health check of the load balancer" ja="ロードバランサーのターゲットとヘルスチェック"/>
 </part>

@@ -2,6 +2,7 @@
 <part if="transit_gateway_ip" en="One address in several regions" ja="複数リージョンで共通のアドレス">
   <option name="transit_gateway_ip" kind="address" argument="ADDRESS,..." en="An unused address outside all VPCs." ja="すべての VPC の範囲外の未使用アドレス。"/>
   <option name="transit_gateways" kind="transit-gateway" keys="region" argument="REGION=ID,..." en="The peered Transit Gateways of nodes and clients." ja="ノードとクライアントの各リージョンの、ピアリング済み Transit Gateway。"/>
+  <option name="transit_gateway_role_arn" kind="word" argument="ARN" en="A role in the account that owns them, if they are shared." ja="共有されている場合の、所有者アカウントのロール。"/>
   <require name="transit_gateways" if="!example"/>
   <refuse each="a in transit_gateway_ip" if="a@vpc_networks"
     en="--transit-gateway-ip {a} is inside the VPC ({vpc_networks}); choose an address outside all VPCs."
@@ -23,9 +24,10 @@
     <param name="disable_source_dest_check" value="true"
       en="The agent turns the source/destination check off. While it is on, AWS drops all packets to the address."
       ja="エージェントが送信元/送信先チェックを無効にする。有効な間は、このアドレス宛のパケットを AWS がすべて破棄する。"/>
+    <param name="transit_gateway_role_arn" value="{transit_gateway_role_arn}" if="transit_gateway_role_arn"
+      en="Only the owner of a Transit Gateway may change its routes." ja="Transit Gateway のルートは、所有者だけが変更できる。"/>
     <op name="monitor" interval="{interval}s" timeout="30s"
       en="The monitor also writes the routes of a region that comes back, within one interval."
       ja="監視は、復旧したリージョンのルートも 1 間隔以内に書き換える。"/>
   </resource>
-  <step of="aws" file="transit-gateway-ip.sh" rank="35" uses="transit_gateway_ip transit_gateways" en="routes of the Transit Gateways and their VPCs" ja="各 Transit Gateway と接続先 VPC のルート"/>
 </part>

@@ -1,8 +1,11 @@
 <!-- SPDX-License-Identifier: GPL-2.0-or-later -->
 <part if="has_routes" en="Routes" ja="ルート">
-  <option name="route_tables" kind="route-table" argument="ID,..." en="The tables of the nodes' VPC that get routes. Default: all." ja="ルートを作成する、ノードの VPC のルートテーブル。既定値はすべて。"/>
+  <option name="route_tables" kind="route-table" argument="ID,..." en="The tables of the nodes' VPC that get routes. Default: those of --clients and nodes." ja="ルートを作成する、ノードの VPC のルートテーブル。既定値は --clients とノードが使うもの。"/>
+  <option name="role_arn" kind="word" argument="ARN" en="A role in the account that owns the VPC, if it is shared." ja="共有 VPC の場合の、所有者アカウントのロール。"/>
   <set name="calls_aws" value="yes"/>
   <aws name="routes" value="{routed}" if="routed" en="The route tables lead these destinations to the active node." ja="ルートテーブルで稼働系ノードに向ける宛先。"/>
-  <step of="aws" file="routes.sh" rank="30" uses="routed route_tables region_ips transit_gateways transit_gateway ticket" en="routes, and no source/destination check" ja="ルートの作成と、送信元/送信先チェックの無効化"/>
-  <step of="aws" file="routes-2.sh" rank="31" if="has_gateways"/>
+  <set name="route_movers" value="{vip} {global_vip} {prefix}routes {prefix}ers-vip booth-ip" if="role_arn"/>
+  <resource each="w in route_movers" id="{w}">
+    <param name="role_arn" value="{role_arn}" en="Only the owner of a VPC may change its routes." ja="VPC のルートは、所有者だけが変更できる。"/>
+  </resource>
 </part>

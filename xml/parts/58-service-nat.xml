@@ -19,5 +19,4 @@
     <line text="add rule ip ocf_aws_{name} out ip saddr { {sources} } fib saddr type != local masquerade"/>
   </file>
   <step of="node" file="nat.sh" rank="50" uses="name" en="the rule for NAT" ja="NAT のルール"/>
-  <step of="aws" file="nat.sh" rank="81"/>
 </part>

@@ -2,6 +2,8 @@
 <part if="vpn_connection" en="VPN gateways in the cluster" ja="クラスター内の VPN ゲートウェイ">
   <option name="vpn_connection" kind="name" argument="NAME" en="A connection that strongSwan has on each gateway." ja="各ゲートウェイの strongSwan に設定済みの接続名。"/>
   <option name="vpn_networks" kind="network" argument="NETWORK,..." en="The networks at its other end." ja="接続先のネットワーク。"/>
+  <option name="vpn_local_networks" kind="network" argument="NETWORK,..." en="The networks at this end. Default: the VPC and --ip." ja="接続元のネットワーク。既定値は VPC と --ip。"/>
+  <option name="vpn_peers" kind="address" argument="ADDRESS,..." en="The public addresses of the other end's gateways." ja="接続先ゲートウェイのパブリックアドレス。"/>
   <option name="ping_target" kind="address" argument="ADDRESS" en="An address there that answers ping," ja="ping に応答する接続先のアドレス。"/>
   <option name="ping_source" kind="address" argument="ADDRESS" en="and one of the gateways that the tunnel carries." ja="トンネルを通る、ゲートウェイ側の送信元アドレス。"/>
   <option name="gateways" kind="node" argument="NODE,..." en="The nodes that are gateways, and run no service. Default: none is set apart." ja="ゲートウェイ専用のノード。省略すると全ノードが兼ねる。"/>
@@ -13,6 +15,13 @@
   <refuse if="gateways promoted" en="--gateways cannot keep {service} with its own replication off the gateways; give them a cluster of their own."
     ja="独自に複製する {service} と --gateways は併用できません。ゲートウェイは別のクラスターにしてください。"/>
   <set name="routes" value="{vpn_networks}"/>
+  <set name="vpn_local_networks" value="vpc {addresses}"/>
+  <!-- An Elastic IP is a NAT, so ESP travels in UDP. -->
+  <add name="vpn_peer_list" each="a in vpn_peers" value="{a}" join=","/>
+  <add name="gateway_rules" value="in:udp/500,udp/4500={vpn_peer_list}" if="vpn_peers"/>
+  <add name="gateway_rules" value="out:udp/500,udp/4500={vpn_peer_list}" if="vpn_peers opens_outbound"/>
+  <notice if="!vpn_peers" en="aws.sh does not open UDP 500 and 4500 for the tunnel; give --vpn-peers if it should."
+    ja="aws.sh はトンネル用の UDP 500 と 4500 を開放しません。必要なら --vpn-peers を指定してください。"/>
   <default name="resource-stickiness" value="1000"/>
   <node each="n in gateways" name="{n}" own="yes"
     en="The names and numbers of the nodes, as in corosync.conf. The attribute `role` marks the gateways."

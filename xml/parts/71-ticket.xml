@@ -2,6 +2,7 @@
 <part if="ticket" en="A cluster in each region" ja="リージョンごとのクラスター">
   <option name="ticket" kind="flag" en="The service runs only where the operator grants the ticket NAME." ja="オペレーターがチケット NAME を付与したリージョンでだけサービスを動かす。"/>
   <option name="booth_ip" kind="address" argument="ADDRESS" en="The address of this region's booth site, if booth keeps the ticket." ja="booth でチケットを管理する場合の、このリージョンのサイトのアドレス。"/>
+  <option name="booth_peers" kind="address" argument="ADDRESS,..." en="The other site, its nodes, and the arbitrator." ja="もう一方のサイトとそのノード、およびアービトレーター。"/>
   <!-- pcs and booth allow no underscore in the name of a ticket. -->
   <set name="ticket_name" with-dashes="{name}"/>
   <notice if="!remote_nodes" en="The service starts when the ticket {ticket_name} is granted; see docs/set-up/regions.md." ja="サービスは、チケット {ticket_name} を付与すると起動します。docs/ja/set-up/regions.md を参照してください。"/>
@@ -9,6 +10,12 @@
   <set name="interval" value="5"/>
   <add name="routed" value="{booth_ip}"/>
   <add name="node_ports" value="tcp/9929 udp/9929" if="booth_ip"/>
+  <add name="booth_list" value="{booth_ip}"/>
+  <add name="booth_list" each="a in booth_peers" value="{a}" join=","/>
+  <add name="service_rules" value="in:9929,udp/9929={booth_list}" if="booth_ip booth_peers"/>
+  <add name="service_rules" value="out:9929,udp/9929={booth_list}" if="booth_ip booth_peers opens_outbound"/>
+  <notice if="booth_ip !booth_peers" en="aws.sh opens booth's port only between these nodes; give --booth-peers for the other machines."
+    ja="aws.sh は booth のポートを、このクラスターのノード間でのみ開放します。他のマシンは --booth-peers で指定してください。"/>
   <add name="ahead" value="{prefix}name" if="dns_name"/>
   <default name="resource-stickiness" value="1000"/>
   <resource id="fence">

@@ -1,0 +1,170 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""Runs the aws.sh of `ocf-aws setup` in a lab without a cluster, and compares AWS's whole state."""
+
+import contextlib
+import json
+import re
+from collections.abc import Iterator, Sequence
+from pathlib import Path
+from typing import Any
+
+from lab import neighbourhood
+from lab.handle import Lab
+from lab.topology import PUBLIC_IP, REGION, SCENARIOS, SECONDARY, VIP
+
+from harness import inventory, setup
+from harness.clusters import logged_lab
+from harness.lab_names import lab_name
+
+SERVICE = "--service systemd:web --check-port 8080 --clients 10.0.0.0/16"
+EVERYTHING = ("--remove", "--with-fencing")
+# The scenario and the options of each way in. Account.write() fills in the ids.
+WAYS = {
+    "ip": ("neighbourhood", f"--ip {VIP} --more-ports 9000-9010,udp/53"),
+    "gateway": ("neighbourhood", f"--ip {VIP} --transit-gateway {{hub}} --clients 10.2.0.0/15"),
+    "name": ("neighbourhood", "--dns-name Web.corp.example"),
+    "elastic": ("neighbourhood", f"--elastic-ip {PUBLIC_IP} --clients 198.51.100.0/24"),
+    "balancer": ("neighbourhood", "--probe-port 3990 --target-group {targets[web]}"),
+    "secondary": ("one-subnet", f"--secondary-ip {SECONDARY}"),
+    "regions": (
+        "regions",
+        f"--transit-gateway-ip {VIP} --transit-gateways {{hubs}} --regions {{regions}} "
+        "--clients 10.0.0.0/8",
+    ),
+}
+
+
+def plan_of(output: str) -> list[str]:
+    return re.findall(r"^[-+~] .*", output, re.MULTILINE)
+
+
+def offered(output: str) -> list[str]:
+    """Return the last option --adopt that the script suggests, as a user would paste it."""
+    return ["--adopt", re.findall(r"--adopt (\S+)$", output, re.MULTILINE)[-1]]
+
+
+class Account:
+    def __init__(self, lab: Lab):
+        self.lab = lab
+        self.operator = setup.Operator(lab, desk=next(iter(lab.control.topology()["clients"])))
+        self.operator.as_administrator()
+        self.state = lab.control.inventory
+        found = lab.control.topology()
+        self.region = found["regions"][REGION]
+        self.ids = {
+            "hub": self.region.get("transit_gateways", {}).get("hub", {}).get("id"),
+            "hubs": ",".join(f"{one.region}={one.id}" for one in lab.topology.transit_gateways),
+            "regions": ",".join(f"{n.name}={n.region}" for n in lab.topology.nodes.values()),
+            "targets": {name: its["arn"] for name, its in found.get("target_groups", {}).items()},
+        }
+
+    def call(self, service: str, operation: str, **parameters: Any) -> Any:
+        return self.lab.control.aws(REGION, service, operation, **parameters)
+
+    def table(self, name: str, vpc: str = "main") -> str:
+        return str(self.region["vpcs"][vpc]["route_tables"][name]["id"])
+
+    def write(
+        self, options: str, name: str = "web", service: str = SERVICE, program: str = "ocf-aws"
+    ) -> None:
+        """Run `setup` in a new directory. `options` take precedence over those of `service`."""
+        nodes = self.lab.topology.nodes.values()
+        given = {
+            "--nodes": ",".join(f"{one.name}={one.enis[0].ip}" for one in nodes),
+            "--instances": ",".join(f"{one.name}={one.instance}" for one in nodes),
+            "--region": REGION,
+        }
+        words = f"{service} {options}".format(**self.ids).split()
+        given |= dict(zip(words[::2], words[1::2], strict=True))
+        argv = [f"{option}={value}" for option, value in given.items()]
+        self.operator.run("n1", "rm", "-rf", name)
+        self.operator.run("n1", program, "setup", "--name", name, *argv)
+        self.operator.copy_files(name, self.operator.desk, source="n1")
+
+    def read(self, file: str) -> str:
+        return self.lab.exec(self.operator.desk, "cat", f"{setup.HOME}/{file}").stdout
+
+    def run(self, *options: str, name: str = "web") -> str:
+        """Run aws.sh, which must make the calls and the changes of its plan, and no others."""
+        before, earlier = self.state(), len(inventory.writes(self.lab))
+        output = self.operator.run_aws(name, *options)
+        calls = [call.lower() for call in inventory.writes(self.lab)[earlier:]]
+        after = self.state()
+        if {"--dry-run", "--terraform"} & set(options):
+            assert (calls, after) == ([], before)
+            return output
+        shown = re.findall(r"^ {6}aws \S+ (\S+)", output, re.MULTILINE)
+        assert calls == [command.replace("-", "") for command in shown]
+        _compare(plan_of(output), inventory.changes(before, after), before | after)
+        return output
+
+    def refusal(self, *options: str, name: str = "web", env: Sequence[str] = ()) -> str:
+        before = self.state(), inventory.writes(self.lab)
+        done = self.operator.try_aws(name, *options, env=env)
+        assert done.returncode == 1, done.stdout
+        assert (self.state(), inventory.writes(self.lab)) == before
+        return str(done.stdout)
+
+    def changes(self, before: dict[str, Any]) -> list[str]:
+        return inventory.changes(before, self.state())
+
+    def named_state(self) -> Any:
+        """Return the state with names for the ids of security groups, which differ in each run."""
+        state = self.state()
+        return json.loads(_with_names(json.dumps(state), state))
+
+
+def _with_names(text: str, state: dict[str, Any]) -> str:
+    def name(found: re.Match[str]) -> str:
+        group = state.get(f"group {found[0]}")
+        return str(group["name"]) if group else found[0]
+
+    return re.sub(r"\bsg-[0-9a-f]+", name, text)
+
+
+def _line_of(change: str) -> str:
+    """Return the pattern of the plan's line for a change of the inventory."""
+    change = re.sub(r"arn:\S+:targetgroup/|\b(role|profile)/", "", change)
+    sign, kind, *words = change.split()
+    first, last, sign = re.escape(words[0]), re.escape(words[-1]), re.escape(sign)
+    if kind == "rule":
+        ports = re.sub(r"/(\d+)-\1$", r"/\1", words[2]).replace("/-1--1", "")
+        ports = "all" if ports == "-1" else ports
+        rule = rf"{sign} rule {first}: {words[1]}bound {ports} \w+ {last}$"
+        return ". tag sgr-" if change[0] == "~" else rule
+    if words[-1] == "ocf-aws:cluster":
+        return f"{sign} (role|instance profile|security group) {first}"
+    return {
+        "group": f"{sign} security group {first} in",
+        "instance-profile": rf"{sign} instance profile \S+ on {first}",
+        "interface": f". no source/destination check on {first}",
+        "interface-group": f"{sign} security group {last} on {first}",
+        "policy": f". policy {first} {last}:",
+        "profile": f"{sign} instance profile {first}$",
+        "profile-role": f"{sign} role {last} in",
+        "record": f"{sign} record {first} .* {last} ",
+        "role": f"{sign} role {first}$",
+        "target": f"{sign} target {last} in {first}",
+        "target-group": f". health check of {first}",
+        "target-group-attributes": f". health check of {first}",
+    }.get(kind, re.escape(change))
+
+
+def _compare(plan: list[str], changes: list[str], state: dict[str, Any]) -> None:
+    # The default rule comes and goes within the run.
+    plan = [_with_names(line, state) for line in plan if "no default outbound rule" not in line]
+    patterns = [_line_of(_with_names(change, state)) for change in changes]
+    unplanned = [p for p in patterns if not any(re.match(p, line) for line in plan)]
+    undone = [line for line in plan if not any(re.match(p, line) for p in patterns)]
+    assert (unplanned, undone) == ([], []), (unplanned, undone)
+
+
+@contextlib.contextmanager
+def opened(name: str, scenario: str, agents: Path) -> Iterator[Account]:
+    """Run a lab in which the nodes have no role, and the address has no routes."""
+    described = SCENARIOS[scenario](2)
+    if scenario == "one-subnet":
+        described = neighbourhood.around(described)
+    options: dict[str, Any] = {"agents": agents, "with_cluster": False}
+    with logged_lab(lab_name(name), scenario=setup.new_account(described), **options) as lab:
+        yield Account(lab)

@@ -1,0 +1,234 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+# Security groups. The services of a cluster share them, because an interface can have only five.
+# Objects name a group as VPC/NAME, since a new one has no id yet. A rule is in|out,PROTOCOL,FROM,TO,NETWORK.
+#   groups  ID VPC NAME LABEL REGION
+#   rules   ID GROUP RULE
+
+read_groups() {
+    fetch "SecurityGroups[].[['groups', GroupId, VpcId, GroupName, Tags[?Key=='ocf-aws:cluster'] | [0].Value, '$at'],
+        [IpPermissions, IpPermissionsEgress][].UserIdGroupPairs[].['references', '^', GroupId]]" \
+        ec2 describe-security-groups --filters "Name=vpc-id,Values=$(pick 1 homes _ "$at" | joined ,)"
+}
+
+read_rules() {
+    fetch "SecurityGroupRules[].[['rules', SecurityGroupRuleId, GroupId, join(',', [IsEgress && 'out' || 'in', IpProtocol,
+        to_string(not_null(FromPort, '-1')), to_string(not_null(ToPort, '-1')), CidrIpv4 || CidrIpv6 || PrefixListId || ReferencedGroupInfo.GroupId])],
+        Tags[].['rule_tags', '^', Key]]" ec2 describe-security-group-rules --filters "Name=group-id,Values=$1"
+    rows rule_tags | sed -n "s/^\([^ ]*\) \(ocf-aws-.*\):rule\$/\1 rule \2 - $at/p" >>"$work/marks"
+    rm -f "$work/rule_tags"
+}
+
+group_id() { pick 1 groups _ "${1%%/*}" "${1#*/}" | grep . || echo NEW; }
+
+# Print the interfaces, other than those of nodes, that have a group.
+strangers_in() {
+    for eni in $(pick 1 attached _ "$1"); do has own_interfaces "$eni" || is_former_node "$eni" || echo "$eni"; done
+}
+
+# Print the objects that depend on a group. An interface needs at least one.
+dependents_of() {
+    strangers_in "$1"
+    pick 1 references _ "$1" | sed "/^$1\$/d"
+    for eni in $(pick 1 attached _ "$1"); do [ "$(pick 2 attached "$eni")" != "$1" ] || echo "$eni"; done
+}
+
+# find_group ID VPC/NAME OWNER: OWNER is "ours" for the cluster's group, ID for that of version 0.3.0, and "kept" for the user's.
+find_group() (
+    owner=$3 is_new=''
+    read_rules "$1"
+    # EC2 creates a group with rules for all outbound traffic, which an interrupted run may have left.
+    if [ "$3" = ours ] && ! has attached _ "$1" && has rules _ "$1" && ! pick 3 rules _ "$1" | grep -qv '^out,-1,'; then
+        is_new=yes
+    else
+        have closure "$2" - - kept
+    fi
+    users=$(dependents_of "$1")
+    [ "$3" != "$1" ] || users="$users $(services_of "${2#*/}")"
+    users=$(words "$users" | joined ' ')
+    [ -z "$users" ] || owner=kept
+    [ -n "$is_new" ] || for id in $(pick 1 rules _ "$1"); do
+        rule=$(pick 3 rules "$id") unmarked=kept
+        if is_adopted "$id"; then unmarked=ours; elif [ "$3" = "$1" ]; then unmarked=$(owner_of_old_rule "$id" "$rule" "$owner"); fi
+        its=$(owner_by_mark "$id" rule "$unmarked")
+        have rule "$2" "$rule" - "$its"
+        # A rule that is dropped takes its mark with it.
+        if has marks "$id" rule "$us"; then
+            if [ "$its" = ours ]; then have mark rule "$id" - kept; else have mark rule "$id" - ours; fi
+        fi
+        [ "$its" != kept ] || { owner=kept && users=${users:-rules that are not only for $name}; }
+    done
+    if [ "$3" = "$1" ] && [ "$owner" = kept ]; then
+        note "The security group $1 of version 0.3.0 stays, because of $users. --adopt takes single rules of it: $(rows rules _ "$1" | awk '{ print $1 " (" $3 ")" }' | joined ' ')"
+    elif [ "$mode $3 $owner" = 'remove ours kept' ]; then
+        note "The security group $1 stays, because of $users."
+    fi
+    have group "$2" - - "$owner"
+    for eni in $(pick 1 attached _ "$1"); do
+        its=$(owner_by_mark "$eni" "group:$1" "$owner")
+        if [ "$3" = ours ] && is_former_node "$eni" && [ -z "$(other_users "$eni" node)" ]; then its=ours; fi
+        [ "$(pick 2 attached "$eni")" != "$1" ] || its=kept
+        have attachment "$eni" "$2" - "$its"
+    done
+)
+
+# owner_of_old_rule ID RULE OWNER-OF-GROUP: in a group that stays, offer only the rules for the ports of this service.
+owner_of_old_rule() {
+    if [ "$3" = kept ] && among "${2%,*}" "$(for port in $ports; do echo "in,$(port_range "$port")"; done)"; then echo "$1"; else echo "$3"; fi
+}
+
+find_groups() (
+    old=$(old_labels) named="$security_group $(recall rules)"
+    rows groups | while read -r id network title tag at; do
+        if [ "$tag" = "$label" ]; then
+            find_group "$id" "$network/$title" ours
+        elif among "$id" "$named"; then
+            find_group "$id" "$network/$title" kept
+        elif among "$title" "$old"; then
+            find_group "$id" "$network/$title" "$id"
+        fi
+    done
+)
+
+# Turn [PROTOCOL/]FROM[-TO] or icmp into PROTOCOL,FROM,TO.
+port_range() {
+    case $1 in icmp) echo icmp,-1,-1 && return ;; */*) set -- "${1%/*}" "${1#*/}" ;; *) set -- tcp "$1" ;; esac
+    echo "$1,${2%-*},${2#*-}"
+}
+
+# networks_of PEER,... VPC
+networks_of() {
+    for peer in $(words "$1"); do
+        case $peer in
+        vpc) pick 2 blocks "$2" | sed /:/d ;;
+        load-balancer) if has balancer_addresses; then rows balancer_addresses; else networks_of vpc "$2"; fi ;;
+        *) with_length "$peer" ;;
+        esac
+    done
+}
+
+# want_rules VPC/NAME 'in|out:PORT,...=PEER,... ...'
+want_rules() (
+    id=$(group_id "$1")
+    for entry in $2; do
+        listed=${entry%%=*} peers=$(networks_of "${entry#*=}" "${1%%/*}")
+        for port in $(words "${listed#*:}"); do
+            for peer in $peers; do
+                rule=${listed%%:*},$(port_range "$port"),$peer
+                case $rule in *,icmp,*:*) rule=${listed%%:*},icmpv6,-1,-1,$peer ;; esac
+                want rule "$1" "$rule"
+                for existing in $(pick 1 rules _ "$id" "$rule"); do
+                    ! needs_mark "$existing" rule rule "$1" "$rule" || want mark rule "$existing"
+                done
+            done
+        done
+    done
+)
+
+# open_ports INTERFACE VPC NAME RULES: NAME is that of the group, unless the user has named one.
+open_ports() (
+    [ -n "$4" ] || exit 0
+    place=$2/$3
+    if [ -n "$security_group" ]; then
+        id=$(for id in $security_group; do pick 1 groups "$id" "$2"; done | joined ' ')
+        case $id in '' | *' '*) refuse "--security-group $security_group: name exactly one group of $2" && exit 0 ;; esac
+        place=$2/$(pick 3 groups "$id") strangers=$(strangers_in "$id" | joined ' ')
+        [ -z "$strangers" ] || note "The rules in $id also apply to $strangers."
+        remember "rules:$id"
+        ! needs_mark "$1" "group:$id" attachment "$1" "$place" || want mark "group:$id" "$1"
+    elif has groups _ "$2" "$3" && ! has groups _ "$2" "$3" "$label"; then
+        refuse "the security group $3 lacks the tag ocf-aws:cluster=$label; add the tag if it is this cluster's"
+    fi
+    if [ -z "$security_group" ] || has groups "$id" _ _ "$label"; then
+        want group "$place" -
+        want closure "$place" -
+    fi
+    want attachment "$1" "$place"
+    ! once rules "$place" "$(digest "$4")" || want_rules "$place" "$4"
+)
+
+want_groups() {
+    nodes_for service | while read -r _ at _ network eni _; do open_ports "$eni" "$network" "$label" "$service_rules"; done
+    nodes_for gateways | while read -r _ at _ network eni _; do open_ports "$eni" "$network" "$label-gateways" "$gateway_rules"; done
+    rows nodes | while read -r _ at _ network eni link _; do
+        if [ "$link" = "$eni" ] && [ -z "$gateways" ]; then title=$label; else title=$label-nodes; fi
+        open_ports "$link" "$network" "$title" "$node_rules"
+    done
+}
+
+# Count the rules of one direction (in, out) and one family (0 for IPv4, 1 for IPv6), as the quota does.
+count_rules() { awk -F , -v way="$1" -v six="$2" '$1 == way && ($5 ~ /:/) == six' | count; }
+
+check_group_quotas() {
+    rows additions attachment | while read -r _ at eni _; do
+        check_quota L-2AFB9258 5 "$(rows attached "$eni" | count)" "$(rows difference additions attachment _ "$eni" | count)" \
+            "security groups on $eni" "give one of its groups to ocf-aws setup as --security-group"
+    done
+    rows additions rule | while read -r _ at place _; do
+        for way in in out; do
+            for six in 0 1; do
+                check_quota L-0EA8095F 60 "$(pick 4 present rule _ "$place" | count_rules $way $six)" \
+                    "$(pick 5 difference additions rule _ "$place" | count_rules $way $six)" \
+                    "${way}bound rules in ${place#*/}" "use port ranges and fewer --clients"
+            done
+        done
+    done
+}
+
+show_group() { echo "security group ${place#*/} in ${place%%/*}"; }
+drop_group() { change ec2 delete-security-group --group-id "$(group_id "$place")"; }
+add_group() {
+    change ec2 create-security-group --vpc-id "${place%%/*}" --group-name "${place#*/}" --description 'Nodes of a cluster' \
+        --tag-specifications "ResourceType=security-group,Tags=[{Key=ocf-aws:cluster,Value=$label}]" --query GroupId
+    [ -z "$applying" ] || put groups "$(cat "$work/answer")" "${place%%/*}" "${place#*/}" "$label" "$at"
+}
+
+show_closure() { echo "no default outbound rule in ${place#*/}"; }
+add_closure() {
+    defaults=DEFAULT
+    if [ -n "$applying" ]; then
+        insist ec2 describe-security-groups --group-ids "$(group_id "$place")" --query 'to_string(SecurityGroups[0].IpPermissionsEgress)'
+        defaults=$(cat "$work/answer")
+    fi
+    change ec2 revoke-security-group-egress --group-id "$(group_id "$place")" --ip-permissions "$defaults"
+}
+
+show_rule() {
+    echo "$items" | tr ' ' '\n' | awk -F , -v group="${place#*/}" '{
+        print "rule " group ": " $1 "bound " ($2 == -1 ? "all" : $2) ($3 == -1 ? "" : "/" $3 ($3 == $4 ? "" : "-" $4)), ($1 == "in" ? "from" : "to"), $5 }'
+}
+
+add_rule() {
+    for way in in=ingress out=egress; do
+        permissions=$(echo "$items" | tr ' ' '\n' | awk -F , -v way="${way%=*}" '$1 == way {
+            print "IpProtocol=" $2 ",FromPort=" $3 ",ToPort=" $4 "," ($5 ~ /:/ ? "Ipv6Ranges=[{CidrIpv6=" : "IpRanges=[{CidrIp=") $5 "}]" }')
+        # shellcheck disable=SC2086 # a list
+        [ -z "$permissions" ] || change ec2 "authorize-security-group-${way#*=}" --group-id "$(group_id "$place")" \
+            --ip-permissions $permissions --tag-specifications "ResourceType=security-group-rule,Tags=[{Key=$us:rule,Value=-}]"
+    done
+}
+
+drop_rule() {
+    id=$(group_id "$place")
+    for way in in=ingress out=egress; do
+        ids=$(for item in $items; do [ "${item%%,*}" != "${way%=*}" ] || pick 1 rules _ "$id" "$item"; done)
+        # shellcheck disable=SC2086 # a list
+        [ -z "$ids" ] || change ec2 "revoke-security-group-${way#*=}" --group-id "$id" --security-group-rule-ids $ids
+    done
+}
+
+# set_groups 'DROPPED ...': the call replaces all groups of the interface, so they are read again just before it.
+set_groups() {
+    ids=$(pick 2 attached "$place")
+    if [ -n "$applying" ]; then
+        insist ec2 describe-network-interfaces --network-interface-ids "$place" --query 'NetworkInterfaces[].Groups[].[GroupId]'
+        ids=$(cat "$work/answer")
+    fi
+    ids=$(words "$ids $(for item in $(pick 4 wanted attachment _ "$place"); do group_id "$item"; done)")
+    for item in $1; do ids=$(echo "$ids" | sed "/^$(group_id "$item")\$/d"); done
+    # shellcheck disable=SC2086 # a list
+    change ec2 modify-network-interface-attribute --network-interface-id "$place" --groups $ids
+}
+
+show_attachment() { for item in $items; do echo "security group ${item#*/} on $place"; done; }
+add_attachment() { set_groups ''; }
+drop_attachment() { set_groups "$items"; }

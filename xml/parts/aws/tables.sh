@@ -1,0 +1,78 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+# All that the script knows is in tables: files in $work, with a row of words on each line.
+# A function in ( ) has its own variables.
+
+fail() {
+    echo "aws.sh: $*" | tee -a "$work/failures" >&2
+    exit 1
+}
+
+# put TABLE WORD...
+put() {
+    put_file=$work/$1
+    shift
+    printf '%s\n' "$*" >>"$put_file"
+}
+
+# pick COLUMN TABLE WORD...: print a column of the rows that begin with the words, each value once. _ matches any word.
+pick() {
+    [ ! -e "$work/$2" ] || WORDS="$*" awk 'BEGIN { n = split(ENVIRON["WORDS"], word) }
+        { for (i = 3; i <= n; i++) if (word[i] != "_" && word[i] "" != $(i - 2)) next }
+        !seen[$(word[1])]++ { print $(word[1]) }' "$work/$2"
+}
+
+rows() { pick 0 "$@"; }
+first() { pick "$@" | sed -n 1p; }
+has() { [ -n "$(rows "$@")" ]; }
+count() { awk 'END { print NR }'; }
+words() { printf '%s\n' "$*" | tr ', ' '[\n*]' | awk 'NF && !seen[$0]++'; }
+joined() { awk -v between="$1" '{ printf "%s%s", (NR > 1 ? between : ""), $0 }'; }
+digest() { printf '%08x' "$(echo "$*" | cksum | awk '{ print $1 }')"; }
+
+# among WORD 'WORD ...'
+among() {
+    for among_word in $2; do [ "$among_word" != "$1" ] || return 0; done
+    return 1
+}
+
+# value_of KEY 'KEY=VALUE ...' [DEFAULT]
+value_of() {
+    for pair in $2; do
+        [ "${pair%%=*}" != "$1" ] || { echo "${pair#*=}" && return 0; }
+    done
+    echo "${3-}"
+}
+
+# Succeed at the first call with these words.
+once() { ! has visited "$@" && put visited "$@"; }
+
+# Call AWS in the region $at. An error goes to $work/error.
+call() {
+    AWS_REGION=$at AWS_DEFAULT_REGION=$at aws "$@" </dev/null 2>"$work/error"
+}
+
+error_is() { grep -Eq "\(($1)\)" "$work/error"; }
+last_error() { awk NF "$work/error" | joined ' '; }
+
+# try_fetch QUERY SERVICE COMMAND...: read from AWS. Each row of the answer begins with the name of its table.
+# The word ^ stands for the id of the enclosing object. An empty value becomes None.
+try_fetch() (
+    query=$1
+    shift
+    call "$@" --query "$query" >"$work/answer" || exit 1
+    WORK=$work awk -F '\t' 'NF > 1 {
+        if ($2 == "^") $2 = parent; else parent = $2
+        row = ""
+        for (i = 2; i <= NF; i++) { word = $i; gsub(/ /, "%20", word); row = row (i > 2 ? " " : "") (word == "" ? "None" : word) }
+        print row >>(ENVIRON["WORK"] "/" $1)
+    }' "$work/answer"
+)
+
+fetch() { try_fetch "$@" || fail "$2 $3 failed in $at, and nothing was changed: $(last_error)"; }
+
+# fetch_unless ERROR QUERY SERVICE COMMAND...: this error means that the object does not exist.
+fetch_unless() {
+    absent=$1
+    shift
+    try_fetch "$@" || error_is "$absent" || fail "$2 $3 failed in $at, and nothing was changed: $(last_error)"
+}

@@ -1,0 +1,135 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+# The target group of a Network Load Balancer, which objects name as NAME/ID.
+#   target_groups  NAME/ID TYPE VPC PROTOCOL BALANCER
+#   targets        NAME/ID TARGET
+# A check is PROTOCOL|PORT|INTERVAL|TIMEOUT|HEALTHY|UNHEALTHY|CODES|PATH|CROSS-ZONE|TERMINATION. Its mark has the first one.
+
+cross_zone=load_balancing.cross_zone.enabled
+termination=target_health_state.unhealthy.connection_termination.enabled
+
+target_group_arn() { echo "arn:$partition:elasticloadbalancing:$at:$account:targetgroup/$place"; }
+attribute() { pick 3 attributes "$place" "$1" | grep . || echo "$2"; }
+
+# Print the nodes as targets. The service listens on the first interface.
+node_targets() {
+    nodes_for service | while read -r _ _ instance _ eni link address; do
+        if has target_groups "$place" instance; then echo "$instance"; elif [ "$eni" = "$link" ]; then echo "$address"; else first 2 addresses "$eni"; fi
+    done
+}
+
+# find_target_group NAME/ID
+find_target_group() (
+    place=$1
+    fetch_unless TargetGroupNotFound "TargetGroups[].[['target_groups', '$1', TargetType, VpcId, Protocol, LoadBalancerArns[0]],
+        ['checks', '^', HealthCheckProtocol, HealthCheckPort, HealthCheckIntervalSeconds, HealthCheckTimeoutSeconds, HealthyThresholdCount,
+        UnhealthyThresholdCount, HealthCheckProtocol!='TCP' && Matcher.HttpCode || '', HealthCheckProtocol!='TCP' && HealthCheckPath || '']]" \
+        elbv2 describe-target-groups --target-group-arns "$(target_group_arn)"
+    has target_groups "$1" || exit 0
+    fetch "Attributes[].['attributes', '$1', Key, Value]" elbv2 describe-target-group-attributes --target-group-arn "$(target_group_arn)"
+    fetch "TargetHealthDescriptions[?TargetHealth.State!='draining' && TargetHealth.Reason!='Target.NotRegistered'].['targets', '$1', Target.Id]" \
+        elbv2 describe-target-health --target-group-arn "$(target_group_arn)"
+    for target in $(pick 2 targets "$1"); do
+        if among "$target" "$(node_targets)"; then unmarked=$target; else unmarked=kept; fi
+        have target "$1" "$target" - "$(owner_by_mark _ "target:$(digest "$1"):$target" "$unmarked")"
+    done
+    check="$(rows checks "$1" | cut -d ' ' -f 2- | tr ' ' '|')|$(attribute $cross_zone use_load_balancer_configuration)|$(attribute $termination true)"
+    owner=$(owner_by_mark _ "check:$1" kept)
+    ! has marks _ "check:$1" "$us" "$check" || owner=kept
+    if [ "$owner" = ours ] && has present target _ "$1" _ _ kept && ! is_adopted "$1"; then
+        owner=kept
+        [ -z "$drops" ] || note "The health check of $1 stays, because the group has other targets. To restore it: --adopt $1"
+    fi
+    have check "$1" - "$check" "$owner"
+)
+
+find_target_groups() (
+    for at in $(pick 2 homes); do
+        for place in $(words "${target_group#*:targetgroup/} $(recall check)"); do find_target_group "$place"; done
+    done
+)
+
+want_target_group() (
+    place=${target_group#*:targetgroup/} at=$(echo "$target_group" | cut -d : -f 4)
+    if [ "$target_group" != "$(target_group_arn)" ] || ! has target_groups "$place"; then
+        refuse "--target-group $target_group: account $account has no such group in a region of the nodes" && exit 0
+    fi
+    network=$(pick 3 target_groups "$place")
+    case $(pick 2 target_groups "$place"):$(pick 4 target_groups "$place") in
+    *:HTTP* | *:GENEVE | alb:* | lambda:*) refuse "--target-group $place is not for instances behind a Network Load Balancer; create one for TCP or UDP" ;;
+    instance:*) [ "$(pick 4 nodes)" = "$network" ] || refuse "--target-group $place takes only instances of $network; create one for the nodes' VPC" ;;
+    esac
+    [ -z "$(other_users _ "check:$place")" ] || refuse "--target-group $place belongs to $(other_users _ "check:$place"); create another one"
+    before=$(pick 5 present check _ "$place")
+    codes=$(pick 8 checks "$place" | grep '^200' || echo 200-399)
+    check="HTTP|$probe_port|5|2|2|2|$codes|/|true|true"
+    for target in $(pick 4 present target _ "$place" _ _ kept); do
+        is_adopted "$target" || { [ "$check" = "$before" ] && has marks _ "check:$place" "$us"; } ||
+            refuse "--target-group $place has the target $target, which is no node and would fail the new health check; deregister it, or: --adopt $target"
+    done
+    remember "check:$place" "$(first 4 marks _ "check:$place" "$us" | grep . || echo "$before")"
+    want check "$place" - "$check"
+    for target in $(node_targets); do
+        what=target:$(digest "$place"):$target
+        ! needs_mark _ "$what" target "$place" "$target" || remember "$what"
+        want target "$place" "$target"
+    done
+    balancer=$(pick 5 target_groups "$place")
+    fetch "NetworkInterfaces[].[['balancer_addresses', join('/', [PrivateIpAddress, '32'])],
+        Ipv6Addresses[].['balancer_addresses', join('/', [Ipv6Address, '128'])]]" \
+        ec2 describe-network-interfaces --filters "Name=description,Values=ELB ${balancer#*:loadbalancer/}"
+    has balancer_addresses || note "No load balancer uses $place yet, so the ports are open to the VPC. Run this with --revoke when one does."
+    [ "$(attribute preserve_client_ip.enabled true)" = true ] ||
+        note "$place hides the addresses of clients, so only the load balancer's own security group can limit them to --clients."
+)
+
+# Set the variables of a check.
+split_check() {
+    IFS='|' read -r protocol port interval timeout healthy unhealthy codes path crosses terminates <<END
+$1
+END
+}
+
+set_check() (
+    goal=$1 now=$(pick 5 present check _ "$place")
+    split_check "$goal"
+    set --
+    [ "$protocol" = TCP ] || set -- --health-check-path "$path"
+    [ "$protocol" = TCP ] || [ "$codes" = None ] || set -- "$@" --matcher "{\"HttpCode\":\"$codes\"}"
+    [ "${goal%|*|*}" = "${now%|*|*}" ] || change elbv2 modify-target-group --target-group-arn "$(target_group_arn)" --health-check-protocol "$protocol" \
+        --health-check-port "$port" --health-check-interval-seconds "$interval" --health-check-timeout-seconds "$timeout" \
+        --healthy-threshold-count "$healthy" --unhealthy-threshold-count "$unhealthy" "$@"
+    set --
+    [ "$crosses" = "$(attribute $cross_zone use_load_balancer_configuration)" ] || set -- "Key=$cross_zone,Value=$crosses"
+    [ "$terminates" = "$(attribute $termination true)" ] || set -- "$@" "Key=$termination,Value=$terminates"
+    [ $# = 0 ] || change elbv2 modify-target-group-attributes --target-group-arn "$(target_group_arn)" --attributes "$@"
+)
+
+show_check() (
+    split_check "$value"
+    echo "health check of $place: $protocol on port $port every $interval s, cross-zone $crosses, connection termination $terminates"
+)
+
+add_check() {
+    set_check "$value"
+    ! has targets "$place" || has checks "$place" _ "$probe_port" ||
+        note "The targets of $place are unhealthy until cluster.sh has started the listener on port $probe_port."
+}
+
+drop_check() { set_check "$(first 4 marks _ "check:$place" "$us")"; }
+
+show_target() { for item in $items; do echo "target $item in $place"; done; }
+
+# An address outside the VPC of the group has no Availability Zone.
+is_far_target() { [ "${1%%-*}" != i ] && ! is_inside "$1" "$(pick 2 blocks "$(pick 3 target_groups "$place")")"; }
+
+# change_targets register|deregister
+change_targets() (
+    set -- "$1-targets" --target-group-arn "$(target_group_arn)" --targets
+    for item in $items; do
+        if ! is_far_target "$item"; then set -- "$@" "Id=$item"; else set -- "$@" "Id=$item,AvailabilityZone=all"; fi
+    done
+    change elbv2 "$@"
+)
+
+add_target() { change_targets register; }
+drop_target() { change_targets deregister; }
