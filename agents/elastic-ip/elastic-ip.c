@@ -123,6 +123,9 @@ preflight(struct ocf_ctx *ctx)
 
     if (link_read(ctx, &e) < 0) {
         ocf_finding_of(ctx, "ec2:DescribeAddresses", &e);
+        if (e.code == -ERR_CONNECT || e.code == -ERR_TIMEOUT || e.code == -ERR_DEADLINE) {
+            OCF_FINDING(ctx, "elastic-ip-needs-api");
+        }
         return;
     }
     ocf_passed(ctx, "ec2:DescribeAddresses: %s is associated with %s", p->now.allocation_id,

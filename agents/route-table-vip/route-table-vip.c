@@ -166,6 +166,7 @@ preflight(struct ocf_ctx *ctx)
             route_preflight_edges(ctx, &p->tables, &p->vip.addresses.items[i]);
         }
         link_try(ctx, LINK_TAKE);
+        route_preflight_owner(ctx, &p->tables);
         route_preflight_eni(ctx, &p->routes, p->nic.eni_id, vip_preflight_is_here(ctx, &p->vip));
     }
     if (rc == 0 && p->route_tables.n == 0) {

@@ -268,8 +268,14 @@ route_tables_check_attachments(struct ocf_ctx *ctx)
                                                    .tables = &p->tables};
 
     for (size_t i = 0; i < p->tables.n; i++) {
-        if (p->tables.tables[i].uses_tgw) {
+        const char *gateway = p->tables.tables[i].via_tgw;
+
+        if (gateway[0] != '\0') {
             attachment_subnets_preflight(ctx, &input);
+            for (size_t k = 0; k < p->vip.addresses.n; k++) {
+                OCF_FINDING(ctx, "gateway-not-checked", "gateway", gateway, "address",
+                            CIDR_TEXT(&p->vip.addresses.items[k]), "vpc", p->nic.vpc_id);
+            }
             return;
         }
     }

@@ -392,7 +392,7 @@ check_own_vpc(struct planner *p)
 
         if (is_own_vpc(p, r, table)) {
             has_route |= ec2_find_route(table, p->destination) != NULL;
-            uses_tgw |= table->uses_tgw;
+            uses_tgw |= table->via_tgw[0] != '\0';
         }
     }
     if (!report_foreign_routes(p, has_route) && !has_route) {

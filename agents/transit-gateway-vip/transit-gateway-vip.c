@@ -210,6 +210,7 @@ preflight(struct ocf_ctx *ctx)
     return_path_check(ctx, t);
     check_attachments(ctx, t);
     link_try(ctx, LINK_TAKE);
+    route_preflight_owner(ctx, &t->regions[0].vpc_tables);
     route_preflight_eni(ctx, &t->routes, t->nic.eni_id, vip_preflight_is_here(ctx, &t->vip));
     if (t->regions[0].answered) {
         node_interfaces_remember(ctx, t->nic.vpc_id);

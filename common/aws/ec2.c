@@ -224,7 +224,9 @@ read_routes(const struct xml_node *item, const struct ec2_table_query *q, struct
         struct ec2_route r = {.blackhole = false};
 
         t->has_prefix_lists |= q->every_route && xml_text(n, "destinationPrefixListId") != NULL;
-        t->uses_tgw |= xml_text(n, "transitGatewayId") != NULL;
+        if (t->via_tgw[0] == '\0' && !ec2_copy_id(n, "transitGatewayId", "tgw", t->via_tgw)) {
+            t->via_tgw[0] = '\0';
+        }
         if (t->edge_id[0] == '\0' && !ec2_copy_id(n, "vpcPeeringConnectionId", "pcx", t->edge_id) &&
             !ec2_copy_id(n, "gatewayId", "vgw", t->edge_id)) {
             t->edge_id[0] = '\0';
@@ -245,6 +247,7 @@ static int
 read_table(const struct xml_node *item, const struct ec2_table_query *q,
            struct ec2_route_tables *all)
 {
+    const char *owner = xml_text(item, "ownerId");
     struct ec2_route_table t = {0};
     int rc = 0;
 
@@ -257,6 +260,7 @@ read_table(const struct xml_node *item, const struct ec2_table_query *q,
             return read_routes(item, q, &all->tables[i]);
         }
     }
+    (void)snprintf(t.owner, sizeof(t.owner), "%s", owner == NULL ? "" : owner);
     rc = read_routes(item, q, &t);
     if (rc == 0 && (t.n_routes > 0 || q->n_ids > 0)) {
         rc = ARRAY_ADD(&all->tables, &all->n, EC2_TABLES_MAX, &t);

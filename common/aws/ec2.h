@@ -66,6 +66,7 @@ struct ec2_route_table {
         char vpc_id[AWS_ID_MAX];
         char tgw_id[AWS_ID_MAX]; /* used if the table belongs to a transit gateway */
     };
+    char owner[AWS_ID_MAX]; /* the account of the table of a VPC, or "" if EC2 does not name it */
     struct ec2_route *routes;
     size_t n_routes;
     /*
@@ -73,7 +74,8 @@ struct ec2_route_table {
      * query with every_route sets this member.
      */
     bool has_prefix_lists;
-    bool uses_tgw; /* at least one route, selected or not, leads to a transit gateway */
+    /* The target of any one route to a transit gateway, selected or not, or "". */
+    char via_tgw[AWS_ID_MAX];
     /* The target of any one route to a VPC peering or a virtual private gateway, or "". */
     char edge_id[AWS_ID_MAX];
 };

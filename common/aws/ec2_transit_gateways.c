@@ -89,7 +89,9 @@ static int
 read_attachment(const struct xml_node *n, const struct list *l)
 {
     struct tgw_region *r = l->region;
-    struct tgw_attachment a = {0};
+    const char *owner = xml_text(n, "transitGatewayOwnerId");
+    struct tgw_attachment a = {.crosses_accounts =
+                                   owner != NULL && !xml_is(n, "resourceOwnerId", owner)};
 
     if (!xml_is(n, "state", "available") && !xml_is(n, "state", "modifying")) {
         return 0;
@@ -449,6 +451,28 @@ close_lists(struct reading *r)
     }
 }
 
+/*
+ * Of another account's TGW, AWS shows the caller's own attachments, but no tables and no peerings.
+ * Remove these attachments, or the TGW would seem to be known and to lead nowhere.
+ */
+static void
+drop_shared_gateways(struct tgw_region *r)
+{
+    size_t n = 0;
+
+    for (size_t i = 0; i < r->n_attachments; i++) {
+        bool is_own = !r->attachments[i].crosses_accounts;
+
+        for (size_t k = 0; !is_own && k < r->tgw_tables.n; k++) {
+            is_own = strcmp(r->tgw_tables.tables[k].tgw_id, r->attachments[i].tgw_id) == 0;
+        }
+        if (is_own) {
+            r->attachments[n++] = r->attachments[i];
+        }
+    }
+    r->n_attachments = n;
+}
+
 int
 tgw_read_regions(struct aws_session *s, struct tgw_region *const *regions, size_t n,
                  const struct addr *destinations, size_t n_destinations, struct deadline d)
@@ -484,6 +508,9 @@ tgw_read_regions(struct aws_session *s, struct tgw_region *const *regions, size_
             regions[i]->error = regions[i]->list_error;
         }
         regions[i]->answered = regions[i]->error.code == 0;
+        if (regions[i]->answered) {
+            drop_shared_gateways(regions[i]);
+        }
     }
     free(r.lists);
     return rc;

@@ -32,6 +32,7 @@ struct tgw_attachment {
      */
     char resource_id[AWS_ID_MAX];
     char table_id[AWS_ID_MAX]; /* the associated TGW route table, or "" if there is none */
+    bool crosses_accounts;     /* the TGW and the attached resource have different owners */
 };
 
 /* A peering in state "available". Index 0 is the requester's side, index 1 the accepter's. */

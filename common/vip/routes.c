@@ -281,6 +281,33 @@ route_preflight_eni(struct ocf_ctx *ctx, const struct route_params *params, cons
 }
 
 void
+route_preflight_owner(struct ocf_ctx *ctx, const struct ec2_route_tables *all)
+{
+    OCF_BUF struct buf own = BUF_INIT(AWS_ID_MAX);
+    struct err e = {0};
+    bool is_denied = false;
+
+    for (size_t i = 0; i < ctx->findings->n; i++) {
+        is_denied |= finding_is(&ctx->findings->items[i], "route-table-denied");
+    }
+    /* Without a denial, the node has credentials of the owner in some way. */
+    if (!is_denied ||
+        aws_role_of(&ctx->aws_params->client.role_arn, ctx->client.session.region) != NULL) {
+        return;
+    }
+    if (instance_account(&ctx->client.instance, ctx->deadline, &own, &e) < 0) {
+        not_checked(ctx, "owner of the route tables", &e);
+        return;
+    }
+    for (const struct ec2_route_table *t = all->tables; t < all->tables + all->n; t++) {
+        if (t->owner[0] != '\0' && strcmp(t->owner, buf_str(&own)) != 0) {
+            OCF_FINDING(ctx, "vpc-of-another-account", "vpc", t->vpc_id, "account", t->owner);
+            return;
+        }
+    }
+}
+
+void
 route_preflight_edges(const struct ocf_ctx *ctx, const struct ec2_route_tables *all,
                       const struct addr *a)
 {

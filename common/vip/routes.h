@@ -100,6 +100,10 @@ void route_check_traffic(struct ocf_ctx *ctx, const struct route_params *params,
 void route_preflight_eni(struct ocf_ctx *ctx, const struct route_params *params, const char *eni_id,
                          bool is_here);
 
+/*! \brief After link_try(): say so if tables of this region were denied because the VPC is shared.
+ */
+void route_preflight_owner(struct ocf_ctx *ctx, const struct ec2_route_tables *all);
+
 /*! \brief Name the peerings and virtual private gateways of some tables, which drop an address. */
 void route_preflight_edges(const struct ocf_ctx *ctx, const struct ec2_route_tables *all,
                            const struct addr *a);

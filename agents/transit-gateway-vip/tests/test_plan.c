@@ -46,7 +46,10 @@ read_routes(const char *p, struct ec2_route_table *table)
         route = network_add_route(table, &destination, word + 2);
         route->blackhole = blackhole;
         route->propagated = propagated;
-        table->uses_tgw |= strncmp(route->target, "tgw-", 4) == 0;
+        if (strncmp(route->target, "tgw-", 4) == 0) {
+            (void)snprintf(table->via_tgw, sizeof(table->via_tgw), "%.*s", AWS_ID_MAX - 1,
+                           route->target);
+        }
     }
 }
 

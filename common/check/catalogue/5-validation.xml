@@ -33,6 +33,15 @@
     <details-ja>AWS がこのノードに応答しないか、スロットリングしています。稼働中のサービスは動き続けますが、その間はフェイルオーバーできません。</details-ja>
     <page>decide/limits.md#what-fails-and-what-follows</page>
   </finding>
+  <finding id="elastic-ip-needs-api" scope="resource" severity="note">
+    <cause>a node must reach the EC2 API without the Elastic IP, and an internet gateway serves only nodes with a public address</cause>
+    <cause-ja>ノードは Elastic IP なしで EC2 API に到達できる必要があります。インターネットゲートウェイを使えるのは、パブリックアドレスを持つノードだけです</cause-ja>
+    <remedy>if EC2 answers only the active node, create a VPC endpoint for EC2</remedy>
+    <remedy-ja>稼働系ノードにだけ EC2 が応答する場合は、EC2 の VPC エンドポイントを作成する</remedy-ja>
+    <details>It is shown when EC2 does not answer a node.</details>
+    <details-ja>EC2 がノードに応答しないときに表示されます。</details-ja>
+    <page>reference/elastic-ip.md#access-to-the-api</page>
+  </finding>
   <finding id="wrong-parameter" scope="resource" severity="error" exit="6">
     <cause>{error}</cause>
     <cause-ja>{error}</cause-ja>

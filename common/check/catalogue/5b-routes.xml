@@ -49,6 +49,22 @@
     <details-ja>リソースのルートテーブルに、VPC ピアリングまたは仮想プライベートゲートウェイへのルートがあります。その先にクライアントがあるかどうかは、AWS からはわかりません。</details-ja>
     <page>decide/choosing.md</page>
   </finding>
+  <finding id="gateway-not-checked" scope="resource" severity="note">
+    <cause>the route tables of {gateway} were not seen, so it is unknown whether clients behind it reach {address}</cause>
+    <cause-ja>{gateway} のルートテーブルは確認していないため、その先のクライアントが {address} に到達できるかは不明です</cause-ja>
+    <remedy>connect from such a client; the gateway's owner, which may be another account, must route the address to {vpc}</remedy>
+    <remedy-ja>そのクライアントから接続して確認する。Transit Gateway の所有者 (別アカウントの場合もある) が、このアドレスのルートを {vpc} に向けておく必要がある</remedy-ja>
+    <details>A failover within the VPC changes no route of the gateway, so the nodes have no permission to read them. AWS shows them only to the account that owns the gateway.</details>
+    <details-ja>VPC 内のフェイルオーバーでは Transit Gateway のルートを変更しないため、ノードには参照権限がありません。また、このルートを参照できるのは Transit Gateway を所有するアカウントだけです。</details-ja>
+    <page>reference/route-table-vip.md#clients-behind-a-transit-gateway</page>
+  </finding>
+  <finding id="vpc-of-another-account" scope="resource" severity="warning">
+    <cause>{vpc} belongs to account {account}, so this node cannot see all of its route tables, and can change none</cause>
+    <cause-ja>{vpc} はアカウント {account} の所有のため、このノードからは一部のルートテーブルを参照できず、変更もできません</cause-ja>
+    <remedy>ask the owner for a role, and set role_arn; no policy of this account can allow it</remedy>
+    <remedy-ja>所有者にロールの作成を依頼し、role_arn に指定する。このアカウントのポリシーでは許可できない</remedy-ja>
+    <page>reference/security.md#other-accounts</page>
+  </finding>
   <finding id="route-table-denied" scope="resource" severity="warning">
     <cause>this node may not change {table}</cause>
     <cause-ja>このノードには {table} を変更する権限がありません</cause-ja>

@@ -627,6 +627,13 @@ def test_id_and_address_together(eip: Runner, cloud: Ec2) -> None:
         assert word in refused.reason
 
 
+def test_node_without_a_way_to_the_api_is_told_of_the_endpoint(eip: Runner, cloud: Ec2) -> None:
+    cloud.lab.fault("ec2", "drop", node="n2")
+    checked = eip("n2", "validate-all", depth=10, timeout_s=10)
+    assert checked.code != OK
+    assert "without the Elastic IP" in checked.stderr
+
+
 def test_displaced_public_address_is_named(eip: Runner, cloud: Ec2) -> None:
     """AWS replaces the node's own Elastic IP without an error."""
     cloud.associate(OTHER, cloud.eni("n1"))

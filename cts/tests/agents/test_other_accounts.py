@@ -157,3 +157,20 @@ def test_shared_vpc_without_its_owners_role_is_denied(
     denied = table_vip.start("n1")
     assert denied.code == DENIED
     assert "ReplaceRoute" in denied.reason
+    checked = table_vip("n1", "validate-all", depth=10)
+    assert checked.code == DENIED
+    assert f"belongs to account {NETWORK}" in checked.stderr
+
+
+def test_own_vpc_is_not_blamed_for_a_missing_permission(table_vip: Runner, cloud: Transit) -> None:
+    cloud.lab.control.set_policy(ROLE, [allow("ec2:Describe*")])
+    checked = table_vip("n1", "validate-all", depth=10)
+    assert "may not change" in checked.stderr
+    assert "belongs to account" not in checked.stderr
+
+
+@pytest.mark.usefixtures("gateway_role")
+def test_check_says_that_it_has_not_seen_the_gateway(table_vip: Runner, cloud: Transit) -> None:
+    checked = table_vip("n1", "validate-all", depth=10, disable_source_dest_check="true")
+    assert checked.code == OK
+    assert f"the route tables of {cloud.gateway(TOKYO)} were not seen" in checked.stderr
