@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Makes packets follow the state of AWS. This module applies VPC route tables; lab.transit_routes handles
-transit gateways, lab.mapping addresses, and lab.nlb load balancers.
+transit gateways, lab.mapping addresses, lab.firewall security groups, and lab.nlb load balancers.
 
 Every subnet has a kernel routing table in its VPC's router. After each change of AWS's state only
 the differences to the subnet's route table are applied.
@@ -9,6 +9,7 @@ the differences to the subnet's route table are applied.
 from typing import Any
 
 from lab import transit_routes
+from lab.firewall import Firewall
 from lab.mapping import Mapping, link_local
 from lab.nlb import Balancers, Health
 from lab.routes import BLACKHOLE, Routes, RoutingTables
@@ -27,6 +28,8 @@ class DataPlane:
         self._state = State(self._topology.name)
         self._tables = RoutingTables(self._state)
         self._mapping = Mapping(self._topology, self._state)
+        is_enforced = topology.get("enforce_security_groups")
+        self._firewall = Firewall(self._topology, self._state) if is_enforced else None
         self._balancers = Balancers(self._topology, self._state)
 
     def apply(self, snapshot: dict[str, Any]) -> None:
@@ -37,6 +40,8 @@ class DataPlane:
         """
         if not self._state.network_built.exists():
             return
+        if self._firewall is not None:
+            self._firewall.apply(snapshot)
         self._mapping.apply(snapshot)
         for vpc in self._topology.vpcs:
             wanted = self._wanted(vpc, snapshot["regions"][vpc.region])
