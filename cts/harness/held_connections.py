@@ -103,6 +103,16 @@ def holding(
 
 
 @contextlib.contextmanager
+def querying(lab: Lab, where: str, connection: str) -> Iterator[Held]:
+    """As holding(), with a query that PostgreSQL never answers."""
+    script = """psql "$0 keepalives=0" -qAt -c 'SELECT 1' -c 'SELECT pg_sleep(1e6)'
+        python3 -c 'import time; print(time.monotonic())'"""
+    with in_background(lab, where, "sh", "-c", script, connection) as record:
+        assert record.read_text() == "1\n", f"{where} cannot connect"
+        yield Held(1, record)
+
+
+@contextlib.contextmanager
 def of_each_kind(lab: Lab, where: str, host: str, port: int) -> Iterator[dict[str, Held]]:
     with contextlib.ExitStack() as stack:
         yield {kind: stack.enter_context(holding(lab, where, host, port, kind)) for kind in KINDS}

@@ -16,6 +16,7 @@ from lab.state import until
 from lab.topology import CITIES, OSAKA, OWN_ADDRESSES, REGION, SCENARIOS, ZONE
 
 from harness import audit, postgresql_version, release, replicated_postgresql, setup, status, vpn
+from harness.closed_network import close
 from harness.clusters import logged_lab
 from harness.replicated_postgresql import SCRIPT, Writer
 from harness.setup import Operator
@@ -182,15 +183,17 @@ def _scenario(over_vpn: bool) -> dict[str, Any]:
         for region in scenario["regions"].values():
             for table in region["vpcs"]["main"]["route_tables"].values():
                 table["routes"] = {to: via for to, via in table["routes"].items() if via == "igw"}
+        return close(scenario)
     return scenario
 
 
 def _protect(operator: Operator, name: str, ways: dict[str, str], forms: list[str]) -> None:
     lab, sites = operator.lab, [Site(operator.lab, region) for region in ways]
     password = f"{setup.HOME}/{name}/password"
+    clients = ",".join(map(vpn.clients, ways))
     for site, other, form in zip(sites, reversed(sites), forms, strict=True):
         remote = ",".join(lab.topology.member(node).enis[0].ip for node in other.nodes)
-        options = f"--service postgresql --clients 10.0.0.0/8 --remote-nodes {remote}".split()
+        options = f"--service postgresql --clients {clients} --remote-nodes {remote}".split()
         options += ways[site.region].split() + ["--replica"] * (site is sites[1])
         operator.cluster = site.cluster
         operator.write_files(name, *options)

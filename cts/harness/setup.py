@@ -19,6 +19,7 @@ from lab.topology import VIP, VIP6
 
 from harness import aws_cli, machines, status
 from harness.clusters import logged_lab
+from harness.held_connections import Held, wait_shared
 from harness.manual import administrator
 from harness.workstation import connected
 
@@ -129,10 +130,11 @@ class Operator:
         return done.stdout
 
     def write_files(self, name: str, *options: str) -> None:
-        """Run `setup` on the first node, and copy its directory to the other machines."""
+        """Run `setup` on the first node, and copy its directory to the others. The desk gets aws.sh."""
         first, *others = self.nodes
         self.run(first, "ocf-aws", "setup", "--name", name, *options)
-        self.copy_files(name, self.desk, *others, source=first)
+        self.copy_files(name, *others, source=first)
+        self.copy_files(f"{name}/aws.sh", self.desk, source=first)
 
     def copy_files(self, name: str, *targets: str, source: str) -> None:
         pack = self.lab.command(source, "tar", "-C", HOME, "-c", name)
@@ -202,6 +204,15 @@ class Operator:
         found = self.lab.cluster(self.cluster).find(path)
         return None if found is None else found.get("name")
 
+    @contextlib.contextmanager
+    def resetting(self, held: Held, client: str, address: str, resource: str) -> Iterator[None]:
+        """Expect the failover in a with statement to end a connection that a client holds."""
+        for standby in set(self.nodes) - {self.active(resource)}:
+            wait_shared(self.lab, client, address, standby, resource)
+        assert held.ended is None
+        yield
+        held.wait_ended()
+
     def accept(self, directory: Path, client: str, *options: str, case: str = "power-off") -> None:
         """Pass a case of the acceptance test, by default that the active node loses its power."""
         with connected(self.lab, directory, client) as workstation:
@@ -225,13 +236,18 @@ def succeeds(lab: Lab, command: str) -> bool:
     return lab.exec("client", "sh", "-c", command, check=False).returncode == 0
 
 
+def as_shop(address: str) -> str:
+    """Return the connection string of the user that create_table() creates."""
+    return f"host={address} dbname=postgres user=shop password=secret"
+
+
 def create_table(operator: Operator, follower: str, address: str) -> tuple[str, str]:
     """Return the commands with which the client writes a row to PostgreSQL, and reads all."""
     lab = operator.lab
     schema = "CREATE USER shop PASSWORD 'secret'; CREATE TABLE t (n bigint); GRANT ALL ON t TO shop"
     as_postgres = ["runuser", "-u", "postgres", "--", "psql", "-h", "/tmp", "-c"]
     lab.exec(operator.active(follower), *as_postgres, schema)
-    psql = f"timeout 5 psql 'host={address} dbname=postgres user=shop password=secret' -qAtc"
+    psql = f"timeout 5 psql '{as_shop(address)}' -qAtc"
     read = f"{psql} 'SELECT n FROM t'"
     until(lambda: succeeds(lab, read), 120, read, 1)
     return f'{psql} "INSERT INTO t VALUES ($n)"', read

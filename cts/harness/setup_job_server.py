@@ -1,8 +1,9 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """A service of one's own: `setup_job_server.py PORT DIRECTORY`.
 
-PUT /NUMBER stores a number on disk before it answers. GET /jobs lists the numbers, and any other
-GET the host name. The file is copied to nodes, so it uses only the standard library.
+PUT /NUMBER stores a number on disk before it answers. GET /jobs lists the numbers, GET /wait is never
+answered, and any other GET returns the host name.
+The file is copied to nodes, so it uses only the standard library.
 """
 
 import os
@@ -20,6 +21,9 @@ class Handler(BaseHTTPRequestHandler):
         self.wfile.write(text.encode())
 
     def do_GET(self) -> None:
+        if self.path == "/wait":
+            self.rfile.read()
+            return
         jobs = Path(sys.argv[2], "jobs")
         self.answer(jobs.read_text() if self.path == "/jobs" else socket.gethostname())
 

@@ -52,6 +52,11 @@ def networks(region: str) -> list[str]:
     return [f"10.{VPN_SITES[region]}.0.0/16", OWN_NETWORKS[region]]
 
 
+def clients(region: str) -> str:
+    """Return the subnets of a region, without that of harness.closed_network's stranger."""
+    return f"10.{VPN_SITES[region]}.0.0/17"
+
+
 def other(region: str) -> str:
     """Return the region at the other end of the tunnels."""
     (found,) = VPN_SITES.keys() - {region}
@@ -96,8 +101,10 @@ def protect(operator: Operator) -> None:
     configure(lab)
     for region in reversed(VPN_SITES):
         far, operator.cluster = other(region), CITIES[region]
+        peers = ",".join(public_ip(lab, gateway) for gateway in gateways(lab, far))
         choices = f"""--service vpn --vpn-connection {CITIES[far]}
             --vpn-networks {",".join(networks(far))}
+            --vpn-peers {peers} --clients {clients(region)},{OWN_NETWORKS[region]}
             --ping-source {inner_address(region)} --ping-target {inner_address(far)}"""
         operator.write_files("gateway", *choices.split())
         operator.run_aws("gateway")

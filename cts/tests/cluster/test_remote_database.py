@@ -7,11 +7,13 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from harness import release, remote_database, status
+from harness.closed_network import check_shut_out
+from harness.held_connections import querying
 from harness.lab_names import lab_name
 from harness.manual import commands
 from harness.remote_database import HOST, WAIT_S, complete_until
 from harness.replicated_postgresql import ALERT, SCRIPT, sql, stalled, until_it_boots
-from harness.setup import HOME
+from harness.setup import HOME, Operator
 from harness.workstation import connected
 from lab.state import until
 
@@ -73,6 +75,22 @@ def scene(system, request):
     print(f"{sum(len(one.commits(scene.began)) for one in scene.writers.values())} acknowledged")
     if "forced_against" not in request.node.name:
         assert remote_database.promoted_twice(scene.lab, scene.began) == []
+
+
+def test_client_in_the_other_region_is_reset_and_served_after_a_failover(scene, system):
+    lab, active, client = scene.lab, scene.home.active(), system.clients[scene.far.region]
+    (standby,) = set(scene.home.nodes) - {active}
+    address = lab.exec(client, "getent", "ahostsv4", system.host).stdout.split()[0]
+    operator = Operator(lab, cluster=scene.home.cluster)
+    with (
+        querying(lab, client, f"host={address} dbname=postgres user=app password=app") as held,
+        operator.resetting(held, client, address, f"{system.name}-vip"),
+    ):
+        lab.kill(active)
+        scene.writers[scene.far.region].wait_served_by(standby)
+    scene.wait_well()
+    if system.host == HOST:
+        check_shut_out(lab, address, 5432)
 
 
 def test_commands_in_the_wrong_place_change_nothing(scene):

@@ -8,6 +8,7 @@ import time
 
 import pytest
 from harness import setup, status
+from harness.closed_network import check_shut_out, close
 from harness.lab_names import lab_name
 from harness.machines import SETTLE_S, run
 from harness.remote_database import HOST, complete_until
@@ -26,7 +27,7 @@ SCHEMA = "CREATE USER shop PASSWORD 'secret'; CREATE TABLE t (n text); GRANT ALL
 @contextlib.contextmanager
 def mirrored(label, form, *more):
     """Yield the operator, and the name of the service. Tokyo is active."""
-    drawn, scenario = draw(), SCENARIOS["peered-regions"](2)
+    drawn, scenario = draw(), close(SCENARIOS["peered-regions"](2))
     with formed(lab_name(label), scenario, drawn, machines=True, round_trip_ms=10) as lab:
         operator, nodes = Operator(lab, desk="tokyo"), lab.topology.nodes.values()
         options = f"""--service postgresql --dns-name {HOST} --clients {PREMISES_CIDR}
@@ -68,6 +69,7 @@ def test_client_finds_its_last_commit_in_the_other_region():
         lab = operator.lab
         for active, heir in (operator.nodes, reversed(operator.nodes)):
             lost = lab.topology.member(active)
+            check_shut_out(lab, HOST, 5432)
             ask(lab, f"INSERT INTO t VALUES ('{active}')")
             lab.control.settings(stopping_s=SHUTDOWN_S)
             lab.control.aws(lost.region, "ec2", "StopInstances", InstanceIds=[lost.instance])

@@ -48,6 +48,7 @@ def wait_recovered(operator, lost):
 )
 def test_nginx(operator, drawn, form):
     lab, url = operator.lab, f"http://{drawn.ip}:{WEB_PORT}/"
+    operator.plain_cli = form == "crm"
     services.nginx(lab)
     options = f"--service nginx --nginx-config /srv/nginx.conf --port {WEB_PORT}"
     protect(operator, drawn, form, options)

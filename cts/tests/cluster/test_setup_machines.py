@@ -6,10 +6,12 @@ from pathlib import Path
 
 import pytest
 from harness import machines, nfs_client, postgresql_version, setup, setup_job_server
+from harness.closed_network import CLIENTS, check_shut_out, close
+from harness.held_connections import holding, querying
 from harness.lab_names import lab_name
 from harness.machines import run
 from harness.setup import Operator, draw, formed
-from lab import history
+from lab import history, neighbourhood
 from lab.machines.seed import volume_id
 from lab.state import until
 from lab.topology import REGION, SCENARIOS, VIP, ZONE
@@ -33,7 +35,7 @@ chmod 755 /usr/sbin/mariadbd
 @contextlib.contextmanager
 def two_machines(name, drawn, scenario=None, **options):
     """Yield an operator, and the option for the volumes: one by its id, and one by its device."""
-    scenario = scenario or SCENARIOS["three-zones"](2)
+    scenario = close(scenario or SCENARIOS["three-zones"](2))
     first, other = drawn.node_names
     with formed(lab_name(name), scenario, drawn, machines=True, **options) as lab:
         yield Operator(lab), f"--disk={first}={volume_id(first)},{other}={VOLUME}"
@@ -82,7 +84,7 @@ def test_postgresql_with_existing_data(tmp_path):
         run(lab, f"echo {rule} | tee -a /etc/postgresql/*/main/pg_hba.conf", first)
         run(lab, f"head -c $(blockdev --getsize64 {VOLUME}) /dev/urandom >{VOLUME}", other)
         existing = postgresql_version.adapted("/var/lib/postgresql/15/main")
-        options = ["--ip", drawn.ip, disk, "--import", existing]
+        options = ["--ip", drawn.ip, disk, "--import", existing, "--clients", CLIENTS]
         operator.write_files(drawn.name, "--service", "postgresql", *options)
         check_unit_is_spared(operator, drawn.name, "postgresql@15-main", schema, "find")
         check_volume_is_spared(operator, first, drawn.name)
@@ -94,7 +96,13 @@ def test_postgresql_with_existing_data(tmp_path):
         psql = f"psql 'host={drawn.ip} dbname=postgres user=shop password=secret connect_timeout=5'"
         read = f"{psql} -Atc 'SELECT n FROM t'"
         assert lab.exec("client", "sh", "-c", read).stdout == "42\n"
-        operator.accept(tmp_path, "client", setup.writer(f'{psql} -qc "INSERT INTO t VALUES ($n)"'))
+        check_shut_out(lab, drawn.ip, 5432)
+        insert = setup.writer(f'{psql} -qc "INSERT INTO t VALUES ($n)"')
+        with (
+            querying(lab, "client", setup.as_shop(drawn.ip)) as held,
+            operator.resetting(held, "client", drawn.ip, f"{drawn.name}-vip"),
+        ):
+            operator.accept(tmp_path, "client", insert)
         assert setup.lost_writes(lab, "client", read) == set()
 
 
@@ -134,38 +142,11 @@ def test_nfs(tmp_path):
             assert client.losses(heir) == []
 
 
-def behind_a_transit_gateway():
-    """Return a scenario whose client `office` is in another VPC. Nothing routes the address."""
-    scenario = SCENARIOS["three-zones"](2)
-    region = scenario["regions"][REGION]
-    main = region["vpcs"]["main"]
-    region["vpcs"]["office"] = {
-        "cidr": "10.2.0.0/16",
-        "cidr6": None,
-        "subnets": {"office": main["subnets"]["private-c"] | {"cidr": "10.2.4.0/24"}},
-        "route_tables": {"office": {"subnets": ["office"], "routes": {main["cidr"]: "tgw:hub"}}},
-    }
-    for table in main["route_tables"].values():
-        table["routes"]["10.2.0.0/16"] = "tgw:hub"
-    attached = {"main": ["private-a", "private-c"], "office": ["office"]}
-    region["transit_gateways"] = {
-        "hub": {
-            "vpcs": {vpc: {"table": "all", "subnets": its} for vpc, its in attached.items()},
-            "route_tables": {
-                "all": {"routes": {region["vpcs"][vpc]["cidr"]: f"vpc:{vpc}" for vpc in attached}}
-            },
-        }
-    }
-    place = {"vpc": "office", "subnet": "office", "ip": "10.2.4.100"}
-    scenario["clients"]["office"] = scenario["clients"].pop("client-c") | place
-    return scenario
-
-
 @pytest.mark.parametrize("form", ["pcs", "crm"])
 def test_own_service_behind_a_transit_gateway(form, tmp_path):
     """System 2, once with scripts and once with a unit."""
-    drawn = draw()
-    with two_machines(f"setup2{form}", drawn, behind_a_transit_gateway()) as (operator, disk):
+    drawn, scenario = draw(), neighbourhood.around(SCENARIOS["three-zones"](2))
+    with two_machines(f"setup2{form}", drawn, scenario) as (operator, disk):
         lab = operator.lab
         for node in operator.nodes:
             machines.copy(lab, Path(setup_job_server.__file__), node, "/opt/jobs.py")
@@ -179,7 +160,12 @@ def test_own_service_behind_a_transit_gateway(form, tmp_path):
             --ip {drawn.ip} --transit-gateway {hub} --clients 10.2.0.0/16"""
         operator.protect(drawn.name, form, "--service", *service, *options.split())
         curl = f"curl -sf --max-time 5 http://{drawn.ip}:8100"
-        operator.accept(tmp_path, "office", setup.writer(f"{curl}/$n -X PUT"))
+        check_shut_out(lab, drawn.ip, 8100)
+        with (
+            holding(lab, "office", drawn.ip, 8100) as held,
+            operator.resetting(held, "office", drawn.ip, f"{drawn.name}-vip"),
+        ):
+            operator.accept(tmp_path, "office", setup.writer(f"{curl}/$n -X PUT"))
         assert setup.lost_writes(lab, "office", f"{curl}/jobs") == set()
 
 
@@ -192,7 +178,9 @@ def test_samba_by_name(tmp_path):
         lab = operator.lab
         machines.as_installed(lab, "smbd")
         run(lab, "useradd --uid 1500 office")
-        options = f"--service samba --samba-user office --dns-name {host} {disk}"
+        options = (
+            f"--service samba --samba-user office --dns-name {host} {disk} --clients {CLIENTS}"
+        )
         operator.write_files(drawn.name, *options.split())
         share = "printf '[old]\\npath = /opt\\n' >>/etc/samba/smb.conf"
         check_unit_is_spared(operator, drawn.name, "smbd", share, "testparm")
@@ -200,10 +188,11 @@ def test_samba_by_name(tmp_path):
         active = operator.active(f"{drawn.name}-name")
         run(lab, f"echo 'sync always = yes' >>/srv/{drawn.name}/smb.conf; sync", active)
         run(lab, f"smbcontrol -s /srv/{drawn.name}/smb.conf smbd reload-config", active)
-        password = lab.exec("client", "cat", f"{setup.HOME}/{drawn.name}/password").stdout.strip()
+        password = lab.exec(active, "cat", f"{setup.HOME}/{drawn.name}/password").stdout.strip()
         smb = f"smbclient -t 5 //{host}/{drawn.name} -U office%{password} -c"
         write = setup.writer(f'{smb} "put /etc/hostname $n" >/dev/null')
         operator.accept(tmp_path, "client", write)
+        check_shut_out(lab, host, 445)
         assert setup.lost_writes(lab, "client", f"{smb} ls | awk '$3 > 0 {{print $1}}'") == set()
 
 
@@ -226,7 +215,7 @@ def test_replaced_node_can_take_over():
         operator.run_aws(drawn.name)
         setup.wait_formed(lab)
         run(lab, "crm_resource --wait", active)
-        operator.copy_files(drawn.name, new, source=operator.desk)
+        operator.copy_files(drawn.name, new, source=active)
         operator.run(new, "sh", f"{drawn.name}/node.sh")
         operator.wait_well()
         assert lab.exec(active, *psql, "SELECT pg_postmaster_start_time()").stdout == started

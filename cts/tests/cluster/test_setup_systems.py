@@ -6,18 +6,23 @@ import shlex
 
 import pytest
 from harness import owners, pcsd, services, setup, setup_job_server, status, vpn
+from harness.closed_network import CLIENTS, answering, check_shut_out, close
 from harness.clusters import logged_lab
 from harness.ec2 import Ec2
+from harness.held_connections import holding, querying
 from harness.lab_names import lab_name
 from harness.manual import commands, instance, run
 from harness.setup import Operator, create_table, draw, formed, served_by, succeeds
-from lab import peered_vpcs
+from lab import neighbourhood, peered_vpcs
 from lab.state import until
 from lab.topology import CITIES, OSAKA, PUBLIC_IP, REGION, SCENARIOS, SECONDARY, VIP, WEB_PORT, ZONE
 
 pytestmark = [pytest.mark.long, pytest.mark.own_lab]
 
 FORMS = pytest.mark.parametrize("form", ["pcs", "crm"])
+ASK_BY_UDP = """import socket, sys
+s = socket.socket(type=socket.SOCK_DGRAM); s.settimeout(30); s.connect((sys.argv[1], 9002))
+s.send(b"?"); s.recv(1)"""
 
 
 def job_server(port, directory="/tmp"):
@@ -36,18 +41,49 @@ def state(operator):
     return [operator.lab.exec(first, *query, path).stdout for path in ("//resources", starts)]
 
 
+def test_own_service_behind_a_transit_gateway(agents):
+    """System 2 among other teams. test_setup_machines.py has it with its disk."""
+    drawn, scenario = draw(), close(neighbourhood.around(SCENARIOS["textbook"](2)))
+    with formed(lab_name("setuphub"), scenario, drawn, agents=agents) as lab:
+        operator, url = Operator(lab), f"http://{drawn.ip}:8100/"
+        (hub,) = lab.topology.transit_gateways
+        options = f"""--ip {drawn.ip} --transit-gateway {hub.id} --clients {neighbourhood.OFFICE}
+            --more-ports 9000-9001,udp/9002"""
+        operator.protect(drawn.name, "xml", *job_server(8100), *options.split())
+        assert status.ask(lab, operator.nodes[0], "check").finding("gateway-not-checked")
+        active = served_by(lab, "office", url)
+        places = [f"{drawn.ip}:{port}" for port in (9000, 9001, 9002)]
+        assert answering(lab, "office", *places) == places[:2]
+        asked = lab.exec("office", "python3", "-c", ASK_BY_UDP, drawn.ip, check=False)
+        assert "ConnectionRefused" in asked.stderr  # by the node, on which nothing listens there
+        check_shut_out(lab, drawn.ip, 8100)
+        with (
+            holding(lab, "office", drawn.ip, 8100) as held,
+            operator.resetting(held, "office", drawn.ip, f"{drawn.name}-vip"),
+        ):
+            lab.kill(active)
+            assert served_by(lab, "office", url) != active
+
+
 def test_web_server_behind_an_elastic_ip(agents, tmp_path):
     """System 3."""
-    drawn = draw()
-    with formed(lab_name("setupeip"), SCENARIOS["public"](2), drawn, agents=agents) as lab:
+    drawn, scenario = draw(), close(SCENARIOS["public"](2))
+    scenario["clients"]["passer-by"] = {"internet": True, "ip": "198.51.100.101"}
+    with formed(lab_name("setupeip"), scenario, drawn, agents=agents) as lab:
         services.nginx(lab)
         operator = Operator(lab)
         options = f"""--service nginx --nginx-config /srv/nginx.conf --port {WEB_PORT}
-            --elastic-ip {PUBLIC_IP} --clients 0.0.0.0/0"""
+            --elastic-ip {PUBLIC_IP} --clients 198.51.100.100/32,52.9.0.123/32"""
         operator.protect(drawn.name, "crm", *options.split())
         url = f"http://{PUBLIC_IP}:{WEB_PORT}/"
         assert served_by(lab, "outside", url) == operator.active(f"{drawn.name}-eip")
-        operator.accept(tmp_path, "client", f"--connect={PUBLIC_IP}:{WEB_PORT}")
+        check_shut_out(lab, PUBLIC_IP, WEB_PORT)
+        assert answering(lab, "passer-by", f"{PUBLIC_IP}:{WEB_PORT}") == []
+        with (
+            holding(lab, "outside", PUBLIC_IP, WEB_PORT) as held,
+            operator.resetting(held, "outside", PUBLIC_IP, f"{drawn.name}-eip"),
+        ):
+            operator.accept(tmp_path, "client", f"--connect={PUBLIC_IP}:{WEB_PORT}")
         assert served_by(lab, "outside", url) == operator.active(f"{drawn.name}-eip")
 
 
@@ -60,13 +96,14 @@ def test_own_service_by_name_for_clients_behind_peering(form, agents, tmp_path):
     vpcs = [f"{REGION}/{vpc}" for vpc in scenario["regions"][REGION]["vpcs"]]
     scenario["zones"] = [{"name": ZONE, "private": True, "vpcs": vpcs, "records": []}]
     host = f"jobs.{ZONE}".rstrip(".")
-    with formed(lab_name(f"dns{form}"), scenario, drawn, agents=agents) as lab:
+    with formed(lab_name(f"dns{form}"), close(scenario), drawn, agents=agents) as lab:
         operator = Operator(lab)
         way = ["--dns-name", host, "--clients", "10.2.0.0/16"]
         operator.protect(drawn.name, form, *job_server(8123), *way)
         query = ["crm_resource", "--resource", f"{drawn.name}-service", "--get-parameter", "start"]
         assert lab.exec(operator.nodes[0], *query).stdout == job_server(8123)[3] + "\n"
         assert served_by(lab, "client-c", f"http://{host}:8123/") in drawn.node_names
+        check_shut_out(lab, host, 8123)
         operator.accept(tmp_path, "client-c")
 
 
@@ -85,16 +122,17 @@ def test_database_behind_a_load_balancer_without_any_api(form, agents, tmp_path)
     scenario["load_balancers"]["nlb"]["subnets"].append("private-d")
     scenario["clusters"] = {"db": list(scenario["nodes"])}
     options = {"agents": agents, "form": form_by_pcs, "watchdog": True}
-    with formed(lab_name(f"nlb{form}"), scenario, drawn, **options) as lab:
+    with formed(lab_name(f"nlb{form}"), close(scenario), drawn, **options) as lab:
         for node in lab.topology.nodes:
             lab.cut(node, "aws")
         operator = Operator(lab)
         group = lab.control.topology()["target_groups"]["db"]["arn"]
         choices = "--service postgresql --fencing watchdog --probe-port 3999 --target-group"
-        operator.protect(drawn.name, form, *choices.split(), group)
+        operator.protect(drawn.name, form, *choices.split(), group, "--clients", CLIENTS)
         balancer = lab.topology.balancers["nlb"].addresses[0]
         wait_healthy_target(lab)
         insert, read = create_table(operator, f"{drawn.name}-probe", balancer)
+        check_shut_out(lab, balancer, 5432)
         # The acceptance test needs EC2 to take a node's power away, so the lab does that afterwards.
         client = [f"--connect={balancer}:5432", setup.writer(insert)]
         operator.accept(tmp_path, "client", *client, case="isolate")
@@ -143,10 +181,11 @@ def form_by_pcs(lab):
 
 
 def test_replication_on_two_nodes(agents, tmp_path):
-    drawn = draw()
-    with formed(lab_name("setuppg"), SCENARIOS["three-zones"](2), drawn, agents=agents) as lab:
+    """System 1 without its disk."""
+    drawn, scenario = draw(), close(SCENARIOS["three-zones"](2))
+    with formed(lab_name("setuppg"), scenario, drawn, agents=agents) as lab:
         operator = Operator(lab)
-        choices = f"--service postgresql --data replication --ip {drawn.ip}"
+        choices = f"--service postgresql --data replication --ip {drawn.ip} --clients 10.0.2.100/32"
         operator.protect(drawn.name, "xml", *choices.split())
         before = state(operator)
         operator.run_on_nodes(drawn.name, "xml")
@@ -156,7 +195,12 @@ def test_replication_on_two_nodes(agents, tmp_path):
             assert mode.stdout == "root 600\n"
         rejoin = "--rejoin=/usr/libexec/ocf-aws/postgresql rejoin"
         insert, read = create_table(operator, f"{drawn.name}-vip", drawn.ip)
-        operator.accept(tmp_path, "client", rejoin, setup.writer(insert))
+        check_shut_out(lab, drawn.ip, 5432)
+        with (
+            querying(lab, "client", setup.as_shop(drawn.ip)) as held,
+            operator.resetting(held, "client", drawn.ip, f"{drawn.name}-vip"),
+        ):
+            operator.accept(tmp_path, "client", rejoin, setup.writer(insert))
         assert setup.lost_writes(lab, "client", read) == set()
 
 
@@ -224,7 +268,7 @@ def check_policy(operator, name):
         assert answer in lab.exec(first, *stop, instance(lab, victim), check=False).stderr
 
 
-def across_regions(lab, address):
+def across_regions(lab, address, clients="10.0.0.0/8"):
     nodes = lab.topology.nodes
     lists = {
         "--regions": {name: node.region for name, node in nodes.items()},
@@ -235,15 +279,25 @@ def across_regions(lab, address):
         f"{option}={','.join(f'{key}={value}' for key, value in items.items())}"
         for option, items in lists.items()
     ]
-    return [*job_server(8100), "--transit-gateway-ip", address, "--clients", "10.0.0.0/8", *options]
+    return [*job_server(8100), "--transit-gateway-ip", address, "--clients", clients, *options]
 
 
 def test_one_address_in_two_regions(agents, tmp_path):
-    drawn = draw()
-    with formed(lab_name("setuptgw"), SCENARIOS["regions"](2), drawn, agents=agents) as lab:
+    """System 6."""
+    drawn, scenario = draw(), close(SCENARIOS["regions"](2))
+    with formed(lab_name("setuptgw"), scenario, drawn, agents=agents) as lab:
         operator = Operator(lab, desk="tokyo")
-        operator.protect(drawn.name, "crm", *across_regions(lab, drawn.ip))
-        operator.accept(tmp_path, "singapore")
+        clients = f"{CLIENTS},10.2.0.0/16,10.4.0.0/16"
+        operator.protect(drawn.name, "crm", *across_regions(lab, drawn.ip, clients))
+        check_shut_out(lab, drawn.ip, 8100)
+        with (
+            holding(lab, "singapore", drawn.ip, 8100) as held,
+            operator.resetting(held, "singapore", drawn.ip, f"{drawn.name}-vip"),
+        ):
+            operator.accept(tmp_path, "singapore")
+        active = operator.active(f"{drawn.name}-vip")
+        for client in ("tokyo", "osaka", "singapore"):
+            assert served_by(lab, client, f"http://{drawn.ip}:8100/") == active
 
 
 def test_second_run_points_missing_routes_to_the_active_region(agents):
@@ -268,7 +322,7 @@ def test_nat_gateway(agents):
         node: {"public_ip": f"52.9.0.{number}", "node": node}
         for number, node in enumerate(scenario["nodes"], 1)
     }
-    with formed(lab_name("setupnat"), scenario, drawn, agents=agents) as lab:
+    with formed(lab_name("setupnat"), close(scenario), drawn, agents=agents) as lab:
         operator = Operator(lab)
         vpc = lab.control.topology()["regions"][REGION]["vpcs"]["main"]
         table = vpc["route_tables"]["private-c"]["id"]
@@ -276,6 +330,8 @@ def test_nat_gateway(agents):
         assert lab.exec("client-c", *ping, check=False).returncode != 0
         operator.protect(drawn.name, "pcs", "--service", "nat", "--route-tables", table)
         lab.exec("client-c", *ping)
+        pcsd_ports = [f"{node.enis[0].ip}:2224" for node in lab.topology.nodes.values()]
+        assert answering(lab, "client-c", *pcsd_ports) == []
         active = operator.active(f"{drawn.name}-routes")
         lab.kill(active)
         until(lambda: lab.exec("client-c", *ping, check=False).returncode == 0, 180, "NAT", 1)
@@ -284,7 +340,7 @@ def test_nat_gateway(agents):
 
 def test_vpn_gateways(agents):
     """Each region has a cluster of two gateways."""
-    scenario = setup.new_account(SCENARIOS["vpn"](0))
+    scenario = close(setup.new_account(SCENARIOS["vpn"](0)))
     options = {"scenario": scenario, "with_cluster": False, "agents": agents}
     with logged_lab(lab_name("setupvpn"), **options) as lab:
         setup.form_all(lab)
