@@ -104,7 +104,7 @@ def protect(operator: Operator) -> None:
         peers = ",".join(public_ip(lab, gateway) for gateway in gateways(lab, far))
         choices = f"""--service vpn --vpn-connection {CITIES[far]}
             --vpn-networks {",".join(networks(far))}
-            --vpn-peers {peers} --clients {clients(region)},{OWN_NETWORKS[region]}
+            --vpn-peers {peers} --vpn-local-networks {clients(region)},{OWN_NETWORKS[region]}
             --ping-source {inner_address(region)} --ping-target {inner_address(far)}"""
         operator.write_files("gateway", *choices.split())
         operator.run_aws("gateway")
