@@ -66,6 +66,10 @@ LIB_OBJ  := $(patsubst %.c,$(B)/obj/%.o,$(filter common/%,$(SOURCES))) $(B)/vers
 PROGRAMS := $(AGENTS:%=$(B)/agents/%) $(FENCE_AGENTS:%=$(B)/fence/%) $(B)/bin/$(COMMAND)
 # The decisions about replicated data, which the shell programs ask.
 DECIDE   := $(B)/libexec/decide
+# The checker of xml/parts, which only the build runs.
+CHECKER  := $(B)/check-parts
+CHECKER_SOURCES := $(wildcard agents/$(COMMAND)/checker*.c)
+sources_of = $(filter-out $(CHECKER_SOURCES),$(filter agents/$1/%,$(SOURCES)))
 
 # Tests lie in tests/ beside what they test. Programs are test_*, tool_* and fuzz_*; what else is
 # there belongs to all programs of the folder, and what is in common/tests to those of all folders.
@@ -159,8 +163,9 @@ $(B)/catalogue.c: $(RECOMMENDED) $(CATALOGUE) common/check/catalogue/. Makefile
 PARTS := $(sort $(wildcard xml/parts/*.xml))
 STEPS := $(sort $(wildcard xml/parts/*/*.sh))
 
-$(B)/parts.c: $(RECOMMENDED) $(PARTS) $(STEPS) xml/parts/.
-	@mkdir -p $(@D)
+$(B)/parts.c: $(RECOMMENDED) $(PARTS) $(STEPS) xml/parts/README.md xml/parts/. $(wildcard xml/parts/*/.) $(CHECKER)
+	$(QUIET) CHECK xml/parts
+	$(EMULATOR) $(CHECKER) xml/parts $$($(call each_recommended,\1))
 	{ echo 'const char parts_xml[] = "<parts><part>"'; \
 	  { $(call each_recommended,<set name="\1" value="\2"/>); echo '</part>'; cat $(PARTS); \
 	    echo '<part>'; for f in $(STEPS); do echo "<source name=\"$${f#xml/parts/}\">"; \
@@ -185,19 +190,20 @@ $(LIB) $(TEST_LIB):
 objects_of = $(patsubst %.c,$(B)/obj/%.o,$1)
 
 # Renamed into place: a cluster may be running the old one.
-$(PROGRAMS) $(DECIDE): $(LIB)
+$(PROGRAMS) $(DECIDE) $(CHECKER): $(LIB)
 	@mkdir -p $(@D)
 	$(QUIET) LD $@
 	$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@.new $(filter %.o,$^) $(LIB) $(PKG_LIBS)
 	@mv -f $@.new $@
 
-$(foreach p,$(PROGRAMS),$(eval $p: $(call objects_of,$(filter agents/$(notdir $p)/%,$(SOURCES)))))
-$(DECIDE): $(call objects_of,$(filter agents/postgresql/%,$(SOURCES)))
+$(foreach p,$(PROGRAMS),$(eval $p: $(call objects_of,$(call sources_of,$(notdir $p)))))
+$(DECIDE): $(call objects_of,$(call sources_of,postgresql))
+$(CHECKER): $(call objects_of,$(CHECKER_SOURCES) $(addprefix agents/$(COMMAND)/,kinds.c pool.c))
 
 # The source of a test program, the helpers beside it, and the agent that it tests without its main().
 linked_with = $1 $(foreach s,$(filter $(dir $1)%,$(TEST_SOURCES)),$(if \
     $(filter $(IS_PROGRAM),$(notdir $s)),,$s)) $(filter-out %/main.c %/$(word 2,$(subst /, ,$1)).c,\
-    $(filter agents/$(word 2,$(subst /, ,$1))/%,$(SOURCES)))
+    $(call sources_of,$(word 2,$(subst /, ,$1))))
 
 $(foreach s,$(call program_sources,$(IS_PROGRAM)),$(eval \
     $(B)/tests/$(basename $(notdir $s)): $(call objects_of,$(call linked_with,$s))))
@@ -608,7 +614,7 @@ valgrind: deps
 
 C_FILES := $(wildcard common/*/*.[ch] common/*/tests/*.[ch] agents/*/*.[ch] agents/*/*/*.[ch])
 LINTS   := lint-format lint-rules lint-tidy lint-analyzer lint-cppcheck lint-shell lint-python \
-           lint-types lint-cloudformation lint-workflow
+           lint-steps lint-types lint-cloudformation lint-workflow
 
 .PHONY: $(LINTS)
 
@@ -648,6 +654,10 @@ lint-shell: $(B)/libexec/postgresql $(B)/libexec/ocf-shellfuncs $(B)/scenarios.m
 	    ':!agents/postgresql/*.sh' ':!$(HOOKS)/postgresql-*' | \
 	    xargs -0 grep -lIE '^#! ?/bin/(ba|da)?sh' -- | \
 	    xargs shellcheck $(filter-out %.made,$^) $(B)/scenarios/*.sh
+
+# A step shares variables and `set -e` with other steps. test_setup.py checks those in the whole scripts.
+lint-steps:
+	shellcheck --shell=sh --exclude=SC2034,SC2154,SC2164 $(STEPS)
 
 lint-python:
 	.venv/bin/ruff check --quiet

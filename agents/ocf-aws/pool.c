@@ -4,6 +4,7 @@
 #include "base/array.h"
 #include "base/memory.h"
 
+#include <fcntl.h>
 #include <stdio.h>
 
 static struct {
@@ -50,6 +51,36 @@ pool_split(const char *text, const char *separators)
         text += len;
     }
     return words;
+}
+
+bool
+pool_has_word(const char *list, const char *word)
+{
+    size_t len = strlen(word);
+
+    for (const char *at = list; len > 0 && (at = strstr(at, word)) != NULL; at++) {
+        if ((at == list || at[-1] == ' ') && (at[len] == ' ' || at[len] == '\0')) {
+            return true;
+        }
+    }
+    return false;
+}
+
+const char *
+pool_add_word(const char *list, const char *word)
+{
+    return pool_has_word(list, word)
+               ? list
+               : pool_format("%s%s%s", list, list[0] != '\0' ? " " : "", word);
+}
+
+const char *
+pool_read(const char *path)
+{
+    OCF_CLOSE int fd = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+    OCF_BUF struct buf text = BUF_INIT(POOL_TEXT_MAX);
+
+    return fd < 0 || buf_read(&text, fd) < 0 ? NULL : pool_copy(buf_str(&text), text.len);
 }
 
 void

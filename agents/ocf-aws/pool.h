@@ -20,6 +20,15 @@ const char *pool_format(const char *format, ...) OCF_PRINTF(1, 2);
  */
 const char **pool_split(const char *text, const char *separators);
 
+/*! \brief Check whether a list of words, separated by spaces, has a word. */
+bool pool_has_word(const char *list, const char *word);
+
+/*! \brief Return such a list with one more word, unless it has that word. */
+const char *pool_add_word(const char *list, const char *word);
+
+/*! \brief Return the text of a file, or NULL with errno set. */
+const char *pool_read(const char *path);
+
 /* xml_select_all(), with a result that need not be freed. */
 #define SELECT(n, ...) ((const struct xml_node **)pool_keep(xml_select_all((n), __VA_ARGS__)))
 

@@ -271,6 +271,44 @@ xml_take_first(const struct xml_node **all)
     return first;
 }
 
+size_t
+xml_line(const struct xml_node *n)
+{
+    return node_of(n)->line;
+}
+
+/* The parser keeps only its last error, so it gets one line at a time. */
+size_t
+xml_malformed_line(const char *text)
+{
+    xmlParserCtxtPtr parser = must_have(xmlCreatePushParserCtxt(NULL, NULL, NULL, 0, NULL));
+    size_t line = 0;
+
+    (void)xmlCtxtUseOptions(parser, PARSE_OPTIONS);
+    for (size_t len = 1; len > 0 && line == 0; text += len) {
+        len = strcspn(text, "\n");
+        len += text[len] == '\n';
+        if (xmlParseChunk(parser, text, (int)len, len == 0) != 0) {
+            const xmlError *error = xmlCtxtGetLastError(parser);
+
+            line = error != NULL && error->line > 0 ? (size_t)error->line : 1;
+        }
+    }
+    xmlFreeDoc(parser->myDoc);
+    xmlFreeParserCtxt(parser);
+    return line;
+}
+
+bool
+xml_is_xpath(const char *text)
+{
+    xmlXPathCompExprPtr compiled = xmlXPathCompile((const xmlChar *)text);
+    bool is_valid = compiled != NULL;
+
+    xmlXPathFreeCompExpr(compiled);
+    return is_valid;
+}
+
 struct xml_document *
 xml_duplicate(const struct xml_node *n)
 {
@@ -281,6 +319,29 @@ const struct xml_node *
 xml_add_element(const struct xml_node *parent, const char *name)
 {
     return must_have(xmlNewChild(node_of(parent), NULL, (const xmlChar *)name, NULL));
+}
+
+const struct xml_node *
+xml_insert_copy(const struct xml_node *parent, const struct xml_node *before,
+                const struct xml_node *n)
+{
+    xmlNodePtr copy = must_have(xmlDocCopyNode(node_of(n), node_of(parent)->doc, 1));
+
+    return must_have(before != NULL ? xmlAddPrevSibling(node_of(before), copy)
+                                    : xmlAddChild(node_of(parent), copy));
+}
+
+void
+xml_remove(const struct xml_node *n)
+{
+    xmlUnlinkNode(node_of(n));
+    xmlFreeNode(node_of(n));
+}
+
+void
+xml_remove_attribute(const struct xml_node *n, const char *name)
+{
+    (void)xmlUnsetProp(node_of(n), (const xmlChar *)name);
 }
 
 void

@@ -100,6 +100,17 @@ const struct xml_node *xml_take_first(const struct xml_node **all);
 /* The first element that xml_select_all() finds; NULL: there is none. */
 #define xml_select(n, ...) xml_take_first(xml_select_all((n), __VA_ARGS__))
 
+/* --- checking files that people have written --- */
+
+/*! \brief Return the number of the line at which the start tag of an element ends. */
+size_t xml_line(const struct xml_node *n);
+
+/*! \brief Return the number of the first line at which a text is not well-formed, or 0. */
+size_t xml_malformed_line(const char *text);
+
+/*! \brief Check the syntax of an XPath expression. */
+bool xml_is_xpath(const char *text);
+
 /* --- changing a document, such as a copy of the CIB for a simulation --- */
 
 /*! \brief Return a copy of the document that has the element \p n. Free it with xml_done(). */
@@ -107,6 +118,16 @@ struct xml_document *xml_duplicate(const struct xml_node *n) __attribute__((retu
 
 /*! \brief Append an empty child element, and return it. */
 const struct xml_node *xml_add_element(const struct xml_node *parent, const char *name);
+
+/*! \brief Insert a copy of \p n before a child of \p parent, or last for NULL. Returns the copy. */
+const struct xml_node *xml_insert_copy(const struct xml_node *parent, const struct xml_node *before,
+                                       const struct xml_node *n);
+
+/*! \brief Remove and free an element with its content. */
+void xml_remove(const struct xml_node *n);
+
+/*! \brief Remove an attribute, if the element has it. */
+void xml_remove_attribute(const struct xml_node *n, const char *name);
 
 /*! \brief Set an attribute. Does nothing if \p n is NULL. */
 void xml_set_attribute(const struct xml_node *n, const char *name, const char *value);

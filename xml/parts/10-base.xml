@@ -1,5 +1,9 @@
 <!-- SPDX-License-Identifier: GPL-2.0-or-later -->
 <part en="All services" ja="共通">
+  <engine gives="node_numbers node_count first_node recorded_instances vpc vpc_networks service_units service_user
+    service_argument check_url_port dns_name_domain ascs_sid ers_sid arguments resources secrets installed changed"
+    reads="output example other_services property_set default_set cluster_name fixed"/>
+  <add name="fixed" value="service"/>
   <option name="name" kind="name" argument="NAME" en="A name for the service." ja="サービスに付ける名前。"/>
   <option name="service" kind="choice" argument="SERVICE" en="What to protect." ja="保護するサービス。"/>
   <option name="data" kind="choice" argument="DATA" en="How the data gets to the other nodes." ja="データを他のノードに引き継ぐ方法。"/>
