@@ -16,7 +16,7 @@ static const struct element {
     {"part", "parts", "path", "option value argument if en ja"},
     {"engine", "part", "", "gives reads"},
     {"option", "part", "name kind en", "argument keys once fact ja"},
-    {"recall", "part", "name cib", "value before if each"},
+    {"recall", "part", "name from", "type param value suffix if"},
     {"require", "part", "name", "if each en ja"},
     {"set", "part", "name", "if each " SOURCES},
     {"add", "part", "name", "if each join " SOURCES},

@@ -30,11 +30,12 @@ struct variables {
 
 /* --- what an element reads -------------------------------------------------------------------- */
 
-/* Add the variable of NAME, NAME.KEY or was.NAME, with which a text begins. */
+/* Add the variable of NAME, NAME.KEY, was.NAME or literal.NAME, with which a text begins. */
 static const char *
 add_reference(const char *names, const char *text)
 {
     text += text_begins_with(text, "was.") ? strlen("was.") : 0;
+    text += text_begins_with(text, "literal.") ? strlen("literal.") : 0;
     return text[0] == '{' ? names : pool_add_word(names, pool_copy(text, strcspn(text, ".=@} ")));
 }
 

@@ -6,6 +6,7 @@
  *   *_view.c    show the overview that common/check has made
  *   terminal.c  language and colour
  *   setup*.c    `ocf-aws setup`, which combines the parts (parts.c) to a plan (plan*.c)
+ *   change*.c   what cluster.sh changes in the CIB
  */
 #include "base/process.h"
 #include "base/version.h"
@@ -277,14 +278,28 @@ extend_path(void)
 }
 
 static enum status
+run_with_parts(struct terminal *t,
+               const char *(*command)(struct terminal *, struct parts *, const char *const *),
+               char **arguments)
+{
+    OCF_PARTS struct parts p = {0};
+    const char *problem = NULL;
+
+    parts_open(&p, t->language);
+    problem = command(t, &p, (const char *const *)arguments);
+    return problem == NULL ? STATUS_OK : refuse("%s", problem);
+}
+
+static enum status
 run(struct terminal *t, int argc, char **argv)
 {
     struct options o = {0};
 
     if (argc > 1 && strcmp(argv[1], "setup") == 0) {
-        const char *problem = setup_run(t, argv + 2);
-
-        return problem == NULL ? STATUS_OK : refuse("%s", problem);
+        return run_with_parts(t, setup_run, argv + 2);
+    }
+    if (argc > 1 && strcmp(argv[1], "setup-compare") == 0) {
+        return run_with_parts(t, setup_compare, argv + 2);
     }
     if (read_options(t, argc, argv, &o) != STATUS_OK ||
         read_command(t, argc - optind, argv + optind, &o) != STATUS_OK) {

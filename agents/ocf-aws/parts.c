@@ -4,6 +4,7 @@
 
 #include "base/memory.h"
 #include "base/program.h"
+#include "base/text.h"
 #include "kinds.h"
 
 #include <glob.h>
@@ -18,7 +19,7 @@ void
 parts_open(struct parts *p, enum language language)
 {
     *p = (struct parts){.language = language};
-    /* The text is valid XML, so only a lack of memory can keep it from being parsed. */
+    /* The build has checked the text, so only a lack of memory can keep it from being parsed. */
     if (xml_parse(parts_xml, strlen(parts_xml), &p->document, NULL) < 0) {
         no_memory();
     }
@@ -34,24 +35,34 @@ parts_done(struct parts *p)
     pool_done();
 }
 
-void
-parts_give(struct parts *p, const char *name, const char *value)
+const struct variable *
+variables_with(const struct variable *list, const char *name, const char *value)
 {
     struct variable *v = pool_keep(NEW(struct variable, 1));
 
-    *v = (struct variable){name, value, p->given};
-    p->given = v;
+    *v = (struct variable){name, value, list};
+    return v;
+}
+
+const char *
+variables_get(const struct variable *list, const char *name)
+{
+    while (list != NULL && strcmp(list->name, name) != 0) {
+        list = list->next;
+    }
+    return list != NULL ? list->value : NULL;
+}
+
+void
+parts_give(struct parts *p, const char *name, const char *value)
+{
+    p->given = variables_with(p->given, name, value);
 }
 
 const char *
 parts_given(const struct parts *p, const char *name)
 {
-    for (const struct variable *v = p->given; v != NULL; v = v->next) {
-        if (strcmp(v->name, name) == 0) {
-            return v->value;
-        }
-    }
-    return NULL;
+    return variables_get(p->given, name);
 }
 
 const char *
@@ -179,12 +190,37 @@ define(struct parts *p, const struct xml_node *n, void *context)
     }
 }
 
+/* XPath has no escapes, so an apostrophe must be a string of its own. */
+static const char *
+xpath_literal(const char *text)
+{
+    size_t len = strcspn(text, "'");
+    const char *strings = "";
+
+    for (; text[len] != '\0'; len = strcspn(text, "'")) {
+        strings = pool_format("%s'%.*s', \"'\", ", strings, (int)len, text);
+        text += len + 1;
+    }
+    return pool_format("concat(%s'%s', '')", strings, text);
+}
+
 const char *
 parts_value(struct parts *p, const char *name)
 {
     const char *dot = strchr(name, '.');
     const char *value = parts_given(p, name);
 
+    if (text_begins_with(name, "was.")) {
+        const struct variable *now = p->given;
+
+        p->given = p->installed != NULL ? p->installed : now;
+        value = parts_value(p, name + strlen("was."));
+        p->given = now;
+        return value;
+    }
+    if (text_begins_with(name, "literal.")) {
+        return xpath_literal(parts_value(p, name + strlen("literal.")));
+    }
     if (dot != NULL) {
         return look_up(parts_value(p, pool_copy(name, (size_t)(dot - name))), dot + 1);
     }

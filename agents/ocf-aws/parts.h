@@ -16,11 +16,19 @@ struct variable {
     const struct variable *next;
 };
 
+/*! \brief Return a list in which a variable has this value. NULL hides an earlier value. */
+const struct variable *variables_with(const struct variable *list, const char *name,
+                                      const char *value);
+
+/*! \brief Return the value of a variable in a list, or NULL. */
+const char *variables_get(const struct variable *list, const char *name);
+
 struct parts {
     struct xml_document *document;
     const struct xml_node *root;
     const struct xml_node **definitions; /* all <set> and <add> */
     const struct variable *given;        /* options, facts, and the current items of loops */
+    const struct variable *installed;    /* the same for {was.NAME}, or NULL for a new service */
     struct cib cib;                      /* zeroed if no cluster was asked */
     const char *problem;                 /* why a program of <set run> has failed, or NULL */
     enum language language;

@@ -41,16 +41,8 @@ static parts_visitor add_element;
 static void
 add_children(struct parts *p, const struct xml_node *from, const struct xml_node *to)
 {
-    static const char *const not_planned[] = {"option", "require",  "set",
-                                              "add",    "template", "source"};
-
     for (const struct xml_node *n = xml_first(from); n != NULL; n = xml_next(n)) {
-        bool is_planned = true;
-
-        for (size_t i = 0; i < ARRAY_LEN(not_planned); i++) {
-            is_planned = is_planned && !plan_is(n, not_planned[i]);
-        }
-        if (is_planned) {
+        if (!pool_has_word("engine option recall require set add template source", xml_name(n))) {
             parts_repeat(p, n, add_element, &to);
         }
     }
@@ -109,9 +101,32 @@ rename_properties(const struct parts *p, const struct xml_node *plan)
     }
 }
 
+/* Turn a <default> into a meta attribute of each resource of the plan that would inherit it. */
+static void
+confine_default(const struct xml_node *plan, const struct xml_node *setting)
+{
+    static const char *const copied[] = {"name", "value", "en", "ja"};
+    const char *name = cib_attribute(setting, "name");
+
+    for (const struct xml_node **n = SELECT(plan,
+                                            "resource[not((meta | clone-meta)/@name='%s')]"
+                                            "[not(@group = ../group[meta/@name='%s']/@id)]",
+                                            name, name);
+         *n != NULL; n++) {
+        const struct xml_node *meta = xml_add_element(*n, "meta");
+
+        for (size_t i = 0; i < ARRAY_LEN(copied); i++) {
+            if (xml_attribute(setting, copied[i]) != NULL) {
+                xml_set_attribute(meta, copied[i], cib_attribute(setting, copied[i]));
+            }
+        }
+    }
+}
+
 /*
  * A setting that the cluster has keeps its id. It also keeps its value if the cluster has a
- * service, which may depend on that value.
+ * service, which may depend on that value. Such a cluster gets no new default, and no new property
+ * that is `optional`.
  */
 static void
 adapt_settings(struct parts *p, const struct xml_node *plan, const char *name, const char *sets)
@@ -122,13 +137,20 @@ adapt_settings(struct parts *p, const struct xml_node *plan, const char *name, c
         const struct xml_node *old =
             xml_select(p->cib.root, "%s/nvpair[@name='%s']", sets, cib_attribute(*n, "name"));
 
-        if (old == NULL) {
+        if (old != NULL) {
+            xml_set_attribute(*n, "id", cib_attribute(old, "id"));
+        }
+        if (!is_in_use || xml_attribute(*n, "required") != NULL) {
             continue;
         }
-        xml_set_attribute(*n, "id", cib_attribute(old, "id"));
-        if (is_in_use && xml_attribute(*n, "required") == NULL) {
-            xml_set_attribute(*n, "kept", "yes");
+        if (old != NULL) {
+            xml_set_attribute(*n, "kept", "set");
             xml_set_attribute(*n, "value", cib_attribute(old, "value"));
+        } else if (plan_is(*n, "default")) {
+            xml_set_attribute(*n, "kept", "unset");
+            confine_default(plan, *n);
+        } else if (cib_attribute(*n, "optional")[0] != '\0') {
+            xml_set_attribute(*n, "kept", "unset");
         }
     }
 }

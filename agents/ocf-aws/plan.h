@@ -35,6 +35,10 @@ bool plan_is(const struct xml_node *n, const char *name);
 /*! \brief Append a word for a shell, in quotes if it needs them. */
 void shell_add_word(struct buf *b, const char *word);
 
+/*! \brief Return the words of a line that shell_add_word() has written. The array ends with NULL.
+ */
+const char **shell_split(const char *line);
+
 /*! \brief Write the script that has the steps with this name: "aws", "node" or "cluster". */
 void write_script(struct buf *b, struct parts *p, const struct xml_node *plan, const char *name);
 

@@ -3,6 +3,8 @@
  */
 #include "plan.h"
 
+#include "base/memory.h"
+
 #define PLAIN "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._-+/:,=@%"
 
 void
@@ -23,21 +25,25 @@ shell_add_word(struct buf *b, const char *word)
     buf_adds(b, "'");
 }
 
-/* Return the ids of the resources, separated by spaces. */
-static const char *
-resource_ids(const struct xml_node *plan)
+const char **
+shell_split(const char *line)
 {
-    OCF_BUF struct buf ids = BUF_INIT(POOL_TEXT_MAX);
+    const char **words = pool_keep(NEW(const char *, strlen(line) / 2 + 2));
 
-    for (const struct xml_node **top = plan_top(plan); *top != NULL; top++) {
-        if (plan_is(*top, "group")) {
-            BUF_CAT(&ids, " ", cib_attribute(*top, "id"));
+    for (size_t n = 0; *(line += strspn(line, " ")) != '\0'; n++) {
+        OCF_BUF struct buf word = BUF_INIT(POOL_TEXT_MAX);
+
+        for (bool is_quoted = false; line[0] != '\0' && (is_quoted || line[0] != ' '); line++) {
+            if (line[0] == '\'') {
+                is_quoted = !is_quoted;
+            } else {
+                line += !is_quoted && line[0] == '\\' && line[1] != '\0';
+                buf_add(&word, line, 1);
+            }
         }
-        for (const struct xml_node **member = plan_members(*top); *member != NULL; member++) {
-            BUF_CAT(&ids, " ", cib_attribute(*member, "id"));
-        }
+        words[n] = pool_copy(buf_str(&word), word.len);
     }
-    return pool_copy(buf_str(&ids) + (ids.len > 0), ids.len);
+    return words;
 }
 
 void
@@ -46,7 +52,6 @@ write_script(struct buf *b, struct parts *p, const struct xml_node *plan, const 
     const struct xml_node **steps = plan_ranked(plan, pool_format("step[@of='%s']", name));
     const char *assigned = " ";
 
-    parts_give(p, "resources", resource_ids(plan));
     buf_adds(b, "#!/bin/sh\n");
     for (const struct xml_node **n = SELECT(plan, "header[@of='%s']", name); *n != NULL; n++) {
         BUF_CAT(b, "# ", parts_text(*n, LANGUAGE_EN), "\n# ", parts_text(*n, LANGUAGE_JA), "\n");

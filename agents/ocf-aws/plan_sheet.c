@@ -162,8 +162,9 @@ write_sheet(struct buf *b, const struct xml_node *plan, enum language language)
     }
     add_table(&s, "AWS", "", SELECT(plan, "aws"));
     add_table(&s, say(&s, "Cluster properties", "クラスタープロパティ"), "",
-              SELECT(plan, "property"));
-    add_table(&s, say(&s, "Resource defaults", "リソースの既定値"), "", SELECT(plan, "default"));
+              SELECT(plan, "property[not(@kept='unset')]"));
+    add_table(&s, say(&s, "Resource defaults", "リソースの既定値"), "",
+              SELECT(plan, "default[not(@kept='unset')]"));
     add_table(&s, say(&s, "Nodes", "ノード"), "", SELECT(plan, "node[@number]"));
     for (const struct xml_node **top = plan_top(plan); *top != NULL; top++) {
         add_top(&s, *top);

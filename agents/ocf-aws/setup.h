@@ -11,26 +11,89 @@
  */
 
 /*! \brief Run the command with the arguments that follow "setup". */
-const char *setup_run(struct terminal *t, char **arguments);
+const char *setup_run(struct terminal *t, struct parts *p, const char *const *arguments);
 
-/* --- setup_options.c --- */
+/*! \brief Run `ocf-aws setup-compare` for cluster.sh. See setup_compare.c. */
+const char *setup_compare(struct terminal *t, struct parts *p, const char *const *arguments);
 
-/*! \brief Give the parts the values of the options. */
-const char *setup_read_options(const struct terminal *t, struct parts *p, char **arguments);
+/* --- setup_options.c: options are lists of variables, with values as on a command line --- */
 
-/*! \brief Ask for the options that are required and missing, if standard input is a terminal. */
-const char *setup_complete_options(const struct terminal *t, struct parts *p);
+/* Conditions for an <option>. */
+#define OPTIONS_ALL        "true()"
+#define OPTIONS_FACTS      "@fact"
+#define OPTIONS_OF_SHEET   "not(@once)"
+#define OPTIONS_OF_SERVICE "not(@once or @fact)"
+
+bool setup_wants_help(const struct parts *p, const char *const *words);
+
+/*! \brief Return the <option> with a spelling such as "--check-url", or NULL. */
+const struct xml_node *setup_find_option(const struct parts *p, const char *spelling);
+
+/*! \brief Add an option to a list, if its value is valid. */
+const char *setup_add_option(const struct terminal *t, struct parts *p,
+                             const struct xml_node *option, const char *value,
+                             const struct variable **options);
+
+/*! \brief Read and check a command line. */
+const char *setup_read_options(const struct terminal *t, struct parts *p, const char *const *words,
+                               const struct variable **ret);
+
+/*! \brief Give the parts those checked options that meet a condition. */
+void setup_give_options(struct parts *p, const struct variable *options, const char *condition);
+
+/*! \brief Return such options as a command line. The same options give the same text. */
+const char *setup_command_line(const struct parts *p, const struct variable *options,
+                               const char *condition);
+
+/*!
+ * \brief Ask for the options that are required and missing, if standard input is a terminal
+ *
+ * \param[in] condition  for the <require> elements
+ */
+const char *setup_complete_options(const struct terminal *t, struct parts *p, const char *condition,
+                                   const struct variable **options);
 
 /*! \brief Check that each given option belongs to a chosen part. */
 const char *setup_check_options(const struct terminal *t, struct parts *p);
 
 void setup_add_help(struct terminal *t, const struct parts *p);
 
+/* --- setup_memory.c --- */
+
+/* The options of one run, and where they come from. */
+struct setup {
+    const struct terminal *t;
+    struct parts *p;
+    const struct variable *facts;
+    const struct variable *typed;   /* the command line */
+    const struct variable *written; /* those of the files of an earlier run */
+    const struct variable *earlier; /* the values that omitted options keep */
+    const struct variable *options; /* the result */
+};
+
+/*! \brief Read `written` from the sheet in the directory of the service, if there is one. */
+const char *setup_read_sheet(struct setup *s);
+
+/*! \brief If the cluster has the service, set `earlier`, and `installed` of the parts. */
+const char *setup_recall(struct setup *s);
+
+/*! \brief Combine `typed` and `earlier` to `options`, and give these to the parts. */
+const char *setup_keep_omitted(struct setup *s);
+
+/*! \brief Give the parts the command lines, and the names of the options that have changed. */
+void setup_give_difference(const struct setup *s);
+
+/*! \brief Return a line, which begins with +, ~ or -, for each option that differs. */
+const char *setup_difference(const struct parts *p, const struct variable *from,
+                             const struct variable *to);
+
 /* --- setup_values.c --- */
 
 /*! \brief Check the value of an <option>, and give it to the parts. */
 const char *setup_give_value(const struct terminal *t, struct parts *p,
                              const struct xml_node *option, const char *value);
+
+bool setup_is_list(const struct xml_node *option);
 
 /*! \brief Return the values that a choice such as `service` allows, separated by commas. */
 const char *setup_choices(const struct parts *p, const char *name);
@@ -44,6 +107,11 @@ const char *setup_spelling(const struct xml_node *option);
  */
 const char *setup_read_facts(const struct terminal *t, struct parts *p);
 
+bool setup_cluster_answers(void);
+
+/*! \brief Give the parts the region and the VPC of this instance. */
+const char *setup_read_metadata(const struct terminal *t, struct parts *p);
+
 /*! \brief Give the parts the units and the user of the chosen service. */
 void setup_give_service(struct parts *p);
 
@@ -56,5 +124,14 @@ const char *setup_write_files(const struct terminal *t, struct parts *p,
 /* Format a message in the terminal's language. */
 #define PROBLEM(t, english, japanese, ...)                                                         \
     pool_format(terminal_say((t), english, japanese), ##__VA_ARGS__)
+
+/* Return the message of a call, if it has one. */
+#define PASS_PROBLEM(call)                                                                         \
+    do {                                                                                           \
+        const char *problem_ = (call);                                                             \
+        if (problem_ != NULL) {                                                                    \
+            return problem_;                                                                       \
+        }                                                                                          \
+    } while (0)
 
 #endif

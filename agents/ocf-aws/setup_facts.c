@@ -128,8 +128,16 @@ read_instance(struct parts *p, struct aws_client *client, struct deadline d, str
     return 0;
 }
 
-static const char *
-read_metadata(const struct terminal *t, struct parts *p, struct deadline d)
+bool
+setup_cluster_answers(void)
+{
+    OCF_CIB struct cib c = {0};
+
+    return cib_read(deadline_in(&clock_system, NULL, FACTS_MS, -1), &c, NULL) == 0;
+}
+
+const char *
+setup_read_metadata(const struct terminal *t, struct parts *p)
 {
     static const struct aws_options options;
     struct cache no_cache = {.dir_fd = -1};
@@ -137,7 +145,7 @@ read_metadata(const struct terminal *t, struct parts *p, struct deadline d)
     struct aws_client client = {.options = &options, .cache = &no_cache};
     struct err e = {0};
 
-    if (read_instance(p, &client, d, &e) < 0) {
+    if (read_instance(p, &client, deadline_in(&clock_system, NULL, FACTS_MS, -1), &e) < 0) {
         return PROBLEM(t,
                        "the instance metadata cannot be read: %s; enable it, or give --nodes and "
                        "--region",
@@ -174,7 +182,7 @@ setup_read_facts(const struct terminal *t, struct parts *p)
     if (parts_given(p, "nodes") == NULL) {
         problem = read_nodes(t, p, d);
         problem = problem != NULL ? problem : read_corosync(t, p, d);
-        problem = problem != NULL ? problem : read_metadata(t, p, d);
+        problem = problem != NULL ? problem : setup_read_metadata(t, p);
     }
     count_nodes(p);
     return problem;

@@ -113,7 +113,9 @@ setup_write_files(const struct terminal *t, struct parts *p, const struct xml_no
         write_file(&text, *file);
         put(&o, cib_attribute(*file, "name"), &text, 0644);
     }
-    for (const struct xml_node **n = SELECT(plan, "password"); *n != NULL; n++) {
+    /* A new password would not be the one that an installed service has. */
+    for (const struct xml_node **n = SELECT(plan, "password"); *n != NULL && p->installed == NULL;
+         n++) {
         put_password(&o, cib_attribute(*n, "name"));
     }
     if (o.failed == NULL) {

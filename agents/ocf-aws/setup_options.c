@@ -9,8 +9,8 @@
 
 #define HELP_COLUMN 30
 
-static const struct xml_node *
-find_option(const struct parts *p, const char *spelling)
+const struct xml_node *
+setup_find_option(const struct parts *p, const char *spelling)
 {
     const struct xml_node **option = SELECT(p->root, "part/option");
 
@@ -20,42 +20,80 @@ find_option(const struct parts *p, const char *spelling)
     return *option;
 }
 
-/* Give a value, and add it to the command line that the sheet shows. */
-static const char *
-give(const struct terminal *t, struct parts *p, const struct xml_node *option, const char *value)
+/* After an option that takes a command, -h is more likely a word of that command. */
+bool
+setup_wants_help(const struct parts *p, const char *const *words)
 {
-    OCF_BUF struct buf line = BUF_INIT(POOL_TEXT_MAX);
-    const char *problem = setup_give_value(t, p, option, value);
+    for (bool has_command = false; *words != NULL; words++) {
+        const struct xml_node *option =
+            setup_find_option(p, pool_copy(*words, strcspn(*words, "=")));
 
-    if (problem == NULL && !cib_is(option, "name", "output")) {
-        BUF_CAT(&line, parts_value(p, "arguments"), " ", setup_spelling(option));
-        if (!cib_is(option, "kind", "flag")) {
-            buf_adds(&line, " ");
-            shell_add_word(&line, value);
+        if (strcmp(*words, "--help") == 0 || (strcmp(*words, "-h") == 0 && !has_command)) {
+            return true;
         }
-        parts_give(p, "arguments", pool_copy(buf_str(&line), line.len));
+        has_command = has_command || (option != NULL && cib_is(option, "kind", "text"));
     }
-    return problem;
+    return false;
+}
+
+static const char *
+with_commas(const char *words)
+{
+    char *list = pool_keep(strdup(words));
+
+    for (char *c = list; (c = strchr(c, ' ')) != NULL;) {
+        *c = ',';
+    }
+    return list;
 }
 
 const char *
-setup_read_options(const struct terminal *t, struct parts *p, char **arguments)
+setup_add_option(const struct terminal *t, struct parts *p, const struct xml_node *option,
+                 const char *value, const struct variable **options)
 {
-    const char *problem = NULL;
+    const char *name = cib_attribute(option, "name");
+    const struct variable *given = p->given;
+    const char *problem = setup_give_value(t, p, option, value);
 
-    while (*arguments != NULL && problem == NULL) {
-        const char *word = *arguments++;
+    if (problem == NULL) {
+        *options = variables_with(
+            *options, name, setup_is_list(option) ? with_commas(parts_value(p, name)) : value);
+    }
+    p->given = given;
+    return problem;
+}
+
+static const char *
+refuse_word(const struct terminal *t, const char *word, const struct xml_node *previous)
+{
+    if (previous != NULL && cib_is(previous, "kind", "text")) {
+        return PROBLEM(
+            t, "\"%s\" is no option of setup; put the whole command of %s in quotes",
+            "\"%s\" というオプションはありません。%s のコマンドは、全体を引用符で囲んでください",
+            word, setup_spelling(previous));
+    }
+    return PROBLEM(t, "\"%s\" is no option of setup; see: ocf-aws setup --help",
+                   "\"%s\" というオプションはありません。ocf-aws setup --help を参照してください",
+                   word);
+}
+
+const char *
+setup_read_options(const struct terminal *t, struct parts *p, const char *const *words,
+                   const struct variable **ret)
+{
+    const struct variable *options = NULL;
+    const struct xml_node *previous = NULL;
+
+    while (*words != NULL) {
+        const char *word = *words++;
         const char *value = strchr(word, '=');
         const char *spelling = pool_copy(word, strcspn(word, "="));
-        const struct xml_node *option = find_option(p, spelling);
+        const struct xml_node *option = setup_find_option(p, spelling);
 
         if (option == NULL) {
-            return PROBLEM(t, "\"%s\" is no option of setup; see: ocf-aws setup --help",
-                           "\"%s\" というオプションはありません。ocf-aws setup --help "
-                           "を参照してください",
-                           word);
+            return refuse_word(t, word, previous);
         }
-        if (parts_given(p, cib_attribute(option, "name")) != NULL) {
+        if (variables_get(options, cib_attribute(option, "name")) != NULL) {
             return PROBLEM(t, "%s is given twice; separate the items of a list by commas",
                            "%s が 2 回指定されています。複数の値はカンマで区切ってください",
                            spelling);
@@ -65,11 +103,49 @@ setup_read_options(const struct terminal *t, struct parts *p, char **arguments)
         } else if (cib_is(option, "kind", "flag")) {
             value = "yes";
         } else {
-            value = *arguments == NULL || text_begins_with(*arguments, "--") ? "" : *arguments++;
+            value = *words == NULL || text_begins_with(*words, "--") ? "" : *words++;
         }
-        problem = give(t, p, option, value);
+        PASS_PROBLEM(setup_add_option(t, p, option, value, &options));
+        previous = option;
     }
-    return problem;
+    *ret = options;
+    return NULL;
+}
+
+void
+setup_give_options(struct parts *p, const struct variable *options, const char *condition)
+{
+    const struct terminal t = {.language = p->language};
+
+    for (const struct xml_node **n = SELECT(p->root, "part/option[%s]", condition); *n != NULL;
+         n++) {
+        const char *value = variables_get(options, cib_attribute(*n, "name"));
+
+        if (value != NULL) {
+            (void)setup_give_value(&t, p, *n, value); /* setup_add_option() has checked it */
+        }
+    }
+}
+
+const char *
+setup_command_line(const struct parts *p, const struct variable *options, const char *condition)
+{
+    OCF_BUF struct buf line = BUF_INIT(POOL_TEXT_MAX);
+
+    for (const struct xml_node **n = SELECT(p->root, "part/option[%s]", condition); *n != NULL;
+         n++) {
+        const char *value = variables_get(options, cib_attribute(*n, "name"));
+
+        if (value == NULL) {
+            continue;
+        }
+        BUF_CAT(&line, line.len > 0 ? " " : "", setup_spelling(*n));
+        if (!cib_is(*n, "kind", "flag")) {
+            buf_adds(&line, text_begins_with(value, "--") ? "=" : " ");
+            shell_add_word(&line, value);
+        }
+    }
+    return pool_copy(buf_str(&line), line.len);
 }
 
 /* --- missing and needless options ------------------------------------------------------------- */
@@ -85,12 +161,12 @@ take_first(struct parts *p, const struct xml_node *n, void *context)
 }
 
 static const struct xml_node *
-first_unmet(struct parts *p)
+first_unmet(struct parts *p, const char *condition)
 {
     const struct xml_node *unmet = NULL;
 
-    for (const struct xml_node **n = SELECT(p->root, "part/require"); *n != NULL && unmet == NULL;
-         n++) {
+    for (const struct xml_node **n = SELECT(p->root, "part/require[%s]", condition);
+         *n != NULL && unmet == NULL; n++) {
         if (parts_is_chosen(p, xml_parent(*n))) {
             parts_repeat(p, *n, take_first, &unmet);
         }
@@ -100,7 +176,8 @@ first_unmet(struct parts *p)
 
 /* Ask until the answer is valid. Returns false at the end of the input. */
 static bool
-ask(const struct terminal *t, struct parts *p, const struct xml_node *option, const char *question)
+ask(const struct terminal *t, struct parts *p, const struct xml_node *option, const char *question,
+    const struct variable **options)
 {
     OCF_FREE char *line = NULL;
     size_t size = 0;
@@ -113,17 +190,19 @@ ask(const struct terminal *t, struct parts *p, const struct xml_node *option, co
             (void)fputs("\n", stderr);
             return false;
         }
-        problem = give(t, p, option, pool_format("%s", text_trim(line)));
+        problem = setup_add_option(t, p, option, pool_format("%s", text_trim(line)), options);
     }
+    setup_give_options(p, *options, OPTIONS_ALL);
     return true;
 }
 
 const char *
-setup_complete_options(const struct terminal *t, struct parts *p)
+setup_complete_options(const struct terminal *t, struct parts *p, const char *condition,
+                       const struct variable **options)
 {
     const struct xml_node *unmet = NULL;
 
-    while ((unmet = first_unmet(p)) != NULL) {
+    while ((unmet = first_unmet(p, condition)) != NULL) {
         const char *name = cib_attribute(unmet, "name");
         const struct xml_node *option = xml_select(p->root, "part/option[@name='%s']", name);
         const char *question =
@@ -132,7 +211,7 @@ setup_complete_options(const struct terminal *t, struct parts *p)
         if (cib_is(option, "kind", "choice")) {
             question = pool_format("%s (%s)", question, setup_choices(p, name));
         }
-        if (!isatty(STDIN_FILENO) || !ask(t, p, option, question)) {
+        if (!isatty(STDIN_FILENO) || !ask(t, p, option, question, options)) {
             return PROBLEM(t, "%s %s is missing. %s", "%s %s の指定が必要です。%s",
                            setup_spelling(option), cib_attribute(option, "argument"), question);
         }
@@ -189,12 +268,13 @@ setup_add_help(struct terminal *t, const struct parts *p)
         "Usage: ocf-aws setup --name NAME --service SERVICE ADDRESS-OPTION... [OPTION]...\n"
         "Writes the scripts that protect a service: for AWS, for each node and for the cluster.\n"
         "It changes nothing. Run it on a node of a cluster that is formed; it asks for what is "
-        "missing.\n\nExamples:\n",
+        "missing.\nTo change a service, give its --name and only the options that "
+        "change.\n\nExamples:\n",
         "使い方: ocf-aws setup --name 名前 --service サービス アドレスのオプション... "
         "[オプション]...\n"
         "サービスを保護するためのスクリプト (AWS 用、各ノード用、クラスター用) を作成します。\n"
         "設定は変更しません。構成済みのクラスターのノードで実行します。足りない値は対話式で入力でき"
-        "ます。\n\n例:\n");
+        "ます。\nサービスを変更するには、--name と、変更するオプションだけを指定します。\n\n例:\n");
     buf_adds(&t->text,
              "  ocf-aws setup --name shop --service systemd:shop --check-port 8080 --ip 10.1.0.10\n"
              "  ocf-aws setup --name db --service postgresql --disk n1=vol-0a1b,n2=vol-0c2d --ip "

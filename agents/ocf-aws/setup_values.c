@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* Check the value of an option, and give it to the parts. */
+#include "base/address.h"
 #include "base/text.h"
 #include "kinds.h"
 #include "setup.h"
@@ -13,6 +14,12 @@ setup_spelling(const struct xml_node *option)
         *c = '-';
     }
     return spelling;
+}
+
+bool
+setup_is_list(const struct xml_node *option)
+{
+    return strstr(cib_attribute(option, "argument"), ",...") != NULL;
 }
 
 const char *
@@ -72,13 +79,23 @@ give_choice(const struct terminal *t, struct parts *p, const struct xml_node *op
                         PROBLEM(t, "one of %s", "%s のいずれか", setup_choices(p, name)));
 }
 
-/* TCP is the default, so that each port has one spelling. */
+/* Give each port and address one spelling, because the scripts compare texts. */
 static const char *
 normalize(const struct xml_node *option, const char *item)
 {
-    bool names_tcp = cib_is(option, "kind", "ports") && text_begins_with(item, "tcp/");
+    int key_len = xml_attribute(option, "keys") != NULL ? (int)strcspn(item, "=") + 1 : 0;
+    struct addr a;
 
-    return names_tcp ? item + strlen("tcp/") : item;
+    if (cib_is(option, "kind", "ports") && text_begins_with(item, "tcp/")) {
+        return item + strlen("tcp/");
+    }
+    if (cib_is(option, "kind", "address") && addr_parse(item + key_len, &a)) {
+        return pool_format("%.*s%s", key_len, item, ADDR_TEXT(&a));
+    }
+    if (cib_is(option, "kind", "network") && addr_parse_cidr(item + key_len, &a)) {
+        return pool_format("%.*s%s", key_len, item, CIDR_TEXT(&a));
+    }
+    return item;
 }
 
 /* The items of a list become words. Those of an option with `keys` have the form KEY=VALUE. */
@@ -103,7 +120,8 @@ give_list(const struct terminal *t, struct parts *p, const struct xml_node *opti
         }
         items[i] = normalize(option, items[i]);
         for (size_t k = 0; k < i; k++) {
-            if (strcmp(pool_copy(items[k], strcspn(items[k], "=")), normalize(option, key)) == 0) {
+            if (strcmp(pool_copy(items[k], strcspn(items[k], "=")),
+                       keys != NULL ? key : items[i]) == 0) {
                 return refuse_repetition(t, option, key);
             }
         }
@@ -131,7 +149,7 @@ setup_give_value(const struct terminal *t, struct parts *p, const struct xml_nod
     if (cib_is(option, "kind", "choice")) {
         return give_choice(t, p, option, value);
     }
-    if (strstr(cib_attribute(option, "argument"), ",...") != NULL) {
+    if (setup_is_list(option)) {
         return give_list(t, p, option, value, kind);
     }
     if (!kind_allows(kind, value)) {

@@ -339,12 +339,6 @@ xml_remove(const struct xml_node *n)
 }
 
 void
-xml_remove_attribute(const struct xml_node *n, const char *name)
-{
-    (void)xmlUnsetProp(node_of(n), (const xmlChar *)name);
-}
-
-void
 xml_set_attribute(const struct xml_node *n, const char *name, const char *value)
 {
     if (n != NULL) {

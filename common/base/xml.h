@@ -126,9 +126,6 @@ const struct xml_node *xml_insert_copy(const struct xml_node *parent, const stru
 /*! \brief Remove and free an element with its content. */
 void xml_remove(const struct xml_node *n);
 
-/*! \brief Remove an attribute, if the element has it. */
-void xml_remove_attribute(const struct xml_node *n, const char *name);
-
 /*! \brief Set an attribute. Does nothing if \p n is NULL. */
 void xml_set_attribute(const struct xml_node *n, const char *name, const char *value);
 

@@ -1,9 +1,9 @@
 <!-- SPDX-License-Identifier: GPL-2.0-or-later -->
 <part en="All services" ja="共通">
   <engine gives="node_numbers node_count first_node recorded_instances vpc vpc_networks service_units service_user
-    service_argument check_url_port dns_name_domain ascs_sid ers_sid arguments resources secrets installed changed"
-    reads="output example other_services property_set default_set cluster_name fixed"/>
-  <add name="fixed" value="service"/>
+    service_argument check_url_port dns_name_domain ascs_sid ers_sid secrets
+    arguments typed changed installed has_no_memory wanted_options installed_options"
+    reads="output example other_services own_resources property_set default_set recorded_options port_property shared_resources"/>
   <option name="name" kind="name" argument="NAME" en="A name for the service." ja="サービスに付ける名前。"/>
   <option name="service" kind="choice" argument="SERVICE" en="What to protect." ja="保護するサービス。"/>
   <option name="data" kind="choice" argument="DATA" en="How the data gets to the other nodes." ja="データを他のノードに引き継ぐ方法。"/>
@@ -11,7 +11,8 @@
   <option name="clients" kind="network" argument="NETWORK,..." en="The networks of the clients. Default: the VPC." ja="クライアントのネットワーク。既定値は VPC。"/>
   <option name="port" kind="ports" argument="PORT" en="The port for clients, if it is not the usual or the checked one." ja="クライアントが接続するポート。既定値は標準のポートまたは監視するポート。"/>
   <option name="more_ports" kind="ports" argument="PORT,..." en="Further ports to open for clients, such as 443,7000-7010,udp/514." ja="クライアントに開放する追加のポート (例: 443,7000-7010,udp/514)。"/>
-  <option name="output" kind="directory" argument="DIRECTORY" en="Where to write. Default: ./NAME" ja="出力先。既定値は ./NAME。"/>
+  <option name="without" kind="word" once="yes" argument="OPTION,..." en="Clear options of an earlier run, such as more-ports,dns-name." ja="以前に指定したオプションを解除する (例: more-ports,dns-name)。"/>
+  <option name="output" kind="directory" once="yes" argument="DIRECTORY" en="Where to write. Default: ./NAME" ja="出力先。既定値は ./NAME。"/>
   <require name="region" if="nodes"/>
   <require name="name"/>
   <require name="service"/>
@@ -29,20 +30,15 @@
   <refuse if="dns_name !dns_name@dns_zone"
     en="--dns-name {dns_name} is outside --dns-zone {dns_zone}; the name must end with the zone."
     ja="--dns-name {dns_name} は --dns-zone {dns_zone} に属していません。ゾーン名で終わる名前を指定してください。"/>
-  <notice if="own_resources"
-    en="The cluster has {name} already. cluster.sh does not change it."
-    ja="{name} はクラスターに設定済みです。cluster.sh は既存の設定を変更しません。"/>
-  <refuse each="a in addresses" if="used_addresses.{a}"
-    en="The address {a} belongs to another resource of the cluster; choose another one."
-    ja="アドレス {a} は、クラスターの別のリソースが使用しています。別のアドレスを指定してください。"/>
 
   <set name="output" value="{name}"/>
   <set name="prefix" value="{name}-" if="!example"/>
   <set name="data" value="none"/>
   <set name="data" value="disk" if="disk"/>
-  <set name="fencing" value="ec2"/>
-  <set name="fencing" value="watchdog" if="has_watchdog"/>
-  <set name="fencing" value="ec2+watchdog" if="has_watchdog has_device"/>
+  <set name="present_fencing" value="ec2"/>
+  <set name="present_fencing" value="watchdog" if="has_watchdog"/>
+  <set name="present_fencing" value="ec2+watchdog" if="has_watchdog has_device"/>
+  <set name="fencing" value="{present_fencing}"/>
   <set name="clients" value="{vpc_networks}"/>
   <add name="ports" value="{port}"/>
   <add name="ports" each="p in more_ports" value="{p}"/>
@@ -64,7 +60,6 @@
 
   <set name="own_resources" cib="resources//*[@id='{anchor}']"/>
   <set name="other_services" cib="resources//primitive[@class!='stonith'][@type!='instance-health']"/>
-  <set name="used_addresses" cib="resources//primitive[not(starts-with(@id, '{prefix}'))]//nvpair[@name='ip']"/>
   <set name="has_health" cib="resources//primitive[@type='instance-health']"/>
   <set name="has_device" cib="resources//primitive[@class='stonith'][@type!='fence_watchdog']"/>
   <!-- The name of Pacemaker 3.0.2 takes precedence. A time that is not zero has another digit than 0. -->
@@ -78,7 +73,7 @@
   <set name="default_set" value="{found_default_set}" if="found_default_set"/>
 
   <header of="sheet" en="Parameter sheet: {name}" ja="パラメーターシート: {name}"/>
-  <header of="sheet" en="    ocf-aws setup{arguments}" ja="    ocf-aws setup{arguments}"/>
+  <header of="sheet" en="    ocf-aws setup {arguments}" ja="    ocf-aws setup {arguments}"/>
   <header of="pcs" if="!example" en="The configuration of {name} for pcs. cluster.sh runs it." ja="{name} の設定 (pcs 用)。cluster.sh から実行される。"/>
   <header of="crm" if="!example" en="The configuration of {name} for crmsh. cluster.sh loads it."/>
   <header of="xml" if="!example" en="The configuration of {name}. cluster.sh merges it into that of the cluster." ja="{name} の設定。cluster.sh がクラスターの設定にマージする。"/>
@@ -115,10 +110,10 @@
   <property name="stonith-enabled" value="true" required="yes"
     en="Another node takes over only after the lost one is fenced, so the service never runs twice."
     ja="応答しないノードをフェンシングしてから引き継ぎ、サービスの二重起動を防ぐ。"/>
-  <property name="stonith-max-attempts" value="{stonith_max_attempts}"
+  <property name="stonith-max-attempts" value="{stonith_max_attempts}" optional="{has_device}"
     en="Fencing never gives up. By default the cluster waits a quarter of an hour after ten failed attempts."
     ja="フェンシングを成功するまで続ける。既定値では、10 回失敗すると 15 分間中断する。"/>
-  <property name="node-health-strategy" value="{node_health_strategy}"
+  <property name="node-health-strategy" value="{node_health_strategy}" optional="yes"
     en="Services leave a node before AWS stops its instance, if another node can take them."
     ja="AWS がインスタンスを停止する前に、引き継げるノードがあればサービスを移動させる。"/>
   <default name="resource-stickiness" value="{stickiness}"

@@ -1,11 +1,11 @@
 <!-- SPDX-License-Identifier: GPL-2.0-or-later -->
 <part en="Without a running cluster" ja="稼働中のクラスターがない場合">
-  <option name="nodes" kind="address" keys="node" argument="NODE=ADDRESS,..." en="The nodes. Nothing is read then, so give --region and --clients, too." ja="ノード。クラスターとメタデータを参照しないため、--region と --clients も指定する。"/>
-  <option name="region" kind="region" argument="REGION" en="The region of the nodes." ja="ノードのリージョン。"/>
-  <option name="cluster_name" kind="cluster" argument="NAME" en="The name of the cluster, as in corosync.conf." ja="corosync.conf に設定したクラスター名。"/>
+  <option name="nodes" fact="yes" kind="address" keys="node" argument="NODE=ADDRESS,..." en="The nodes. Nothing is read then, so give --region and --clients, too." ja="ノード。クラスターとメタデータを参照しないため、--region と --clients も指定する。"/>
+  <option name="region" fact="yes" kind="region" argument="REGION" en="The region of the nodes." ja="ノードのリージョン。"/>
+  <option name="cluster_name" fact="yes" kind="cluster" argument="NAME" en="The name of the cluster, as in corosync.conf." ja="corosync.conf に設定したクラスター名。"/>
   <option name="instances" kind="instance" keys="node" argument="NODE=ID,..." en="The instances of the nodes." ja="各ノードのインスタンス。"/>
-  <option name="quorum_device" kind="flag" en="The cluster has a quorum device." ja="クラスターにクォーラムデバイスがある。"/>
-  <option name="token" kind="number" argument="MILLISECONDS" en="Corosync's token. Default: 3000" ja="Corosync の token。既定値は 3000。"/>
+  <option name="quorum_device" fact="yes" kind="flag" en="The cluster has a quorum device." ja="クラスターにクォーラムデバイスがある。"/>
+  <option name="token" fact="yes" kind="number" argument="MILLISECONDS" en="Corosync's token. Default: 3000" ja="Corosync の token。既定値は 3000。"/>
   <option name="example" kind="name" argument="FILE" en="Write the ready configuration of this name, with short ids." ja="この名前の設定例を、短い ID で出力する。"/>
   <set name="token" value="3000"/>
   <refuse each="n,i in instances" if="!nodes.{n}" en="--instances: {n} is no node; the nodes are {nodes}." ja="--instances: {n} というノードはありません。ノード: {nodes}"/>

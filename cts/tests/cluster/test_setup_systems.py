@@ -224,7 +224,7 @@ def test_second_service_and_second_runs_leave_the_first_service_alone(agents, tm
             operator.run_on_nodes(drawn.name, form)
         # These files were written before the cluster had a fence device.
         refused = lab.exec(first, "sh", f"{setup.HOME}/late/cluster.sh", "crm", check=False)
-        assert "the cluster has fence health, but not late" in refused.stderr
+        assert "the cluster has fence health-clone health already" in refused.stderr
         assert state(operator) == before
 
         taken = ["ocf-aws", "setup", "--name", "b", *job_server(8200), "--ip", drawn.ip]

@@ -290,6 +290,18 @@ def test_ready_configurations_mean_what_they_meant():
         (f"{NGINX} --start /opt/start", "--start has no effect here"),
         (f"{NGINX} --ip 10.1.0.11", "--ip is given twice"),
         (f"{NGINX} --port 65536", "a port from 1 to 65535"),
+        (f"{NGINX} --more-ports 90-80", "7000-7010 or udp/514"),
+        (f"{NGINX} --more-ports 90,tcp/90", "twice"),
+        (f"{NGINX} --more-ports 3000-4000 --probe-port 3998", "is a port of the service"),
+        (f"{POSTGRESQL} --ip 10.1.0.1 --disk a=vol-1,b=vol-2 --port udp/1", "one TCP port"),
+        (f"{NGINX} --dns-name a.xcorp.example --dns-zone corp.example", "outside --dns-zone"),
+        (f"{NGINX} --without ip", "an option that is not also given"),
+        (f"{NGINX} --without pi", '--without "pi" is not valid'),
+        ("--sid ha1", "three capital letters"),
+        ("--instance-number 0", "two digits"),
+        ("--check-url http://localhost:80800/", "a port from 1 to 65535"),
+        ("--check-url http://:80/", "with a host"),
+        ("--check pg_isready -h x", "put the whole command of --check in quotes"),
         (f"{NGINX} --port", '--port "" is not valid'),
         (f"{NGINX} --probe-port 80", "is a port of the service"),
         (f"{NGINX} --prot 80", '"--prot" is no option'),
@@ -350,6 +362,25 @@ def test_second_run_keeps_the_password_and_an_edited_file(tmp_path):
     assert setup(tmp_path / "one", options).returncode == 0
     assert file.read_text() == password
     assert [one.read_text() for one in file.parent.glob("*~")] == ["edited"]
+
+
+def test_omitted_options_keep_their_values_until_they_are_cleared(tmp_path):
+    named = "--dns-name a.b.corp.example --dns-zone corp.example"
+    ports = "--more-ports 443,7000-7010,udp/514"
+    assert setup(tmp_path, f"{NGINX} {named} {ports}").returncode == 0
+    assert "+ --port 81\n" in setup(tmp_path, "--name web --port 81").stdout
+    assert named in (tmp_path / "sheet.md").read_text()
+    assert setup(tmp_path, "--name web --without dns-name").returncode == 0
+    sheet = (tmp_path / "sheet.md").read_text()
+    assert f"--port 81 {ports}" in sheet and "corp.example" not in sheet
+
+
+def test_administrator_of_aws_gets_no_secret(tmp_path):
+    options = "--name a --service scripts --stop true --check true --ip 10.1.0.10 --clients ::/0"
+    said = setup(tmp_path, f"{options} --disk a=vol-1,b=vol-2", "--start", "run -p Tiger").stdout
+    assert "Copy only aws.sh" in said and "only for the nodes: drbd-secret" in said
+    for secret in ("Tiger", (tmp_path / "drbd-secret").read_text().strip()):
+        assert secret not in (tmp_path / "aws.sh").read_text()
 
 
 def test_directory_that_cannot_be_written_is_named(tmp_path):

@@ -1,0 +1,55 @@
+<!-- SPDX-License-Identifier: GPL-2.0-or-later -->
+<!-- A service that the cluster has already: which options it has, and which of them cannot change. -->
+<part>
+  <!-- `ocf-aws report` masks the first property, which may have a password in a command, because of its name. -->
+  <set name="options_property" value="{name}-setup-options"/>
+  <set name="port_property" value="{name}-setup-port"/>
+  <set name="recorded_options" cib="crm_config/*/nvpair[@name='{options_property}']"/>
+  <!-- Version 0.3.0 has left no record. These elements tell its services from others with such names. -->
+  <set name="is_from_setup" cib="constraints/*[@id=concat(@rsc, '-leaves-failing-node')][starts-with(@id, '{prefix}')] |
+    constraints/*[@id='{prefix}topology-then-hana' or @id='{prefix}ers-apart-from-ascs' or @id='{prefix}routes-by-tunnel'] |
+    resources//nvpair[@value='/run/{prefix}volume-check'] | crm_config/*/nvpair[@name='{options_property}']"/>
+
+  <set name="other_tickets" cib="constraints/rsc_ticket[@id!='{name}-needs-ticket']"/>
+  <add name="shared_resources" value="health health-clone active"/>
+  <add name="shared_resources" value="booth booth-ip booth-site" if="other_tickets"/>
+
+  <set name="spans_sites" cib="constraints/rsc_ticket[@rsc='{anchor}'] | nodes//nvpair[@name='region' or @value='gateway']"/>
+  <refuse if="has_no_memory !typed.service spans_sites"
+    en="Version 0.3.0 has left some options of {name} only in its file sheet.md. Name that directory by --output, or give all options once."
+    ja="バージョン 0.3.0 で設定した {name} のオプションの一部は、sheet.md にしか残っていません。そのディレクトリを --output で指定するか、今回だけすべてのオプションを指定してください。"/>
+  <refuse if="has_no_memory !typed.service !typed.clients"
+    en="Version 0.3.0 has left some options of {name} only in its file sheet.md. Name that directory by --output. If it is lost, give --clients once, and any --port, --more-ports, --transit-gateway and --target-group."
+    ja="バージョン 0.3.0 で設定した {name} のオプションの一部は、sheet.md にしか残っていません。そのディレクトリを --output で指定してください。残っていない場合は、今回だけ --clients と、使用している --port、--more-ports、--transit-gateway、--target-group を指定してください。"/>
+  <notice if="has_no_memory"
+    en="There is no record of the earlier options. Check that none is missing above, such as --clients, --port, --more-ports, --transit-gateway or --target-group."
+    ja="以前のオプションの記録がありません。上の一覧に --clients、--port、--more-ports、--transit-gateway、--target-group などの漏れがないか確認してください。"/>
+
+  <add name="fixed" value="service data directory volume samba_user regions ticket booth_ip remote_nodes replica asynchronous
+    sid instance_number hana_agent ascs ers example"/>
+  <!-- Both databases would restart at once. -->
+  <add name="fixed" value="programs" if="data=replication node_count=2"/>
+  <!-- The standbys replicate through this address. -->
+  <add name="fixed" value="ip" if="data=replication node_count=3"/>
+  <set name="spelling" with-dashes="--{o}"/>
+  <refuse each="o in fixed" if="changed.{o}"
+    en='{spelling} cannot change from "{was.{o}}" while the cluster has {name}. Run cluster.sh --remove and node.sh --remove, which keep the data, and then setup with all options.'
+    ja='{name} がクラスターにある間は、{spelling} を "{was.{o}}" から変更できません。cluster.sh --remove と node.sh --remove を実行してから (データは残ります)、すべてのオプションを指定して setup を実行してください。'/>
+  <refuse if="changed.fencing !fencing={present_fencing}"
+    en="--fencing {fencing}: fencing serves the whole cluster, so the scripts do not replace it. Change it by pcs or crmsh as in the manual, and then run setup with --without fencing."
+    ja="--fencing {fencing}: フェンシングはクラスター全体で共有するため、スクリプトでは変更しません。マニュアルに従って pcs または crmsh で変更してから、--without fencing を付けて setup を実行してください。"/>
+
+  <!-- After a node was replaced. -->
+  <refuse each="n,i in recorded_instances" if="installed !typed.instances instances.{n} !instances.{n}={i}"
+    en="The node {n} is now {i}, and no longer {instances.{n}}; give --instances again."
+    ja="ノード {n} のインスタンスは {instances.{n}} から {i} に変わっています。--instances を指定し直してください。"/>
+  <set name="outdated_device" cib="resources//primitive[*/nvpair[@name='pcmk_host_map']
+    [contains(concat(';', @value), ';{n}:i-')][not(contains(@value, '{n}:{i}'))]]"/>
+  <refuse each="n,i in all_instances" if="installed outdated_device"
+    en="The fence device {outdated_device} would stop another instance than {i} for {n}. First write its whole pcmk_host_map again, with {n}:{i}."
+    ja="フェンスデバイス {outdated_device} には、{n} として {i} 以外のインスタンスが登録されています。先に pcmk_host_map 全体を、{n}:{i} を含む値で設定し直してください。"/>
+  <set name="outdated_peers" cib="resources//primitive[@id='db']/*/nvpair[@name='master_ip'][not(contains(concat(',', @value, ','), ',{a},'))]"/>
+  <refuse each="n,a in nodes" if="installed data=replication outdated_peers"
+    en="The databases replicate between {outdated_peers}, but {n} has {a}. Launch its instance with the old address."
+    ja="データベースは {outdated_peers} の間で複製していますが、{n} のアドレスは {a} です。以前のアドレスでインスタンスを起動してください。"/>
+</part>

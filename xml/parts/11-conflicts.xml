@@ -1,0 +1,47 @@
+<!-- SPDX-License-Identifier: GPL-2.0-or-later -->
+<!-- What two services cannot share. A probe would take the other service for its own, and the failed stop would fence the node.
+     A service that stays as it is passes, so that it can be removed. -->
+<part if="!wanted_options={installed_options}">
+  <refuse if="own_resources !installed"
+    en="The cluster has {anchor} already, which setup has not made for {name}. Choose another --name; a cluster can have only one PostgreSQL with its own replication."
+    ja="クラスターには、{name} の setup で作成したものではない {anchor} がすでにあります。別の --name を指定してください。なお、レプリケーション構成の PostgreSQL はクラスターに 1 つだけです。"/>
+
+  <set name="own_endings" value="vip global-vip ascs-vip ers-vip sip address name eip probe service postgres mariadb samba filesystem
+    topology hana ascs-instance ers-instance ascs-sapstartsrv ers-sapstartsrv tunnel"/>
+  <add name="own_ids" each="e in own_endings" value="{prefix}{e}" if="installed"/>
+  <set name="others" value="resources//primitive[not(contains(' {own_ids} ', concat(' ', @id, ' ')))]"/>
+
+  <set name="used_addresses" cib="{others}//nvpair[@name='ip']"/>
+  <refuse each="a in addresses" if="used_addresses.{a}"
+    en="The address {a} belongs to another resource of the cluster; choose another one."
+    ja="アドレス {a} は、クラスターの別のリソースが使用しています。別のアドレスを指定してください。"/>
+
+  <!-- OPTION=PARAMETER -->
+  <set name="exclusive" value="start=start check=check check_url=check_url nginx_config=configfile directory=directory dns_name=name
+    elastic_ip=public_ip sid=SID ascs=InstanceName ers=InstanceName vpn_connection=connection"/>
+  <set name="rival" cib="{others}[*/nvpair[@name='{parameter}'][@value={literal.{o}}]]"/>
+  <refuse each="o,parameter in exclusive" if="{o} rival"
+    en="{spelling}: the resource {rival} has the same value, and the two would stop each other. To change that service, give its --name."
+    ja="{spelling}: リソース {rival} と同じ値のため、互いの動作を妨げます。既存のサービスを変更する場合は、そのサービスの --name を指定してください。"/>
+
+  <set name="same_unit" cib="{others}[(*/nvpair[@name='unit']/@value | self::*[@class!='ocf']/@type)
+    [.='{service_argument}' or .='{service_argument}.service' or concat(., '.service')='{service_argument}']]"/>
+  <refuse if="service=systemd same_unit"
+    en="--service systemd:{service_argument}: the resource {same_unit} runs this unit already. To change that service, give its --name."
+    ja="--service systemd:{service_argument}: このユニットは、リソース {same_unit} がすでに管理しています。既存のサービスを変更する場合は、そのサービスの --name を指定してください。"/>
+
+  <!-- These ports are bound or checked on all addresses of a node. -->
+  <add name="bound_ports" value="{check_port} {probe_port}"/>
+  <add name="bound_ports" value="{check_url_port}" if="!check_url_port=80|443"/>
+  <add name="bound_ports" value="{port}" if="service=postgresql|mariadb|samba"/>
+  <add name="taken_ports" cib="{others}/*/nvpair[@name='check_port' or @name='pgport' or (@name='port' and ../../@type='nlb-health-probe')]"/>
+  <add name="taken_ports" cib="crm_config/*/nvpair[@name=concat(substring-before(@name, '-setup-port'), '-setup-port')][@name!='{port_property}']"/>
+  <set name="url_with_port" cib="{others}[*/nvpair[@name='check_url'][contains(concat(@value, '/'), ':{p}/')]]"/>
+  <add name="taken_ports" value="{p}" if="url_with_port"/>
+  <!-- The port of a MariaDB without a record is unknown. -->
+  <set name="other_mariadb" cib="{others}[@type='mysql']"/>
+  <add name="taken_ports" value="3306" if="other_mariadb !installed !typed.port"/>
+  <refuse each="p in bound_ports" if="p@taken_ports"
+    en="Port {p} belongs to another service of the cluster; choose another one. To change that service, give its --name."
+    ja="ポート {p} は、クラスターの別のサービスが使用しています。別のポートを指定してください。既存のサービスを変更する場合は、そのサービスの --name を指定します。"/>
+</part>
