@@ -22,7 +22,7 @@ EVERYTHING = ("--remove", "--with-fencing")
 WAYS = {
     "ip": ("neighbourhood", f"--ip {VIP} --more-ports 9000-9010,udp/53"),
     "gateway": ("neighbourhood", f"--ip {VIP} --transit-gateway {{hub}} --clients 10.2.0.0/15"),
-    "name": ("neighbourhood", "--dns-name Web.corp.example"),
+    "name": ("neighbourhood", "--dns-name Shop.corp.example"),
     "elastic": ("neighbourhood", f"--elastic-ip {PUBLIC_IP} --clients 198.51.100.0/24"),
     "balancer": ("neighbourhood", "--probe-port 3990 --target-group {targets[web]}"),
     "secondary": ("one-subnet", f"--secondary-ip {SECONDARY}"),

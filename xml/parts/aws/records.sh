@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # The record in Route 53. The agent creates it, and aws.sh deletes it with the service. Its mark has the value ZONE/NAME.
 #   zones    ID
-#   records  ZONE/NAME TYPE VALUE,... JSON
+#   records  ZONE/NAME TYPE VALUE,... JSON SET-IDENTIFIER
 
 lower() { echo "$1" | tr '[:upper:]' '[:lower:]'; }
 
@@ -29,9 +29,9 @@ find_records() (
     [ -z "$dns_name" ] || read_zones
     for place in $(words "$(rows zones | sed "s,\$,/$(lower "$dns_name"),") $(for id in $(recall record); do pick 4 marks _ "record:$id" "$us"; done)"); do
         fetch_unless NoSuchHostedZone "ResourceRecordSets[?Name=='${place#*/}.' && contains(['A', 'AAAA', 'CNAME'], Type)].['records',
-            '$place', Type, join(',', ResourceRecords[].Value || [AliasTarget.DNSName]), to_string(@)]" route53 list-resource-record-sets \
+            '$place', Type, join(',', ResourceRecords[].Value || [AliasTarget.DNSName]), to_string(@), SetIdentifier]" route53 list-resource-record-sets \
             --no-paginate --cli-input-json "{\"HostedZoneId\": \"${place%/*}\", \"StartRecordName\": \"${place#*/}\"}"
-        rows records "$place" | while read -r _ type values _; do
+        rows records "$place" _ _ _ None | while read -r _ type values _; do
             if are_own_addresses "$values"; then
                 have record "$place" "$type" "$values" "$(owner_by_mark _ "record:$(digest "$place")" "${place#*/}")"
             elif [ -n "$drops" ]; then
@@ -50,8 +50,10 @@ want_record() (
         [ -n "$ticket" ] || [ -z "$(other_users _ "$what")" ] || refuse "$host belongs to $(other_users _ "$what"); choose another name, or remove that service"
         [ -n "$is_ours$(for network in $(pick 1 homes); do rows zone_vpcs "$zone" "$network"; done)" ] ||
             refuse "the zone $dns_zone ($zone) is not associated with the nodes' VPC; associate it. If only the clients need it: --adopt $host"
-        rows records "$place" | while read -r _ type values _; do
-            if has present record _ "$place" "$type"; then
+        rows records "$place" | while read -r _ type values _ identifier; do
+            if [ "$identifier" != None ]; then
+                refuse "$host has a routing policy, and the cluster needs a simple record; delete it, or choose another name"
+            elif has present record _ "$place" "$type"; then
                 want record "$place" "$type" "$values"
             elif ! is_inside "$values" '0.0.0.0/0 ::/0' || [ "$type" = CNAME ]; then
                 refuse "$host is an alias of $values, which the cluster does not replace; delete it, or choose another name"

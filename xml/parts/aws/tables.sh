@@ -14,18 +14,22 @@ put() {
     printf '%s\n' "$*" >>"$put_file"
 }
 
-# pick COLUMN TABLE WORD...: print a column of the rows that begin with the words, each value once. _ matches any word.
-pick() {
-    [ ! -e "$work/$2" ] || WORDS="$*" awk 'BEGIN { n = split(ENVIRON["WORDS"], word) }
-        { for (i = 3; i <= n; i++) if (word[i] != "_" && word[i] "" != $(i - 2)) next }
-        !seen[$(word[1])]++ { print $(word[1]) }' "$work/$2"
+# scan ACTION COLUMN TABLE WORD...: run an action of awk for the rows that begin with the words. _ matches any word.
+scan() {
+    scan_action=$1
+    shift
+    WORDS="$*" awk 'BEGIN { n = split(ENVIRON["WORDS"], word) }
+        { for (i = 3; i <= n; i++) if (word[i] != "_" && word[i] "" != $(i - 2)) next; value = $(word[1]) }'"
+        $scan_action" "$work/$2"
 }
 
+# pick COLUMN TABLE WORD...: print a column of the matching rows, each value once.
+pick() { [ ! -s "$work/$2" ] || scan '!seen[value]++ { print value }' "$@"; }
+first() { [ ! -s "$work/$2" ] || scan '{ print value; exit }' "$@"; }
 rows() { pick 0 "$@"; }
-first() { pick "$@" | sed -n 1p; }
-has() { [ -n "$(rows "$@")" ]; }
+has() { [ -s "$work/$1" ] && scan '{ found = 1; exit } END { exit !found }' 0 "$@"; }
 count() { awk 'END { print NR }'; }
-words() { printf '%s\n' "$*" | tr ', ' '[\n*]' | awk 'NF && !seen[$0]++'; }
+words() { printf '%s\n' "$*" | awk '{ gsub(/,/, " "); for (i = 1; i <= NF; i++) if (!seen[$i]++) print $i }'; }
 joined() { awk -v between="$1" '{ printf "%s%s", (NR > 1 ? between : ""), $0 }'; }
 digest() { printf '%08x' "$(echo "$*" | cksum | awk '{ print $1 }')"; }
 

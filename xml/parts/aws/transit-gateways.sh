@@ -10,7 +10,7 @@ read_gateway_table() {
     once table "$1" || return 0
     put tables "$1" "$2" "$account" "$at" 0
     fetch_unless InvalidRouteTableID.NotFound "[['truncated', '$1', AdditionalRoutesAvailable], Routes[].['routes', '^',
-        DestinationCidrBlock || PrefixListId, TransitGatewayAttachments[0].TransitGatewayAttachmentId, State, Type, 'None']]" \
+        DestinationCidrBlock || PrefixListId, TransitGatewayAttachments[0].TransitGatewayAttachmentId || 'nowhere', State, Type, 'None']]" \
         ec2 search-transit-gateway-routes --transit-gateway-route-table-id "$1" --filters Name=state,Values=active,blackhole
     [ "$(pick 2 truncated "$1")" != True ] || is_adopted "$1" ||
         refuse "EC2 lists only 1000 routes of $1. If none of the others leads to the address or to clients: --adopt $1"

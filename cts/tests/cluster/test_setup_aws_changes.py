@@ -1,0 +1,141 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""aws.sh in the later life of a service: other options, a second service, a new node, an upgrade."""
+
+import json
+
+import pytest
+from harness import release
+from harness.aws_script import EVERYTHING, offered, opened, plan_of
+from harness.ec2 import Ec2
+from lab.topology import VIP
+
+pytestmark = [pytest.mark.long, pytest.mark.own_lab]
+
+
+@pytest.fixture
+def account(agents):
+    with opened("awslife", "neighbourhood", agents) as found:
+        yield found
+
+
+def matching(account, *texts):
+    """Return the keys of the entries of AWS's state that contain all texts."""
+    entries = account.state().items()
+    return [key for key, value in entries if all(text in key + json.dumps(value) for text in texts)]
+
+
+def test_former_options_work_until_they_are_revoked(account):
+    first, cloud = account.state(), Ec2(account.lab)
+    account.write(f"""--ip {VIP} --transit-gateway {{hub}} --clients 10.2.0.0/16
+        --dns-name shop.corp.example --probe-port 3990 --target-group {{targets[web]}}""")
+    account.run()
+    cloud.move_routes("n2")
+    record = {
+        "Name": "shop.corp.example",
+        "Type": "A",
+        "TTL": 10,
+        "ResourceRecords": [{"Value": VIP}],
+    }
+    account.call(
+        "route53",
+        "ChangeResourceRecordSets",
+        HostedZoneId=account.lab.control.topology()["zones"][1]["id"],
+        ChangeBatch={"Changes": [{"Action": "CREATE", "ResourceRecordSet": record}]},
+    )
+    account.write(f"--ip {VIP} --check-port 8081")
+    assert {line[0] for line in plan_of(account.run())} == {"+"}
+    assert cloud.owners() == {"n2"}
+    assert "billing" in cloud.targets()
+    assert matching(account, "policy ", "shop.corp.example")
+    account.run("--revoke")
+    assert not matching(account, "shop.corp.example")
+    assert not [c for c in account.changes(first) if "tgw-" in c or "target" in c or "/8080" in c]
+
+    # Another team has taken one route over.
+    cloud.set_route("billing", cloud.eni("billing"))
+    account.run(*EVERYTHING)
+    assert account.changes(first) == [f"+ route {account.table('billing')} {VIP}/32"]
+
+
+def test_removal_leaves_what_another_service_uses(account):
+    first = account.state()
+    account.write(f"--ip {VIP} --more-ports 443")
+    account.write("--ip 10.1.0.11 --check-port 443", name="shop")
+    account.run()
+    account.run(name="shop")
+    assert "needs fencing for shop" in account.refusal(*EVERYTHING)
+    account.run("--remove")
+    assert not matching(account, ":web:")
+    assert "Nothing to do" in account.run("--revoke", name="shop")
+    account.run(*EVERYTHING, name="shop")
+    assert account.state() == first
+
+
+def test_new_first_node_gets_the_same_role_and_group(account):
+    lab = account.lab
+    old, other = lab.topology.nodes.values()
+    account.write(f"--ip {VIP}")
+    account.run()
+    Ec2(lab).move_routes("n2")
+    new = lab.launch(like="n1", address="10.0.2.7")
+    account.write(f"""--ip {VIP} --nodes n1=10.0.2.7,n2={other.enis[0].ip}
+        --instances n1={new},n2={other.instance}""")
+    before = account.state()
+    account.run("--revoke", *offered(account.refusal("--revoke")))
+    assert not {change.split()[1] for change in account.changes(before)} & {
+        "role",
+        "group",
+        "route",
+    }
+    assert matching(account, "policy ", new)
+    assert not matching(account, "policy ", old.instance)
+
+
+def test_named_group_keeps_its_own_rules(account):
+    (group,) = [key.split()[1] for key in matching(account, "group sg-", '"billing"')]
+    first = account.state()
+    account.write(f"--ip {VIP} --clients 10.0.0.0/8 --more-ports 443 --security-group {group}")
+    assert "also apply to" in account.run()
+    assert f"+ rule {group} in tcp/443-443 10.0.0.0/8" in account.changes(first)
+    account.run(*EVERYTHING)
+    assert account.state() == first
+
+
+def test_service_of_the_last_release_is_changed_and_removed(account):
+    first, way = account.state(), f"--ip {VIP} --transit-gateway {{hub}} --clients 10.2.0.0/16"
+    account.write(way, program=str(release.build(release.FOURTH) / "build/bin/ocf-aws"))
+    account.operator.run_aws("web")
+    Ec2(account.lab).move_routes("n2")
+    account.write(f"{way} --check-port 8081")
+    said = account.run("--revoke")
+    assert {line[0] for line in plan_of(said)} == {"+"}
+    account.run("--revoke", *offered(said))
+    assert not [c for c in account.changes(first) if "/8080" in c or "0.0.0.0/0" in c]
+    assert not matching(account, f"route {account.table('sandbox', 'sandbox')} {VIP}")
+    assert Ec2(account.lab).owners() == {"n2"}
+    account.run(*EVERYTHING, *offered(account.run(*EVERYTHING)))
+    assert account.state() == first
+
+
+def test_removal_of_a_service_of_the_last_release_keeps_fencing(account):
+    account.write(f"--ip {VIP}", program=str(release.build(release.FOURTH) / "build/bin/ocf-aws"))
+    account.operator.run_aws("web")
+    account.write(f"--ip {VIP}")
+    said = account.run("--remove")
+    assert plan_of(said) == []
+    account.run("--remove", *offered(said))
+    assert not matching(account, f"{VIP}/32")
+    assert not matching(account, "policy ocf-aws-", "ec2:ReplaceRoute")
+    assert matching(account, "policy ocf-aws-", "ec2:StopInstances")
+
+
+def test_ports_of_the_nodes_are_opened_on_the_interface_of_corosync(agents):
+    with opened("awslink", "two-interfaces", agents) as account:
+        nodes = account.lab.topology.nodes.values()
+        second = ",".join(f"{one.name}={one.enis[1].ip}" for one in nodes)
+        account.write(f"--ip {VIP},2001:db8:200::10 --disk n1=vol-1,n2=vol-2 --nodes {second}")
+        account.run()
+        for index, port in enumerate((8080, 7789)):
+            (group,) = {key.split()[1] for key in matching(account, f" in tcp/{port}-")}
+            users = {key.split()[1] for key in matching(account, "interface-group", group)}
+            assert users == {one.enis[index].id for one in nodes}

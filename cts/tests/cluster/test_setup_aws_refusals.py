@@ -1,0 +1,170 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""What aws.sh finds among neighbours before its first change. No test here lets it change AWS."""
+
+import contextlib
+import json
+import re
+
+import pytest
+from harness import neighbours
+from harness.aws_script import WAYS, offered, opened, plan_of
+from harness.ec2 import Ec2
+from lab.neighbourhood import BILLING_PUBLIC_IP, BILLING_VIP
+from lab.topology import VIP
+
+pytestmark = pytest.mark.long
+
+OWNER = "222222222222"
+
+
+@pytest.fixture(scope="module")
+def account(agents):
+    with opened("awsno", "neighbourhood", agents) as found:
+        yield found
+
+
+@pytest.fixture
+def undo():
+    with contextlib.ExitStack() as stack:
+        yield stack.callback
+
+
+def policy(action, resource="*"):
+    statement = {"Effect": "Allow", "Action": action, "Resource": resource}
+    return json.dumps({"Version": "2012-10-17", "Statement": [statement]})
+
+
+def test_things_of_others_are_refused_together(account):
+    account.write(f"""--ip {BILLING_VIP},10.9.4.100,10.2.4.100,10.0.77.1 --secondary-ip 10.0.2.77
+        --elastic-ip {BILLING_PUBLIC_IP} --dns-name web.corp.example
+        --probe-port 3990 --target-group {{targets[billing]}} --role nobody""")
+    said = account.refusal()
+    for cause in (
+        f"leads {BILLING_VIP}/32 to eni-",
+        "part of 10.9.0.0/16, which rtb-",
+        "part of 10.2.0.0/16, which tgw-rtb-",
+        "10.0.77.1/32 is inside 10.0.0.0/16",
+        "different subnets",
+        f"{BILLING_PUBLIC_IP} is in use",
+        "web.corp.example has a routing policy",
+        "would fail the new health check",
+        "--role nobody",
+    ):
+        assert cause in said
+
+
+def test_address_that_the_gateway_leads_elsewhere_is_refused(account, undo):
+    hub = account.region["transit_gateways"]["hub"]
+    route = {
+        "TransitGatewayRouteTableId": hub["route_tables"]["production"]["id"],
+        "DestinationCidrBlock": f"{VIP}/32",
+    }
+    account.call("ec2", "CreateTransitGatewayRoute", Blackhole=True, **route)
+    undo(account.call, "ec2", "DeleteTransitGatewayRoute", **route)
+    account.write(WAYS["gateway"][1])
+    assert "not to a node" in account.refusal()
+
+
+def test_second_account_with_the_same_addresses_is_refused(account):
+    account.write(f"--ip {VIP}")
+    assert "none of the nodes" in account.refusal(env=neighbours.second_account(account.lab))
+
+
+def test_failed_read_is_not_taken_for_absence(account, undo):
+    account.write(f"--ip {VIP}")
+    account.lab.fault("ec2", "denied", action="DescribeTags")
+    undo(account.lab.control.clear_faults)
+    assert "describe-tags failed" in account.refusal()
+
+
+def test_limits_of_role_and_interface_are_refused_together(account, undo):
+    node, cloud = account.lab.topology.nodes["n1"], Ec2(account.lab)
+    profile = {"InstanceId": node.instance, "IamInstanceProfile": {"Name": "billing"}}
+    made = account.call("ec2", "AssociateIamInstanceProfile", **profile)
+    association = made["IamInstanceProfileAssociation"]["AssociationId"]
+    undo(account.call, "ec2", "DisassociateIamInstanceProfile", AssociationId=association)
+    large = policy("s3:GetObject", "arn:aws:s3:::" + "x" * 9500)
+    account.call("iam", "PutRolePolicy", RoleName="billing", PolicyName="a", PolicyDocument=large)
+    made = account.call("iam", "CreatePolicy", PolicyName="b", PolicyDocument=policy("ec2:Desc*"))
+    boundary = {"RoleName": "billing", "PermissionsBoundary": made["Policy"]["Arn"]}
+    account.call("iam", "PutRolePermissionsBoundary", **boundary)
+    groups = [
+        cloud.call("CreateSecurityGroup", VpcId=node_vpc(account), GroupName=n, Description=n)
+        for n in "abcde"
+    ]
+    ids, eni = [group["GroupId"] for group in groups], {"NetworkInterfaceId": cloud.eni("n1")}
+    cloud.call("ModifyNetworkInterfaceAttribute", Groups=ids, **eni)
+    undo(cloud.call, "ModifyNetworkInterfaceAttribute", Groups=ids[:1], **eni)
+    clients = ",".join(f"10.0.{number}.0/24" for number in range(8))
+    account.write(f"--ip {VIP} --more-ports 1,2,3,4,5,6,7 --clients {clients}")
+    said = account.refusal()
+    for cause in (
+        "billing is shared with i-",
+        "IAM allows 10240",
+        "boundary of billing denies",
+        "6 security groups on",
+        "64 inbound rules",
+    ):
+        assert cause in said
+
+
+def node_vpc(account):
+    return account.region["vpcs"]["main"]["id"]
+
+
+def test_only_tables_and_records_of_the_service_are_planned(account):
+    account.write(f"{WAYS['gateway'][1]} --dns-name shop.corp.example")
+    before = account.state()
+    done = account.operator.try_aws("web", "--dry-run", shell="bash --posix")
+    assert (done.returncode, account.state()) == (0, before)
+    assert set(re.findall(r"^\+ route (\S+)", done.stdout, re.MULTILINE)) == {
+        account.table("private-a"),
+        account.table("private-c"),
+        account.table("office", "office"),
+        account.region["transit_gateways"]["hub"]["route_tables"]["production"]["id"],
+    }
+    statements = json.loads(account.read("web/policy.json"))["Statement"]
+    (writing,) = [s for s in statements if "route53:ChangeResourceRecordSets" in s["Action"]]
+    assert len(writing["Resource"]) == 1
+    assert "shop.corp.example" in writing["Condition"]["ForAllValues:StringEquals"].values()
+
+
+@pytest.mark.parametrize("way", ["--ip 10.9.77.1", "--dns-name www.billing.example"])
+def test_thing_of_another_team_can_be_named(account, way):
+    account.write(way)
+    assert plan_of(account.run("--dry-run", *offered(account.refusal())))
+
+
+def test_nat_keeps_the_ports_of_the_cluster_closed(account, undo):
+    table = account.call("ec2", "CreateRouteTable", VpcId=node_vpc(account))["RouteTable"]
+    undo(account.call, "ec2", "DeleteRouteTable", RouteTableId=table["RouteTableId"])
+    nat = "--service nat --clients 10.0.4.0/24"
+    account.write(f"--route-tables {table['RouteTableId']}", service=nat)
+    rules = re.findall(r"inbound (\w+)/(\d+)-(\d+)", account.run("--dry-run"))
+    opened_ports = {(kind, n) for kind, low, high in rules for n in range(int(low), int(high) + 1)}
+    assert opened_ports >= {("tcp", 443), ("udp", 123)}
+    assert not opened_ports & {("tcp", 22), ("tcp", 2224), ("tcp", 7789), ("udp", 5405)}
+
+
+def test_owner_of_a_shared_gateway_gets_its_part(account, undo):
+    account.lab.control.give(account.ids["hub"], OWNER)
+    undo(account.lab.control.give, account.ids["hub"], None)
+    account.write(WAYS["gateway"][1])
+    own, _, asked = account.run("--dry-run").partition(f"account {OWNER}")
+    assert "create-transit-gateway-route" not in own
+    assert "--transit-gateway-attachment-id tgw-attach-" in asked
+    assert "allowed prefixes" in asked
+
+
+def test_shared_vpc_needs_a_role_of_its_owner(account, undo):
+    account.lab.control.give(node_vpc(account), OWNER)
+    undo(account.lab.control.give, node_vpc(account), None)
+    account.write(f"--ip {VIP}")
+    assert "--role-arn" in account.refusal()
+    assert f"{OWNER}:route-table/" in account.read(f"web/policy-{OWNER}.json")
+    role = f"arn:aws:iam::{OWNER}:role/routes"
+    account.write(f"--ip {VIP} --role-arn {role}")
+    said = account.run("--dry-run")
+    assert f"sts:AssumeRole on {role}" in said
+    assert f"create-route --route-table-id {account.table('private-a')}" in said
+    assert not [line for line in plan_of(said) if "rtb-" in line]

@@ -1,0 +1,67 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""OpenTofu applies the form of `aws.sh --terraform`. The provider is large, so CI lacks it:
+
+micromamba create -p $PWD/build/tofu -c conda-forge opentofu terraform-provider-aws
+"""
+
+import re
+
+import pytest
+from harness.aws_script import opened
+from harness.setup import served_by
+from lab.state import REPOSITORY
+from lab.topology import VIP
+
+TOFU = REPOSITORY / "build" / "tofu"
+
+pytestmark = [
+    pytest.mark.long,
+    pytest.mark.skipif(not TOFU.exists(), reason=f"{TOFU} is missing; see the head of this file"),
+]
+
+
+def tofu(account, command, *options):
+    argv = [f"{TOFU}/bin/tofu", "-chdir=web/terraform", command, "-no-color", *options]
+    return account.operator.run("client", *account.operator.as_administrator(), *argv)
+
+
+def take_over(lab, node):
+    """Run the agent as the cluster does, with the permissions that the form has given."""
+    server = f"setsid --fork python3 {REPOSITORY}/cts/lab/service.py 8080 >/dev/null 2>&1"
+    lab.exec(node, "sh", "-c", server)
+    variables = f"OCF_RESOURCE_INSTANCE=vip OCF_RESKEY_CRM_meta_timeout=180000 OCF_RESKEY_ip={VIP}"
+    agent = "/usr/lib/ocf/resource.d/aws/route-table-vip"
+    lab.exec(node, "env", *variables.split(), agent, "start", timeout_s=180)
+    assert served_by(lab, "office", f"http://{VIP}:8080/") == node
+
+
+def test_form_serves_a_client_and_does_not_undo_a_failover(agents):
+    with opened("awstofu", "neighbourhood", agents) as account:
+        lab = account.lab
+        account.write(f"""--ip {VIP} --transit-gateway {{hub}} --clients 10.2.0.0/16
+            --dns-name shop.corp.example --probe-port 3990 --target-group {{targets[web]}}""")
+        said = account.run("--terraform")
+        # The package has the provider under the name of Terraform's registry.
+        lab.exec("client", "mkdir", "/root/plugins")
+        source = f"{TOFU}/plugins/registry.terraform.io"
+        lab.exec("client", "cp", "-rs", source, "/root/plugins/registry.opentofu.org")
+        tofu(account, "init", "-plugin-dir=/root/plugins")
+        tofu(account, "apply", "-auto-approve")
+        # These are the arguments of the user's own resources.
+        for instance, name in re.findall(r'(i-\w+): iam_instance_profile = "(.*)"', said):
+            profile = {"InstanceId": instance, "IamInstanceProfile": {"Name": name}}
+            account.call("ec2", "AssociateIamInstanceProfile", **profile)
+        for node in lab.topology.nodes.values():
+            assert f"{node.instance}: source_dest_check = false" in said
+            off = {"NetworkInterfaceId": node.enis[0].id, "SourceDestCheck": {"Value": False}}
+            account.call("ec2", "ModifyNetworkInterfaceAttribute", **off)
+        left = re.findall(r"^[-+~] (\w+)", account.run("--dry-run", "--revoke"), re.MULTILINE)
+        assert set(left) <= {"tag", "health"}
+
+        take_over(lab, "n1")
+        lab.kill("n1")
+        take_over(lab, "n2")
+        tofu(account, "plan", "-detailed-exitcode")
+        account.run("--terraform")
+        tofu(account, "plan", "-detailed-exitcode")
+        assert "Terraform manages web" in account.refusal("--remove")
