@@ -227,7 +227,7 @@ tests $(READERS:%=check-%): $(B)/scenarios.made
 # They run in /usr/libexec/ocf-aws, the path by which configurations name them.
 LIBEXEC   := $(addprefix $(B)/libexec/,postgresql postgresql-psql postgresql-alert watchdog mirror \
              drbd-fence-peer drbd-try-handler postgresql-rejoin.conf ocf-shellfuncs)
-LIBEXEC   += $(addprefix $(B)/libexec/,postgresql-query postgresql-closed postgresql-reserve.conf drbd-secret)
+LIBEXEC   += $(addprefix $(B)/libexec/,postgresql-query postgresql-closed postgresql-reserve.conf drbd-secret import)
 # The agents of the provider ocf-aws, which wrap other agents and programs.
 WRAPPERS  := $(B)/provider/pgsql $(B)/provider/remote-copy $(B)/provider/drbd
 # The same programs for operators who copy them to /srv and edit them.
@@ -244,7 +244,7 @@ POSTGRESQL_SHARED := state base common access commands/set-up facts/positions co
                      hooks/spare-wal commands/copy commands/resume commands
 
 POSTGRESQL_SET_UP := commands/replace commands/import commands/prepare commands/switchover commands/migrate \
-                     commands/secure commands/repair-role
+                     commands/secure commands/repair-role commands/plan
 
 POSTGRESQL_REGIONS := facts/regions facts/heartbeat facts/databases facts/clients hooks/serve hooks/watch \
                       hooks/passive commands/take-over commands/release commands/discard
@@ -261,6 +261,7 @@ $(B)/libexec/ocf-shellfuncs: $(HOOKS)/ocf-shellfuncs
 $(B)/provider/pgsql: $(HOOKS)/pgsql
 $(B)/provider/remote-copy: agents/remote-copy/remote-copy
 $(B)/libexec/watchdog $(B)/scenarios/watchdog-node.sh: agents/watchdog/watchdog
+$(B)/libexec/import: agents/import/import
 $(B)/libexec/mirror: $(B)/joined/mirror
 $(B)/provider/drbd: $(B)/joined/drbd
 $(addprefix $(B)/libexec/,drbd-fence-peer drbd-try-handler drbd-secret): $(B)/libexec/%: agents/drbd/%

@@ -86,13 +86,20 @@ write_rules() {
     replace_file "$data/pg_hba.conf" "$(rules_for_replicator && printf '%s\n' "$1")"
 }
 
+# The argument has the rules of a database without TLS.
+require_tls_possible() {
+    ! printf '%s\n' "$1" | grep -qE '^\s*host(no)?ssl\s' ||
+        fail "Two regions need TLS, which is off, and would change whom the hostssl or hostnossl rules of" \
+            "pg_hba.conf admit. Remove these rules, or set up TLS yourself."
+    command -v openssl >/dev/null || fail "Two regions need TLS, but openssl is missing. Install it."
+}
+
 # A database that has TLS keeps its certificate. A new one reaches the other nodes with the data.
 offer_tls() {
     has_tls=$(setting ssl)
     [ "$has_tls" = off ] || return 0
-    ! other_rules | grep -qE '^\s*host(no)?ssl\s' ||
-        fail "Two regions need TLS, which is off, and would change whom the hostssl or hostnossl rules of" \
-            "pg_hba.conf admit. Remove these rules, or set up TLS yourself."
+    present_rules=$(other_rules)
+    require_tls_possible "$present_rules"
     output=$(as_postgres openssl req -x509 -newkey rsa:3072 -sha256 -nodes -days 36500 -subj /CN=ocf-aws \
         -keyout "$data/ocf-aws.key" -out "$data/ocf-aws.crt" 2>&1) ||
         fail "Two regions need TLS, but openssl creates no certificate: $output"

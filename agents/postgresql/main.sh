@@ -37,13 +37,14 @@ usage() {
     exit 2
 }
 
+# read_settings [FILE]
 read_settings() {
-    if [ ! -e "$settings" ]; then
+    if [ ! -e "${1-$settings}" ]; then
         ! is_copy "$copy" || fail "This node still uses $copy. Run that instead, or: $0 migrate"
         fail "There is no $settings. Run the node.sh that ocf-aws setup writes."
     fi
     # shellcheck source=/dev/null
-    . "$settings"
+    . "${1-$settings}"
     require_known_agent
     if [ -z "$nodes" ] || [ -z "$network" ]; then fail "$settings must set nodes= and network="; fi
     # These paths are written into scripts.
@@ -77,12 +78,13 @@ case $#:${1-} in
 1:secure | 2:reserve-socket | 1:is-restored | 1:check-role | 1:repair-role) ;;
 1:release | 1:take-over | 1:discard | 1:may-serve) ;;
 2:release | 2:take-over) [ "$2" = --force ] || usage ;;
-[23]:can-replicate | 1:first | 1:stop | 1:guard | 1:begin | 1:probe | 1:watch | 1:unwatch) ;;
+3:plan | 4:can-import | 1:can-hand-over) ;;
+1:first | 1:stop | 1:guard | 1:begin | 1:probe | 1:watch | 1:unwatch) ;;
 *) usage ;;
 esac
 [ "$(id -u)" = 0 ] || fail "Run $0 as root."
-case $1 in can-replicate | copy-data | migrate | reserve-socket) ;; *) read_settings ;; esac
-case $1 in prepare | secure | hand-over | first | standby | discard) read_password ;; esac
+case $1 in can-import | copy-data | migrate | reserve-socket) ;; plan) read_settings "$2" ;; *) read_settings ;; esac
+case $1 in prepare | secure | can-hand-over | hand-over | first | standby | discard) read_password ;; esac
 case $1 in
 release | take-over | discard | begin | may-serve | probe | watch | unwatch)
     [ -n "$remote" ] || fail "$1 is for two regions, but $settings has no remote=."
@@ -100,7 +102,9 @@ esac
 [ "$1" != rejoin ] || (complete_socket_move) || echo "the socket is not in /tmp; run: $0 secure" >&2
 case $1 in
 prepare) prepare ;;
-can-replicate) can_replicate "$2" "${3-}" ;;
+plan) plan "$3" ;;
+can-import) can_import "$2" "$3" "$4" ;;
+can-hand-over) can_hand_over ;;
 hand-over) hand_over ;;
 switchover) switchover "${2-}" ;;
 migrate) migrate ;;

@@ -29,6 +29,8 @@ _TOOLS = {
     "drbdadm": rf"""case $* in
         *sh-ll-dev*) echo $PWD/by-partlabel/db-drbd ;;
         sh-dev*) echo /dev/drbd0 ;;
+        sh-resources) ;;
+        cstate*) grep -o 'Connect[a-z]*' events ;;
         dstate*) echo Consistent/DUnknown ;;
         *role*) sed -n 's|.*resource.*role:\(\w*\).*|\1/Unknown|p' events ;;
         *) {_LOG} ;;

@@ -2,6 +2,7 @@
 <part option="data" value="disk" en="A disk that DRBD replicates between two nodes (default for databases and files)" ja="DRBD で 2 ノード間に複製するディスク (データベースとファイルの既定値)">
   <option name="disk" kind="volume" keys="node" argument="NODE=VOLUME,..." en="An empty volume of the same size on each node: its id, or its device." ja="各ノードの同じサイズの空ボリューム (ID またはデバイス)。"/>
   <option name="directory" kind="path" argument="PATH" en="Where the active node mounts it. Default: /srv/NAME" ja="稼働系ノードでのマウント先。既定値は /srv/NAME。"/>
+  <option name="drbd_minor" kind="count" argument="NUMBER" en="0 to 7, for /dev/drbdN and TCP 7789 + N. Default: the lowest free one." ja="0〜7。/dev/drbdN と TCP 7789 + N を使う。既定値は未使用の最小の番号。"/>
   <require name="disk" if="node_count=2 !refuses_disk"/>
   <refuse if="refuses_disk" en="--service {service} cannot use a replicated disk; leave out --data and --disk." ja="--service {service} ではミラーディスクを使えません。--data と --disk を外してください。"/>
   <refuse if="!node_count=2"
@@ -12,12 +13,20 @@
   <refuse if="ticket" en="The disk is replicated inside one cluster, so the other region would lack the data; leave out --ticket."
     ja="ディスクは 1 つのクラスター内でだけ複製され、他のリージョンにはデータがありません。--ticket を外してください。"/>
   <set name="directory" value="/srv/{name}"/>
-  <!-- The lowest number that no other disk has, with its port. -->
+  <!-- The lowest number that no other disk has, with its port. node.sh looks for disks that the cluster does not show. -->
   <set name="minors" value="7=7796 6=7795 5=7794 4=7793 3=7792 2=7791 1=7790 0=7789"/>
   <set name="used_devices" cib="resources//primitive[@id!='{prefix}filesystem']//nvpair[@name='device']"/>
   <set name="minor" each="m,p in minors" value="{m}" if="!used_devices./dev/drbd{m}"/>
+  <set name="minor" value="{drbd_minor}" if="drbd_minor"/>
+  <set name="own_device" cib="resources//primitive[@id='{prefix}filesystem']//nvpair[@name='device']"/>
+  <set name="minor" each="m,p in minors" value="{m}" if="own_device=/dev/drbd{m}"/>
+  <add name="fixed" value="drbd_minor"/>
+  <refuse if="drbd_minor !minors.{drbd_minor}" en="--drbd-minor {drbd_minor}: allowed are 0 to 7." ja="--drbd-minor {drbd_minor}: 0〜7 を指定してください。"/>
+  <refuse if="drbd_minor used_devices./dev/drbd{drbd_minor}" en="--drbd-minor {drbd_minor}: another resource mounts /dev/drbd{drbd_minor}; choose another number."
+    ja="--drbd-minor {drbd_minor}: /dev/drbd{drbd_minor} は別のリソースがマウントしています。別の番号を指定してください。"/>
   <refuse if="!minor" en="The cluster has eight replicated disks already." ja="クラスターには、すでに 8 つのミラーディスクがあります。"/>
   <add name="node_ports" value="tcp/{minors.{minor}}"/>
+  <set name="former_port" value="{was.port}"/>
   <set name="drbd_files" value="9=drbd.conf 8=drbd-8.4.conf"/>
   <set name="handler" value="9=.9"/>
   <set name="drbd_id" value="1"/>
@@ -129,9 +138,16 @@
 
   <password name="drbd-secret"/>
 
-  <step of="node" file="disk.sh" rank="5"/>
-  <step of="node" file="disk-2.sh" rank="40" uses="name prefix disk directory" en="partitions and DRBD on the volume, only if it is empty" ja="空のボリュームへのパーティションと DRBD の作成"/>
-  <step of="node" file="disk-3.sh" rank="90"/>
-  <step of="cluster" file="disk.sh" rank="30" uses="prefix directory minor" en="the file system, only if the disk has none" ja="ファイルシステムの作成 (未作成の場合のみ)"/>
-  <step of="cluster" file="disk-2.sh" rank="80"/>
+  <step of="node" file="disk-facts.sh" rank="3" uses="name prefix minor directory"/>
+  <step of="node" file="disk-stop.sh" rank="4" uses="name directory"/>
+  <step of="node" file="port-on-disk.sh" rank="6" uses="directory port former_port"/>
+  <step of="cluster" file="port-on-disk.sh" rank="10" uses="directory port former_port"/>
+  <step of="node" file="disk-volume.sh" rank="40" uses="prefix disk directory import" en="partitions and DRBD on the volume, only if it is empty" ja="空のボリュームへのパーティションと DRBD の作成"/>
+  <step of="node" file="drbd-file.sh" rank="41" uses="name nodes minor minors"/>
+  <step of="node" file="drbd-secret.sh" rank="42" uses="name"/>
+  <step of="node" file="drbd-start.sh" rank="43" uses="name"/>
+  <step of="node" file="disk-retry.sh" rank="90" uses="prefix anchor"/>
+  <step of="cluster" file="disk-facts.sh" rank="10" uses="name prefix minor directory"/>
+  <step of="cluster" file="disk.sh" rank="30" uses="name directory import regions" en="the file system, only if the disk has none" ja="ファイルシステムの作成 (未作成の場合のみ)"/>
+  <step of="cluster" file="drbd-secret.sh" rank="89" uses="name"/>
 </part>

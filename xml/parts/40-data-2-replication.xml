@@ -10,6 +10,9 @@
   <refuse if="!port=5432" en="--data replication uses port 5432; leave out --port." ja="--data replication はポート 5432 を使用します。--port を外してください。"/>
   <refuse if="ticket !remote_nodes" en="With --ticket alone the other region would lack the data; give --remote-nodes instead."
     ja="--ticket だけでは、他のリージョンにデータが複製されません。代わりに --remote-nodes を指定してください。"/>
+  <set name="other_database" cib="resources[not(.//primitive[@id='{prefix}volume'])]//primitive[@id='db']"/>
+  <refuse if="other_database" en="A cluster can have only one replicated database, and its resource db does not belong to {name}; take --data disk."
+    ja="レプリケーション構成のデータベースはクラスターに 1 つだけで、既存のリソース db は {name} のものではありません。--data disk を指定してください。"/>
   <set name="volume" value="/srv"/>
   <set name="group" value=""/>
   <set name="promoted" value="db-clone"/>
@@ -167,6 +170,9 @@
   <add name="networks" each="n,a in nodes" value="{a}/32" if="!a@clients !a@ipv6"/>
   <add name="networks" each="n,a in nodes" value="{a}/128" if="!a@clients a@ipv6"/>
 
-  <step of="node" file="replication.sh" rank="60" en="the database: created or imported on the first node, copied on the others" ja="データベースの準備 (最初のノードで作成または取り込み、他のノードへ複製)"/>
-  <step of="cluster" file="replication.sh" rank="50" en="the database stops, for the cluster to start it" ja="クラスターに引き渡すためのデータベースの停止"/>
+  <step of="node" file="replication-facts.sh" rank="3" uses="volume"/>
+  <step of="node" file="replication-remove.sh" rank="4" uses="programs"/>
+  <step of="node" file="replication.sh" rank="60" uses="volume import" en="the database: created or imported on the first node, copied on the others" ja="データベースの準備 (最初のノードで作成または取り込み、他のノードへ複製)"/>
+  <step of="cluster" file="replication-facts.sh" rank="10" uses="volume"/>
+  <step of="cluster" file="replication.sh" rank="50" uses="import" en="the database stops, for the cluster to start it" ja="クラスターに引き渡すためのデータベースの停止"/>
 </part>

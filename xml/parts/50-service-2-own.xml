@@ -22,6 +22,6 @@
     <op name="monitor" interval="{interval}s" timeout="30s"/>
     <op name="reload-agent" timeout="60s"/>
   </template>
-  <step of="node" file="own.sh" rank="5" uses="user" if="user"/>
-  <step of="cluster" file="own.sh" rank="50" uses="user import" if="data=disk"/>
+  <step of="node" file="own.sh" rank="7" uses="user" if="user"/>
+  <step of="cluster" file="own.sh" rank="50" uses="directory user import" if="data=disk"/>
 </part>

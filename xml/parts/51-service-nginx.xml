@@ -13,6 +13,6 @@
     <op name="monitor" interval="{interval}s" timeout="30s"/>
     <op name="reload" timeout="40s"/>
   </resource>
-  <step of="node" file="nginx.sh" rank="5" uses="nginx_config"/>
-  <step of="cluster" file="nginx.sh" rank="50" uses="import" if="data=disk import"/>
+  <step of="node" file="nginx.sh" rank="7" uses="nginx_config"/>
+  <step of="cluster" file="nginx.sh" rank="50" uses="directory" if="data=disk import"/>
 </part>

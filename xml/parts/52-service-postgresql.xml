@@ -11,6 +11,10 @@
   <set name="sockets" value="/run/postgresql"/>
   <!-- The ready configurations must also find the databases of earlier versions. -->
   <set name="sockets" value="/tmp" if="example"/>
+  <set name="import_links" value="all"/>
+  <set name="admitted" value="{clients}"/>
+  <set name="admitted" value="{networks}" if="data=replication"/>
+  <set name="formerly_admitted" value="{was.admitted}"/>
   <set name="address_rank" value="70"/>
   <set name="moves_beside" value="yes" if="data=disk"/>
   <set name="used_ports" cib="resources//primitive[@type='pgsql' or @type='pgsqlms'][@id!='{prefix}postgres'][not(*/nvpair[@name='pgport'])]"/>
@@ -46,10 +50,9 @@
       en="This monitor hangs with the volume, whose check must fail first. Otherwise fencing would wait for a stop that hangs, too. So the timeout is longer than the interval and the timeout of that check together."
       ja="ボリュームが応答しないと、この監視も終わらない。この監視が先に失敗すると、終わらない停止処理を待つ分だけフェンシングが遅れる。そのため、タイムアウトはボリュームの監視の間隔とタイムアウトの合計より長くする。"/>
   </resource>
-  <step of="node" file="postgresql.sh" rank="5" uses="programs"/>
-  <step of="node" file="postgresql-2.sh" rank="5" if="data=replication"/>
-  <step of="node" file="postgresql-3.sh" rank="5"/>
-  <step of="node" file="postgresql-4.sh" rank="45" uses="service_user"/>
-  <step of="node" file="postgresql-5.sh" rank="50" uses="prefix port sockets" if="data=disk"/>
-  <step of="cluster" file="postgresql.sh" rank="50" uses="sockets programs import port clients service_user" if="data=disk" en="the database, only if the disk has none" ja="データベースの作成または取り込み (未作成の場合のみ)"/>
+  <step of="node" file="postgresql-remove.sh" rank="4" uses="prefix port"/>
+  <step of="node" file="postgresql.sh" rank="7" uses="programs service_user port"/>
+  <step of="node" file="postgresql-disk.sh" rank="50" uses="prefix port former_port sockets directory programs import clients" if="data=disk"/>
+  <step of="node" file="postgresql-clients.sh" rank="65" uses="admitted formerly_admitted programs service_user"/>
+  <step of="cluster" file="postgresql.sh" rank="50" uses="directory sockets programs import port clients service_user" if="data=disk" en="the database, only if the disk has none" ja="データベースの作成または取り込み (未作成の場合のみ)"/>
 </part>

@@ -6,6 +6,7 @@
   <set name="address_rank" value="70"/>
   <set name="moves_beside" value="yes"/>
   <add name="labels" value="mysqld_db_t={directory}/mariadb mysqld_etc_t={directory}/my.cnf mysqld_log_t=/var/log/{name}-mariadb.log"/>
+  <add name="labels" value="mysqld_etc_t={directory}/mariadb-tls" if="import"/>
   <add name="restarted" value="{prefix}mariadb"/>
   <resource id="{prefix}mariadb" agent="ocf:heartbeat:mysql" group="{group}"
     en="MariaDB runs on the active node only, and knows nothing of the replication." ja="MariaDB は稼働系ノードだけで動き、レプリケーションを意識しない。">
@@ -29,11 +30,13 @@
     <line text="socket = /run/{name}-mariadb/socket"/>
     <line text="[mysqld]"/>
     <line text="port = {port}"/>
-    <line text="character_set_server = utf8mb4"/>
-    <line text="skip_name_resolve = 1"/>
+    <line text="character_set_server = utf8mb4" if="!import"/>
+    <line text="skip_name_resolve = 1" if="!import"/>
     <line text="innodb_flush_log_at_trx_commit = 1" en="A commit is acknowledged once both disks have it. Only InnoDB keeps this promise." ja="両方のディスクに書き込んでからコミットを完了する。これを保証できるのは InnoDB だけである。"/>
     <line text="sync_binlog = 1"/>
   </file>
-  <step of="node" file="mariadb.sh" rank="5"/>
-  <step of="cluster" file="mariadb.sh" rank="50" uses="import service_user" en="the database, only if the disk has none" ja="データベースの作成または取り込み (未作成の場合のみ)"/>
+  <step of="node" file="mariadb.sh" rank="7" uses="prefix directory service_user"/>
+  <step of="node" file="mariadb-import.sh" rank="8" uses="directory import" if="import"/>
+  <step of="cluster" file="mariadb-import.sh" rank="12" uses="directory import"/>
+  <step of="cluster" file="mariadb.sh" rank="50" uses="directory import service_user" en="the database, only if the disk has none" ja="データベースの作成または取り込み (未作成の場合のみ)"/>
 </part>

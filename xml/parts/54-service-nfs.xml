@@ -3,6 +3,8 @@
   <set name="needs_data" value="yes"/>
   <set name="data" value="disk"/>
   <set name="port" value="2049"/>
+  <!-- The clients resolve the links of an export, among their own files. -->
+  <set name="import_links" value="none"/>
   <set name="assigns_late" value="yes"/>
   <set name="one_network" each="c in clients" value="{c}"/>
   <set name="other_server" cib="resources//primitive[@type='nfsserver'][@id!='{prefix}server']"/>
@@ -53,7 +55,6 @@
     <op name="stop" timeout="120s"/>
     <op name="monitor" interval="{interval}s" timeout="20s"/>
   </resource>
-  <step of="node" file="nfs.sh" rank="5"/>
-  <step of="node" file="nfs-2.sh" rank="46"/>
-  <step of="cluster" file="nfs.sh" rank="50" uses="import" en="the exported directory, only if the disk has none" ja="エクスポートするディレクトリの作成 (未作成の場合のみ)"/>
+  <step of="node" file="nfs.sh" rank="46" uses="directory"/>
+  <step of="cluster" file="nfs.sh" rank="50" uses="directory import" en="the exported directory, only if the disk has none" ja="エクスポートするディレクトリの作成 (未作成の場合のみ)"/>
 </part>

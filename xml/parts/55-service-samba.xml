@@ -12,6 +12,7 @@
   <set name="address_rank" value="70"/>
   <add name="labels" value="samba_share_t={directory}/data samba_etc_t={directory}/smb.conf samba_var_t={directory}/samba"/>
   <add name="restarted" value="{prefix}samba"/>
+  <add name="fixed" value="samba_user"/>
   <password name="password"/>
   <resource id="{prefix}samba" agent="ocf:aws:generic-service" like="generic-service" group="{group}"
     en="The cluster starts Samba instead of systemd. Clients must open their files again after a failover."
@@ -36,6 +37,6 @@
     <line text="read only = no"/>
     <line text="strict sync = yes" en="A client's flush returns once both disks have the data." ja="クライアントのフラッシュは、両方のディスクに書き込んでから完了する。"/>
   </file>
-  <step of="node" file="samba.sh" rank="5" uses="samba_user"/>
-  <step of="cluster" file="samba.sh" rank="50" uses="import samba_user" en="the share and its user, only if the disk has none" ja="共有とユーザーの作成 (未作成の場合のみ)"/>
+  <step of="node" file="samba.sh" rank="7" uses="prefix directory samba_user"/>
+  <step of="cluster" file="samba.sh" rank="50" uses="directory import samba_user" en="the share and its user, only if the disk has none" ja="共有とユーザーの作成 (未作成の場合のみ)"/>
 </part>

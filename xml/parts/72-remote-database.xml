@@ -4,6 +4,7 @@
   <option name="replica" kind="flag" en="In the second region: copy the database of the first." ja="2 つ目のリージョンで指定する。1 つ目のリージョンのデータベースを複製する。"/>
   <set name="data" value="replication"/>
   <set name="ticket" value="yes"/>
+  <add name="fixed" value="remote_nodes"/>
   <set name="last_remote" each="a in remote_nodes" value="{a}"/>
   <add name="own_addresses" each="n,a in nodes" value="{a}"/>
   <refuse if="!data=replication" en="--remote-nodes is for --data replication; a disk is mirrored between regions with --regions."
@@ -38,6 +39,5 @@
     <line text="replica={replica}"/>
     <line text="ticket={ticket_name}"/>
   </file>
-  <step of="node" file="remote-database.sh" rank="4" if="replica"/>
   <step of="cluster" file="remote-database.sh" rank="89" if="!replica" en="this region becomes the active one" ja="このリージョンでのサービス開始"/>
 </part>

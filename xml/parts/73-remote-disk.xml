@@ -24,6 +24,5 @@
     ja="必須。強制的な引き継ぎの後、復帰したノードにある未複製の書き込みを DRBD が上書きしないようにする。">
     <when attribute="{name}-mirror" is="eq" value="kept"/>
   </location>
-  <step of="node" file="remote-disk.sh" rank="5"/>
-  <step of="cluster" file="remote-disk.sh" rank="79"/>
+  <step of="cluster" file="remote-disk.sh" rank="29" uses="directory"/>
 </part>

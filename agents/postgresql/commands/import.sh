@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # --- existing data --------------------------------------------------------------------------------
 
+# This file in the data directory tells from where, and when, the database was imported.
+import_record=ocf-aws-import
+
 # Returns whether a directory has the programs of a major version.
 has_version() {
     "$1/postgres" --version 2>/dev/null | grep -qE "^postgres \(PostgreSQL\) $2([^0-9]|\$)"
@@ -34,19 +37,19 @@ require_apart() {
     esac
 }
 
-require_stopped_source() {
-    ! is_held "$1/postmaster.pid" || fail "The database in $1 is running. Stop it first."
+require_intact_source() {
     control=$(as_postgres LC_ALL=C "$programs/pg_controldata" -D "$1" 2>&1) || fail "The database in $1 is not readable: $control"
     case $control in *WARNING*) fail "The database in $1 is not readable: its file global/pg_control is damaged." ;; esac
     for file in standby.signal recovery.signal recovery.conf backup_label; do
         [ ! -e "$1/$file" ] || fail "The database in $1 is a standby or a backup: it has $file. Use the active database."
     done
-    echo "$control" | grep -qx 'Database cluster state: *shut down' ||
+    is_held "$1/postmaster.pid" || echo "$control" | grep -qx 'Database cluster state: *shut down' ||
         fail "The database in $1 was not shut down cleanly. Start it, and stop it again."
 }
 
 # Makes the refusals that need no stopped database, and sets the paths of its configuration files.
 examine_source() {
+    require_intact_source "$1"
     links=$(as_postgres find "$1/pg_tblspc/" -mindepth 1 -maxdepth 1 -type l -printf ' %l')
     [ -z "$links" ] || fail "The database in $1 has tablespaces outside, in$links." \
         "Move their contents to pg_default, and drop them."
@@ -55,6 +58,8 @@ examine_source() {
     hba=$(original_setting hba_file)
     ident=$(original_setting ident_file)
     check_imported_rules "$hba"
+    [ ! -e "$ident" ] || with_includes "$ident" >/dev/null
+    as_postgres "$libexec/import" check all "$1"
 }
 
 # Prints the path of a data directory's postgresql.conf. Debian keeps it in /etc.
@@ -144,14 +149,10 @@ has_public_socket() {
 # Copies the stopped database $1 into the empty directory $2. The copy has its configuration files inside,
 # and no link or setting that leads to the original.
 copy_with_configuration() {
-    require_stopped_source "$1"
+    ! is_held "$1/postmaster.pid" || fail "The database in $1 is running. Stop it first."
     examine_source "$1"
-    before=$(as_postgres cksum "$1/global/pg_control")
-    as_postgres find "$1" -mindepth 1 -maxdepth 1 ! -name lost+found -exec cp -a --dereference --reflink=auto -t "$2" {} + ||
-        fail "The user postgres cannot copy $1. Remove the cause that cp has named."
-    if is_held "$1/postmaster.pid" || [ "$(as_postgres cksum "$1/global/pg_control")" != "$before" ]; then
-        fail "The database in $1 was started while it was copied. Stop it, and try again."
-    fi
+    record=$(as_postgres "$libexec/import" copy all "$1" "$2")
+    replace_file "$2/$import_record" "$record"
     copy_configuration "$configuration" "$2/postgresql.conf"
     copy_configuration "$hba" "$2/pg_hba.conf"
     for range in $admitted; do
@@ -190,16 +191,49 @@ copy_data() {
     echo "$target is a copy of $source, which is unchanged"
 }
 
-check_import_version() {
+# Makes the refusals of an import while the original may still run.
+check_import() {
     require_data_directory "$import"
     has_version "$programs" "$(version_of "$import")" ||
         fail "The data in $import is of PostgreSQL $(version_of "$import"), but $programs has another version." \
             "Use the programs of that version, or run pg_upgrade first."
+    examine_source "$(realpath "$import")"
 }
 
-check_import() {
-    check_import_version
+# Only a running database tells its roles. Its file postmaster.pid has the port and the directory of the socket.
+check_original_roles() {
+    is_held "$original/postmaster.pid" || return 0
+    if members=$(as_postgres "$programs/psql" -XwAt -c "$members_query" -p "$(as_postgres sed -n 4p "$original/postmaster.pid")" \
+        -h "$(as_postgres sed -n 5p "$original/postmaster.pid")" 2>/dev/null); then
+        require_no_members "$members"
+    else
+        echo "note: postgres cannot log in to the original; if a role replicator has members, that is refused only after its stop"
+    fi
+}
+
+check_import_for_replication() {
+    check_import
     require_apart "$import" "$data"
+    check_original_roles
+    if [ -n "$remote" ] && [ "$(original_setting ssl)" = off ]; then
+        rules=$(with_includes "$hba")
+        require_tls_possible "$rules"
+    fi
+    # What an interrupted import has left is erased first.
+    room=$({ df -k --output=avail "$(existing_part "$data")" && { [ ! -e "$data.$staging" ] || du -sk "$data.$staging"; }; } |
+        awk '{ sum += $1 } END { printf "%.0f", sum }')
+    as_postgres "$libexec/import" check all "$original" "$room"
+}
+
+own_import_record() {
+    [ ! -e "$data/$import_record" ] || as_postgres cat "$data/$import_record"
+}
+
+# Until the hand-over, the operator may go back to the original.
+require_current_import() {
+    [ -n "$import" ] && [ -e "$before_hand_over" ] || return 0
+    reason=$(own_import_record | as_postgres "$libexec/import" compare all "$(realpath -m "$import")" 2>&1) ||
+        fail "$data has a database, but $reason. To import again, stop that database, and move $data away on all nodes."
 }
 
 # Fills $data with a copy of $import, and replaces the settings with which it could not replicate or would

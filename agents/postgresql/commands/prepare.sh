@@ -10,6 +10,7 @@ reported=$own/reported
 # A standby reports its copy by a replication slot with this prefix and its place in $nodes. The slot keeps
 # no WAL, and its creation does not wait for a synchronous standby.
 slot_prefix=ocf_aws_has_copy_
+drop_in=/etc/systemd/system/corosync.service.d/postgresql.conf
 # How long a standby waits for the first node, which may be importing.
 first_node_s=3600
 # How long the cluster may take for one step.
@@ -32,8 +33,8 @@ run_alone() {
 }
 
 install_drop_in() {
-    install -d -m 755 /etc/systemd/system/corosync.service.d
-    write_file 644 /etc/systemd/system/corosync.service.d/postgresql.conf <"$libexec/postgresql-rejoin.conf"
+    install -d -m 755 "${drop_in%/*}"
+    write_file 644 "$drop_in" <"$libexec/postgresql-rejoin.conf"
     systemctl daemon-reload
 }
 
@@ -81,6 +82,10 @@ record_prepared() {
     replace_file "$prepared" "$identifier $(settings_digest)"
 }
 
+is_prepared_otherwise() {
+    [ -e "$prepared" ] && [ "$(as_postgres cut -d ' ' -f 2 "$prepared")" != "$(settings_digest)" ]
+}
+
 require_prepared() {
     case $(as_postgres cat "$prepared" 2>/dev/null) in
     "$(system_identifier 2>/dev/null) $(settings_digest)") ;;
@@ -93,6 +98,7 @@ require_prepared() {
             "database over, name its new place in import= of $settings on the first node."
         ;;
     esac
+    require_current_import
 }
 
 stop_database() {
@@ -112,9 +118,13 @@ build_first() {
     create_durably "$before_hand_over"
 }
 
+awaits_copies() {
+    [ "$(sql "SELECT current_setting('ocf_aws.awaits_copies', true)")" = on ]
+}
+
 start_first() {
     if is_running; then
-        [ "$(sql "SELECT current_setting('ocf_aws.awaits_copies', true)")" != on ] || return 0
+        ! awaits_copies || return 0
         stop_database
     fi
     # After a power loss, rejoin has left the database as a standby.
@@ -122,16 +132,21 @@ start_first() {
     start_database '-c ocf_aws.awaits_copies=on' 8>&-
 }
 
+# The argument is the complaint of psql.
+require_no_rejection() {
+    case $1 in
+    *"authentication failed"* | *pg_hba.conf*)
+        fail "The database of another node refuses this one. $password_file must be the same on all nodes," \
+            "and nodes=, remote= or sources= there must have the address of this one; see $0 secure: $1"
+        ;;
+    esac
+}
+
 # Waits for the active database, and sets $address to that of its node.
 await_primary() {
     began=$(date +%s) told=''
     until address=$(ask_primary 'SELECT host(inet_server_addr())' 2>&1); do
-        case $address in
-        *"authentication failed"* | *pg_hba.conf*)
-            fail "The database of another node refuses this one. $password_file must be the same on all nodes," \
-                "and nodes=, remote= or sources= there must have the address of this one; see $0 secure: $address"
-            ;;
-        esac
+        require_no_rejection "$address"
         [ $(($(date +%s) - began)) -le "$first_node_s" ] ||
             fail "No other node has an active database. Run prepare on the first node, and allow TCP 5432: $address"
         [ -n "$told" ] || echo "waiting for the active database on $(other_addresses)${remote:+ $remote}, TCP 5432"
@@ -154,15 +169,26 @@ standby_slots() {
     done
 }
 
+# Two imports of one database have the same identifier.
+require_copy_of_primary() {
+    theirs=$(ask_primary "SELECT system_identifier || ' ' || encode(coalesce(pg_read_binary_file('$import_record', 0, 8192, true), ''), 'hex')
+        FROM pg_control_system()")
+    [ "$theirs" = "$(system_identifier) $(own_import_record | od -An -v -tx1 | tr -d ' \n')" ] ||
+        fail "The data in $data is a copy of another database than that on $address. Move it away, and run prepare again."
+}
+
+# Prints the part of a query that has a row with the slot of this node while the first node waits for it.
+missing_slot() {
+    echo "FROM CAST('$(standby_slots | awk -v node="$name" '$1 == node { print $2 }')' AS name) slot
+        WHERE current_setting('ocf_aws.awaits_copies', true) = 'on' AND slot NOT IN (SELECT slot_name FROM pg_replication_slots)"
+}
+
 report_copy() {
     [ ! -e "$reported" ] || has_primary || return 0
     await_primary
-    [ "$(ask_primary 'SELECT system_identifier FROM pg_control_system()')" = "$(system_identifier)" ] ||
-        fail "The data in $data is a copy of another database than that on $address. Move it away, and run prepare again."
-    slot=$(standby_slots | awk -v node="$name" '$1 == node { print $2 }')
+    require_copy_of_primary
     # A replaced node that has not joined its cluster yet finds a database that is handed over already.
-    ask_primary "SELECT pg_create_physical_replication_slot('$slot')
-        WHERE current_setting('ocf_aws.awaits_copies', true) = 'on' AND '$slot' NOT IN (SELECT slot_name FROM pg_replication_slots)" >/dev/null
+    ask_primary "SELECT pg_create_physical_replication_slot(slot) $(missing_slot)" >/dev/null
     create_durably "$reported"
 }
 
@@ -198,7 +224,7 @@ fill_empty_node() {
     write_own_settings
     [ -z "$remote" ] || mark_copied
     if is_founder; then
-        [ -z "$import" ] || check_import
+        [ -z "$import" ] || check_import_for_replication >/dev/null
         build_data build_first
         return 0
     fi
@@ -214,25 +240,22 @@ check_version() {
     [ "$version" -ge 15 ] || fail "$programs has PostgreSQL $version, but the replication needs 15 or later. Install a newer one."
 }
 
-# can_replicate PROGRAMS [IMPORT]: node.sh asks this before it stops the database that it will import.
-can_replicate() {
-    programs=$1 import=${2-}
-    check_version
-    [ -n "$import" ] || return 0
-    check_import_version
-    examine_source "$(realpath "$import")" >/dev/null
-}
-
-prepare() {
-    run_alone
+examine_node() {
     check_settings
     name=$(own_name)
     [ -z "$remote" ] || primary_options="host=$(echo "$(other_addresses) $remote" | tr ' ' ,) $patience"
     check_version
+}
+
+prepare() {
+    run_alone
+    examine_node
     if is_empty "$data"; then
         fill_empty_node
     elif ! is_managed; then
         require_prepared
+    elif is_prepared_otherwise; then
+        record_prepared
     fi
     prepare_socket
     ! is_restricted || require_admitted_source
@@ -251,22 +274,30 @@ prepare() {
     fi
 }
 
+require_all_copies() {
+    slots=$(sql 'SELECT slot_name FROM pg_replication_slots')
+    missing=$(standby_slots | while read -r node slot; do
+        echo "$slots" | grep -qxF "$slot" || printf ' %s' "$node"
+    done)
+    [ -z "$missing" ] || fail "The database has not been copied to$missing. Run there: $0 prepare"
+}
+
+check_hand_over() {
+    is_first || fail "hand-over is for the first node, ${nodes%%=*}. Run it there."
+    ! is_empty "$data" || fail "There is no database in $data. Run on each node: $0 prepare"
+    require_prepared
+}
+
 hand_over() {
     run_alone
     if is_managed; then
         echo "the cluster has the database already"
         return 0
     fi
-    is_first || fail "hand-over is for the first node, ${nodes%%=*}. Run it there."
-    ! is_empty "$data" || fail "There is no database in $data. Run on each node: $0 prepare"
-    require_prepared
+    check_hand_over
     if [ -e "$before_hand_over" ]; then
         start_first
-        slots=$(sql 'SELECT slot_name FROM pg_replication_slots')
-        missing=$(standby_slots | while read -r node slot; do
-            echo "$slots" | grep -qxF "$slot" || printf ' %s' "$node"
-        done)
-        [ -z "$missing" ] || fail "The database has not been copied to$missing. Run there: $0 prepare"
+        require_all_copies
         remove_durably "$before_hand_over"
     fi
     if is_running; then

@@ -190,11 +190,17 @@ create_database() {
     set_up_access "$(access_for_clients)"
 }
 
+members_query="SELECT string_agg(member::regrole::text, ', ') FROM pg_auth_members WHERE roleid = to_regrole('replicator')"
+
+require_no_members() {
+    [ -z "$1" ] || fail "The cluster lets the role replicator read all data, and its members could do so, too:" \
+        "$1. Rename that role in the original database."
+}
+
 # Imported data may have the role already.
 create_replicator() {
-    members=$(sql "SELECT string_agg(member::regrole::text, ', ') FROM pg_auth_members WHERE roleid = to_regrole('replicator')")
-    [ -z "$members" ] || fail "The cluster lets the role replicator read all data, and its members could do so, too:" \
-        "$members. Rename that role in the original database."
+    members=$(sql "$members_query")
+    require_no_members "$members"
     # There is no standby yet that could confirm a commit. The functions are for pg_rewind.
     as_postgres "$programs/psql" -X -h /tmp -q -v ON_ERROR_STOP=1 <<E
 set synchronous_commit = local;

@@ -42,6 +42,8 @@ def only_the_disk(text):
 @pytest.fixture(scope="module")
 def disk():
     with formed(lab_name("disk"), SCENARIOS["three-zones"](2), DRAWN, machines=True) as lab:
+        Operator(lab).write_files("db", *OPTIONS)
+        run(lab, f"cp {HOME}/db/drbd-8.4.conf {HOME}/synchronous.conf")
         Operator(lab).write_files("db", *OPTIONS, "--asynchronous")
         file = f"{HOME}/db/cluster.xml"
         text = only_the_disk(lab.exec("n1", "cat", file).stdout)
@@ -101,11 +103,10 @@ def test_planned_move(disk):
 
 def test_one_command_chooses_among_two_restored_synchronous_disks(disk):
     written = append(disk, "n1", "saved")
-    Operator(disk).write_files("db", *OPTIONS)
     run(disk, "crm_attribute --name maintenance-mode --update true", "n1")
     for path in ("@id='db-only-confirmed' or @id='db-keeps-writes'", "@name='db-mirror'"):
         disk.exec("n1", "cibadmin", "--delete-all", "--force", "--xpath", f"//*[{path}]")
-    run(disk, f"cp {HOME}/db/drbd-8.4.conf /etc/drbd.d/db.res; sync")
+    run(disk, f"cp {HOME}/synchronous.conf /etc/drbd.d/db.res; sync")
     for node in DRAWN.node_names:
         disk.kill(node)
     for node in DRAWN.node_names:

@@ -81,6 +81,7 @@ def test_upgrade_does_not_stop_the_service(operator, lost_rows):
     operator.write_files("db", *OPTIONS)
     run(lab, f"sh {setup.HOME}/db/node.sh")
     assert notes(lab) == NOTES
+    run(lab, f"umask 077; echo {'a1' * 16} >{setup.HOME}/db/drbd-secret")
     for block in commands("docs/set-up/drbd.md", "Disks of earlier versions"):
         run(lab, block)
     run(lab, "until grep -qs ^vol- /var/lib/ocf-aws/drbd-db.volume; do sleep 2; done; sync")

@@ -8,6 +8,7 @@ from harness import release
 from harness.lab_names import lab_name
 from harness.postgresql_alone import Node, inside
 from harness.replicated_postgresql import SCRIPT, SETTINGS, configure
+from harness.steps import steps
 from lab.handle import Lab
 from lab.state import until
 from lab.topology import VIP
@@ -149,7 +150,7 @@ def test_import_that_would_loosen_access_is_refused(nodes, rule, query, message)
 
 def test_open_rule_is_refused_while_the_original_still_runs(nodes):
     existing(nodes[0], "host all all 0.0.0.0/0 trust")
-    ask = f'{SCRIPT} can-replicate "${{PATH%%:*}}" {OLD}'
+    ask = f'{SCRIPT} can-import "${{PATH%%:*}}" {OLD} 10.0.0.0/16'
     nodes[0].sh(f"pg pg_ctl -D {OLD} -l /dev/null -o '-k {OLD}' start")
     assert "without a password" in nodes[0].refusal(ask)
     nodes[0].sh(f": >{OLD}/pg_hba.conf; {ask}")
@@ -177,12 +178,24 @@ def test_original_can_have_its_socket_until_the_hand_over(nodes):
     first, second, *_ = nodes
     existing(first, "local all all peer", "unix_socket_directories = '/tmp'")
     first.sh(f"{FOUND}; stop_database")
-    first.sh(f"pg pg_ctl -D {OLD} -l /dev/null start; pg pg_ctl -D {OLD} stop; {SCRIPT} prepare")
+    first.sh(f"pg pg_ctl -D {OLD} -l /dev/null start; pg pg_ctl -D {OLD} stop")
+    for command in ("prepare", "hand-over"):
+        assert f"{OLD} has changed since it was copied" in first.refusal(f"{SCRIPT} {command}")
+    first.sh(f"mv {DATA} {DATA}.old; {FOUND}")
     second.sh(f"echo import={OLD} >>{SETTINGS}; {SCRIPT} prepare")
     first.sh(f"{SCRIPT} hand-over")
     for node in (first, second):
         node.sh(START)
         assert node.sql("SHOW unix_socket_directories") == "/run/postgresql"
+
+
+def test_standby_with_an_earlier_import_is_refused(nodes):
+    first, second, *_ = nodes
+    existing(first, "local all all peer")
+    first.sh(FOUND)
+    second.sh(f"{SCRIPT} prepare")
+    first.sh(f"pg pg_ctl -D {DATA} stop; rm -r {DATA}; pg touch {OLD}/newer; {FOUND}")
+    assert "a copy of another database" in second.refusal(f"{SCRIPT} prepare")
 
 
 def test_password_is_in_no_log_or_statistics(nodes):
@@ -231,18 +244,21 @@ def test_import_copies_no_file_of_root(nodes, change):
     assert "Permission denied" in nodes[0].refusal(f"{SCRIPT} copy-data {OLD} /srv/copy")
 
 
-def fill_disk(node, options):
+def fill_disk(node, service):
     """Run the steps of cluster.sh between the mount and the unmount of the replicated disk."""
-    node.sh(f"""cd /srv; mkdir -p disk
-        ocf-aws setup --name db --nodes a=10.0.2.10,b=10.0.4.10 --region eu-west-1 --ip {VIP} \
-            --disk a=vol-1,b=vol-2 --clients 10.0.0.0/16 --directory /srv/disk --import {OLD} {options}
-        sed -e '/^fail()/,/^# create_once/d' -e '/^umount/,$d' db/cluster.sh >steps; sh steps""")
+    node.sh(f"""mkdir -p /srv/disk
+        name=db directory=/srv/disk import={OLD} import_links=outside user=nobody service_user=postgres
+        programs=${{PATH%%:*}} clients=10.0.0.0/16 port=5432 sockets=/run/postgresql
+        is_configured() {{ true; }}
+        {steps("node/plan", "node/disk-facts", "node/import", "cluster/disk", f"cluster/{service}")}
+        is_disk_mounted() {{ true; }}
+        must_copy=yes; fill_disk""")
 
 
 def test_import_to_a_disk_admits_the_same_clients(nodes, client):
     first = nodes[0]
     existing(first, f"host all all {client.address}/32 scram-sha-256")
-    fill_disk(first, "--service postgresql")
+    fill_disk(first, "postgresql")
     first.sh(
         "install -d -o postgres /run/postgresql; pg pg_ctl -D /srv/disk/postgresql -l /dev/null start"
     )
@@ -263,8 +279,9 @@ def test_disk_of_a_user_is_filled_through_no_link(nodes):
     nodes[
         0
     ].sh(f"""echo mine >/srv/of-root; install -d -o nobody /srv/disk {OLD}; echo theirs >{OLD}/file
-        ln -s /srv/of-root /srv/disk/file; ln -s /srv/of-root-too {OLD}/.ocf-aws-filled""")
-    fill_disk(nodes[0], "--service systemd:shop --check-port 80 --user nobody")
+        mkdir /srv/disk/.ocf-aws-incomplete; ln -s /srv/of-root /srv/disk/file
+        ln -s /srv/of-root-too {OLD}/.ocf-aws-filled""")
+    fill_disk(nodes[0], "own")
     found = nodes[0].sh("cd /srv; ls of-root*; cat of-root disk/file; stat -c %U:%a disk")
     assert found.split() == ["of-root", "mine", "theirs", "nobody:755"]
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""What node.sh does on systems that the lab lacks: with PGDG's units, and with SELinux.
+"""What node.sh refuses, plans and changes, also on systems that the lab lacks: with PGDG's units, and with SELinux.
 
 The cluster and PostgreSQL are real. systemctl and the tools of SELinux are stand-ins that record their calls, so
 these tests show what the scripts ask for and when, but not that a policy then allows the service to run.
@@ -8,9 +8,12 @@ these tests show what the scripts ask for and when, but not that a policy then a
 import re
 
 import pytest
+from harness import setup
+from harness.clusters import logged_lab
 from harness.lab_names import lab_name
 from harness.setup import draw, formed
-from lab.topology import SCENARIOS
+from lab.state import until
+from lab.topology import SCENARIOS, VIP
 
 CALLS = "/run/test/calls"
 REPLICATION = "--service postgresql --data replication"
@@ -24,8 +27,15 @@ list-units*) awk '$2 != 0 { print $1 ".service loaded active running A server" }
 list-unit-files*) awk '{ print $1 ".service enabled disabled" }' /run/test/units ;;
 *MainPID*) awk -v unit="$unit" '$1 == unit { pid = $2 } END { print pid + 0 }' /run/test/units ;;
 *LoadState*) if grep -q "^$unit " /run/test/units; then echo loaded; else echo not-found; fi ;;
-is-*) exit 1 ;;
-disable* | stop*) echo "systemctl $*" >>/run/test/calls ;;
+is-enabled*) grep -q "^$unit " /run/test/units && ! grep -qx "systemctl disable $unit" /run/test/calls &&
+    echo enabled || { echo disabled; exit 1; } ;;
+is-active*) grep -q "^$unit [1-9]" /run/test/units && echo active || { echo inactive; exit 3; } ;;
+disable*) echo "systemctl $*" >>/run/test/calls ;;
+stop*)
+    echo "systemctl $*" >>/run/test/calls
+    kill -INT "$(sed -n "s/^$unit //p" /run/test/units)"
+    while [ -e /srv/old/postmaster.pid ]; do sleep 0.1; done
+    sed -i "s/^$unit .*/$unit 0/" /run/test/units ;;
 esac
 """
 SELINUX = {
@@ -37,7 +47,7 @@ SELINUX = {
         --add) printf '%s  all files  system_u:object_r:%s:s0\\n' "$5" "$4" >>/run/test/rules ;;
         esac""",
     # A new file inherits the label of its directory, so those with data must be labelled again.
-    "restorecon": """for path; do
+    "restorecon": """[ "$1" = -n ] || for path; do
         [ ! -e "$path" ] || echo "restorecon $path$([ ! -e "$path/PG_VERSION" ] || echo ' with data')"
         done >>/run/test/calls""",
 }
@@ -45,7 +55,8 @@ RESET = """
 for data in /srv/old /srv/postgresql; do
     [ ! -e $data/postmaster.pid ] || runuser -u postgres -- "$0/pg_ctl" -D $data -m immediate stop
 done
-rm -rf /run/test /srv/* /tmp/.s.PGSQL.* /etc/ocf-aws/*
+rm -rf /run/test /srv/* /tmp/.s.PGSQL.* /etc/ocf-aws/* /etc/sysctl.d/* /etc/tmpfiles.d/ocf-aws-*
+rm -f /etc/systemd/system/corosync.service.d/postgresql.conf /sys/dev/block/$(mountpoint -d /srv)/device/model
 mkdir -p /run/test/bin
 truncate --size=0 /run/test/calls /run/test/units /run/test/rules
 """
@@ -74,21 +85,29 @@ class Node:
                 {self.programs}/psql -h /tmp -c "CREATE TABLE t (n int)"'
             echo "{unit} $(head -n 1 {OLD_DATA}/postmaster.pid)" >>/run/test/units""")
 
-    def prepare(self, options):
+    def prepare(self, options, *arguments):
         """Run `setup`, and then its node.sh."""
         self.sh(f"cd /run/test; ocf-aws setup --name db --ip 10.1.0.10 {options}")
-        script = "PATH=/run/test/bin:$PATH sh /run/test/db/node.sh"
+        return self.run(*arguments)
+
+    def files(self):
+        places = "/etc/ocf-aws /etc/sysctl.d /etc/tmpfiles.d /etc/systemd/system"
+        return self.sh(f"find {places} -type f -printf '%p %C@\\n'")
+
+    def run(self, *arguments):
+        script = f"PATH=/run/test/bin:$PATH sh /run/test/db/node.sh {' '.join(arguments)}"
         return self.lab.exec(self.name, "sh", "-c", script, check=False)
 
     def calls(self):
         return self.sh(f"cat {CALLS}").splitlines()
 
     def assert_refuses(self, options, message):
+        before = self.files(), self.sh("ls /srv")
         done = self.prepare(options)
         assert message in done.stderr
         assert done.returncode == 1
         assert self.calls() == []
-        assert self.sh("ls -A /etc/ocf-aws") == ""
+        assert (self.files(), self.sh("ls /srv")) == before
 
 
 @pytest.fixture(scope="module")
@@ -114,7 +133,7 @@ def test_only_units_of_the_service_are_left_to_the_cluster(node):
     node.sh("printf '%s 0\\n' postgresql-17 postgresql-exporter mariadb >/run/test/units")
     done = node.prepare(REPLICATION)
     assert done.returncode == 0, done.stderr
-    assert node.calls() == ["systemctl disable postgresql-17", "systemctl stop postgresql-17"]
+    assert node.calls() == ["systemctl disable postgresql-17"]
 
 
 @pytest.mark.parametrize("version", [13, 14])
@@ -133,9 +152,66 @@ def test_import_of_another_version_is_refused_before_any_change(node):
     assert node.calls() == []
 
 
+@pytest.mark.parametrize(
+    ("cause", "message"),
+    [
+        (f"touch {OLD_DATA}/standby.signal", "is a standby"),
+        (f"install -m 600 /dev/null {OLD_DATA}/of-root", "cannot read"),
+        ("psql -h /tmp -U postgres -c 'CREATE ROLE replicator ROLE postgres'", "Rename that role"),
+        ("mkdir /srv/postgresql; touch /srv/postgresql/mine", "prepare has not created"),
+        (": >/run/test/units", "has the port 5432"),
+    ],
+)
+def test_import_is_refused_before_the_original_stops(node, cause, message):
+    node.start_unit("postgresql")
+    node.sh(cause)
+    node.assert_refuses(f"{REPLICATION} --import {OLD_DATA}", message)
+
+
+def test_instance_store_is_refused(node):
+    node.sh(
+        "echo Amazon EC2 NVMe Instance Storage >/sys/dev/block/$(mountpoint -d /srv)/device/model"
+    )
+    node.assert_refuses(REPLICATION, "/srv is on an instance store")
+
+
+def test_files_of_another_cluster_with_the_same_node_names_are_refused(node):
+    nodes = ",".join(f"{name}={one.enis[0].ip}" for name, one in node.lab.topology.nodes.items())
+    options = f"--service nginx --region eu-west-1 --clients 10.0.0.0/8 --nodes {nodes}"
+    node.assert_refuses(options.replace("=10.0.", "=10.9."), "which this one lacks")
+    node.assert_refuses(f"{options} --cluster-name other", "the files are for other")
+
+
+def test_abandoned_migration_from_the_plan_to_the_second_attempt(node):
+    node.start_unit("postgresql")
+    untouched = node.files()
+    planned = node.prepare(f"{REPLICATION} --import {OLD_DATA}", "--dry-run")
+    assert "~ unit postgresql: stops now" in planned.stdout, planned.stderr
+    assert (node.files(), node.calls()) == (untouched, [])
+    done = node.run()
+    assert done.returncode == 0, done.stderr
+    assert done.stdout.startswith(planned.stdout.partition("this was a dry run")[0])
+    prepared = node.files()
+    assert "nothing to change" in node.run().stdout
+    assert node.files() == prepared
+
+    assert node.run("--remove").returncode == 0
+    assert node.files() == untouched
+    control = (
+        f"runuser -u postgres -- {node.programs}/pg_ctl -D {OLD_DATA} -l /dev/null -o '-k /tmp'"
+    )
+    psql = "psql -h /tmp -U postgres -Atc"
+    node.sh(f"{control} start; {psql} 'INSERT INTO t VALUES (1000)'; {control} stop")
+    said = node.run().stderr
+    assert f"{OLD_DATA} has changed since it was copied" in said
+    node.sh(re.search("on each node: (.*)", said)[1])
+    assert node.run().returncode == 0
+    assert node.sh(f"runuser -u postgres -- {psql} 'TABLE t'") == "1000\n"
+
+
 def test_idle_connection_of_a_database_gets_keepalives(node):
     """All services have this step, and the script for nginx is the fastest."""
-    node.sh(f"rm -f /etc/sysctl.d/ocf-aws*; sysctl {KEEPALIVE}=7200")
+    node.sh(f"sysctl {KEEPALIVE}=7200")
     done = node.prepare("--service nginx")
     assert done.returncode == 0, done.stderr
     assert node.sh("cat /etc/sysctl.d/*.conf") == f"{KEEPALIVE}=60\n"
@@ -147,7 +223,7 @@ def test_idle_connection_of_a_database_gets_keepalives(node):
 
 
 def test_short_keepalive_time_stays(node):
-    node.sh(f"rm -f /etc/sysctl.d/ocf-aws*; sysctl {KEEPALIVE}=10")
+    node.sh(f"sysctl {KEEPALIVE}=10")
     done = node.prepare("--service nginx")
     assert done.returncode == 0, done.stderr
     assert node.sh(f"ls /etc/sysctl.d; sysctl --values {KEEPALIVE}") == "10\n"
@@ -190,3 +266,29 @@ def test_missing_semanage_is_named_before_any_change(node):
     node.sh("echo postgresql 0 >/run/test/units")
     node.install("selinuxenabled", "true")
     node.assert_refuses(REPLICATION, "install the package policycoreutils-python-utils")
+
+
+@pytest.mark.long
+def test_replicated_database_is_changed_removed_and_set_up_again(agents):
+    with logged_lab(lab_name("nodepg"), agents=agents, with_cluster=False) as lab:
+        setup.form_all(lab)
+        setup.wait_formed(lab)
+        operator = setup.Operator(lab)
+        operator.write_files("db", *REPLICATION.split(), "--ip", VIP)
+        operator.run_on_nodes("db", "xml")
+        _, read = setup.create_table(operator, "db-address", VIP)
+
+        operator.write_files("db", "--clients", lab.topology.member("client").enis[0].ip + "/32")
+        operator.run_on_nodes("db", "xml")
+        assert "pg_hba.conf" in lab.exec("client-c", "sh", "-c", read, check=False).stderr
+        assert setup.succeeds(lab, read)
+        for name in operator.nodes:
+            assert "nothing to change" in operator.run(name, "sh", "db/node.sh")
+
+        operator.run("n1", "sh", "db/cluster.sh", "--remove")
+        for name in operator.nodes:
+            operator.run(name, "sh", "db/node.sh", "--remove")
+            assert operator.run(name, "ls", "/etc/ocf-aws") == ""
+        operator.write_files("db")
+        operator.run_on_nodes("db", "xml")
+        until(lambda: setup.succeeds(lab, read), 120, "the former table", 1)

@@ -6,7 +6,6 @@ cluster/test_drbd_fencing.py lets Pacemaker write them.
 """
 
 import os
-import re
 import subprocess
 import xml.etree.ElementTree as ET
 
@@ -120,30 +119,3 @@ def test_trial_accepts_a_handler_that_was_mended(tmp_path, handler):
 
 def test_trial_does_not_accept_a_missing_handler(tmp_path):
     assert trial(tmp_path, tmp_path / "crm-fence-peer.sh") == UNKNOWN
-
-
-# --- node.sh on a node that has the disk ---------------------------------------------------------
-
-
-@pytest.mark.parametrize(
-    ("change", "is_accepted"),
-    [
-        (lambda text: text, True),
-        (lambda text: drbd_handler.without_wrapper(text).replace("# A", "# Another"), True),
-        (lambda text: drbd_handler.without_wrapper(text).replace("drbd0", "drbd1"), False),
-        (lambda text: text.replace("--timeout=86400", "--timeout=90"), False),
-    ],
-    ids=["same", "earlier_version", "other_disk", "edited"],
-)
-def test_node_script_replaces_only_its_own_configuration(tmp_path, change, is_accepted):
-    options = """--name db --service nginx --ip 10.1.0.10 --clients 10.0.0.0/16 --region eu-west-1
-        --nodes n1=10.0.2.10,n2=10.0.4.10 --disk n1=/dev/a,n2=/dev/b"""
-    run(tmp_path, BUILD / "bin" / "ocf-aws", "setup", *options.split(), "--output", tmp_path / "db")
-    (tmp_path / "db.res").write_text(change((tmp_path / "db" / "drbd.conf").read_text()))
-    # The rest of the step needs the kernel module and a volume.
-    script = (tmp_path / "db" / "node.sh").read_text()
-    (guard,) = re.findall(r"^is_disk_up\(\).*?another --name\"$", script, re.MULTILINE | re.DOTALL)
-    guard = guard.replace("/etc/drbd.d", "..").replace("/proc/drbd", "/dev/null")
-    argv = ["sh", "-euc", f"name=db; fail() {{ exit 3; }}\n{guard}"]
-    done = subprocess.run(argv, cwd=tmp_path / "db", capture_output=True, text=True, check=False)
-    assert (done.returncode, done.stderr) == (0 if is_accepted else 3, "")

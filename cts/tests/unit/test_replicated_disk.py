@@ -10,6 +10,8 @@ import xml.etree.ElementTree as ET
 import pytest
 from harness.agent_runner import BUILD
 from harness.disk_node import TIME, DiskNode
+from harness.drbd_handler import without_wrapper
+from harness.steps import steps
 
 PROMOTE = """sed -i /resource/s/Secondary/Primary/ events
     crm_simulate -QS -x cib.xml -O cib.xml >/dev/null"""
@@ -48,14 +50,6 @@ def agent(node, action, *meta, code=0):
     variables += [f"OCF_RESKEY_CRM_meta_{one}" for one in meta]
     node.run("env", *variables, "drbd", action, code=code)
     return f"linbit {action}" in node.calls()
-
-
-def step(node, script, pattern):
-    """Return some lines of a script of `setup`, whose other lines need a volume."""
-    (found,) = re.findall(
-        pattern, (node.root / "db" / script).read_text(), re.MULTILINE | re.DOTALL
-    )
-    return node.relocated(found)
 
 
 # --- the commands --------------------------------------------------------------------------------
@@ -179,7 +173,7 @@ def test_scores_are_in_the_order_that_the_agent_demands(node):
 def test_time_is_not_written_through_a_file_of_the_user(node, plant):
     other, clock = node.write("other", "untouched"), node.root / "srv/.ocf-aws-time"
     node.drbd("Primary", "Secondary")
-    creation = step(node, "cluster.sh", r"^# The standby reads this file.*?^date.*?$")
+    creation = steps("cluster/remote-disk") + "write_time"
     for script in (f"directory=srv\n{creation}", "mirror db watch"):
         plant(other, clock)
         node.run("sh", "-euc", script)
@@ -276,49 +270,102 @@ def test_synchronous_disk_is_chosen_only_after_a_restore(tmp_path):
     assert [(one.get("resource"), one.get("node")) for one in bans] == [("db-drbd-clone", "n1")]
 
 
-# --- the secret ----------------------------------------------------------------------------------
+# --- the file of DRBD and its secret -------------------------------------------------------------
+
+SETTINGS = "etc/drbd.d/db.res"
 
 
-def install_settings(node, is_configured, is_blank, code=0):
-    """Returns the secrets that the disk has after node.sh."""
-    script = f"""name=db file=db/drbd.conf node=n1 first_node=n1 data=
+def install_settings(node, is_configured, code=0):
+    """Run the steps of node.sh that need no volume, and return their output."""
+    for tool in ("modprobe", "ss"):
+        node.tool(tool, "")
+    names = ("plan", "helpers", "disk-facts", "disk-stop", "drbd-file", "drbd-secret")
+    script = f"""name=db prefix=db- node=n2 nodes= minor=0 minors=; cp db/drbd* .
         is_configured() {{ return {int(not is_configured)}; }}
-        is_blank() {{ return {int(not is_blank)}; }}
-        cp db/drbd-secret .
-        {step(node, "node.sh", r"^secret_lines=.*?$")}
-        {step(node, "node.sh", r"^# A disk keeps its secret.*?^fi$")}"""
-    node.run("sh", "-euc", script, code=code)
-    settings = node.root / "etc/drbd.d/db.res"
-    assert settings.stat().st_mode & 0o777 == 0o600
-    return re.findall(r'shared-secret "(.*)";', settings.read_text())
+        value_for() {{ echo 7789; }}
+        {steps(*(f"node/{name}" for name in names))}
+        apply_plan"""
+    # The path of the handler stands in the file.
+    script = node.relocated(script).replace(f's|"{node.root}', 's|"')
+    return node.run("sh", "-euc", script, code=code)
 
 
-def test_new_disk_keeps_its_first_secret(node):
+def secrets(node):
+    assert (node.root / SETTINGS).stat().st_mode & 0o777 == 0o600
+    return re.findall(r'shared-secret "(.*)";', (node.root / SETTINGS).read_text())
+
+
+@pytest.mark.parametrize(
+    ("change", "code", "message"),
+    [
+        (lambda text: text, 0, "nothing to change"),
+        (lambda text: without_wrapper(text).replace("# A", "# Another"), 0, "of this version"),
+        (lambda text: text.replace("--timeout=86400", "--timeout=90"), 0, "stays as it is"),
+        (lambda text: text.replace("drbd0", "drbd1"), 1, "is not /dev/drbd0"),
+        (lambda text: text.replace("db-drbd", "other"), 1, "belongs to another disk"),
+        (lambda text: text.replace("10.0.2.10", "10.0.2.9"), 1, "connected by other addresses"),
+    ],
+)
+def test_node_script_replaces_only_its_own_configuration(tmp_path, change, code, message):
+    node = DiskNode(tmp_path)
+    wanted = (tmp_path / "db/drbd.conf").read_text()
+    file = node.write(SETTINGS, change(wanted))
+    assert message in install_settings(node, is_configured=True, code=code)
+    assert file.read_text() == (wanted if message == "of this version" else change(wanted))
+
+
+def test_lone_node_learns_the_address_of_a_replaced_one(node):
+    wanted = (node.root / "db/drbd.conf").read_text()
+    file = node.write(SETTINGS, wanted.replace("10.0.2.10", "10.0.2.9"))
+    node.drbd("Primary")
+    install_settings(node, is_configured=True)
+    assert (file.read_text(), node.calls()) == (wanted, "drbdadm adjust db\n")
+
+
+@pytest.mark.parametrize("is_configured", [False, True])
+def test_secret_of_another_run_of_setup_is_noticed(node, is_configured):
     secret = (node.root / "db/drbd-secret").read_text().strip()
-    assert install_settings(node, is_configured=False, is_blank=True) == [secret]
+    install_settings(node, is_configured=False)
+    assert secrets(node) == [secret]
     assert secret not in node.cib.read_text()
     node.write("db/drbd-secret", "a" * 32)
-    assert install_settings(node, is_configured=True, is_blank=False) == [secret]
-    (node.root / "etc/drbd.d/db.res").unlink()  # the node is replaced
-    assert install_settings(node, is_configured=True, is_blank=True, code=1) == []
+    assert "nothing to change" in install_settings(node, is_configured)
+    (node.root / SETTINGS).unlink()  # as on the other node, or on a replaced one
+    assert "has another secret" in install_settings(node, is_configured, code=1)
+    assert not (node.root / SETTINGS).exists()
     node.write("db/drbd-secret", secret)
-    assert install_settings(node, is_configured=True, is_blank=True) == [secret]
+    install_settings(node, is_configured)
+    assert secrets(node) == [secret]
 
 
 def test_rebuilt_cluster_learns_the_secret_for_a_replaced_node(node):
-    secrets = install_settings(node, is_configured=False, is_blank=True)
+    install_settings(node, is_configured=False)
+    first = secrets(node)
     node.run("crm_attribute", "--name=db-secret-hash", "--delete")
-    install_settings(node, is_configured=False, is_blank=False)
-    (node.root / "etc/drbd.d/db.res").unlink()
-    assert install_settings(node, is_configured=True, is_blank=True) == secrets
+    install_settings(node, is_configured=False)
+    (node.root / SETTINGS).unlink()
+    install_settings(node, is_configured=True)
+    assert secrets(node) == first
 
 
 def test_disk_without_a_secret_gets_one_only_by_command(node):
-    for is_blank in (True, False):
-        assert install_settings(node, is_configured=True, is_blank=is_blank) == []
+    install_settings(node, is_configured=True)
+    assert secrets(node) == []
     for wrong in ("short", "a" * 64, "a" * 32 + '"'):
         file = node.write("wrong", wrong)
         assert "32 to 63 letters" in node.run("drbd-secret", "db", str(file), code=1)
     node.run("drbd-secret", "db", "db/drbd-secret")
     assert node.calls() == "drbdadm adjust db\n"
-    assert len(install_settings(node, is_configured=True, is_blank=False)) == 1
+    install_settings(node, is_configured=True)
+    assert len(secrets(node)) == 1
+
+
+def test_port_on_the_disk_changes_only_while_the_server_is_stopped(node):
+    file = node.write("my.cnf", "port = 3306\n")
+    script = f"""is_configured() {{ :; }}; is_disk_mounted() {{ :; }}; runs_here() {{ "$0"; }}
+        {steps("node/plan", "node/port-on-disk", former_port=3306, port=3307)}
+        plan_port my.cnf port db-mariadb; apply_plan"""
+    assert "only while db-mariadb is stopped" in node.run("sh", "-euc", script, "true", code=1)
+    node.run("sh", "-euc", script, "false")
+    assert file.read_text() == "port = 3307\n"
+    assert node.run("sh", "-euc", script, "true") == "nothing to change\n"

@@ -193,9 +193,9 @@ def test_disk_is_labelled_between_filling_and_unmounting(service, wanted, tmp_pa
     assert setup(tmp_path, options, "--directory", "/data", "--import", "/old").returncode == 0
     labels = re.findall(r"^labels='?([^'\n]*)", (tmp_path / "node.sh").read_text(), re.MULTILINE)
     assert set(" ".join(labels).split()) >= wanted
-    before, label, after = (tmp_path / "cluster.sh").read_text().partition("restorecon -R")
-    assert label and 'umount "$directory"' in after
-    assert "$directory/" in before and "$directory/" not in after
+    script = (tmp_path / "cluster.sh").read_text()
+    order = re.findall(r"^ +(fill_disk|restorecon|release_disk)\b", script, re.MULTILINE)
+    assert order == ["fill_disk", "restorecon", "release_disk"]
 
 
 def test_sheets_have_each_setting_with_a_reason(written):

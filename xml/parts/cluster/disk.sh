@@ -2,32 +2,94 @@
 # await_disks PATTERN SECONDS
 await_disks() {
     limit=$(($(date +%s) + $2))
-    until state=$(drbdadm dstate "$name" 2>&1) && echo "$state" | grep -qxE "$1"; do
-        [ "$(date +%s)" -lt "$limit" ] || fail "the disks are \"$state\"; run aws.sh, and node.sh on both nodes, with the same file drbd-secret; see: drbdadm status"
+    until disks=$(drbdadm dstate "$name" 2>&1) && echo "$disks" | grep -qxE "$1"; do
+        [ "$(date +%s)" -lt "$limit" ] ||
+            fail "the disks are \"$disks\"; run aws.sh, and node.sh on both nodes, which also compares their secrets; see: drbdadm status"
         sleep 1
     done
 }
 
-await_disks '(Inconsistent|UpToDate|Outdated)/(Inconsistent|UpToDate|Outdated)' 60
-# Two new disks have nothing to copy.
-if [ "$state" = Inconsistent/Inconsistent ]; then
-    [ "$(wipefs --no-act --noheadings --output TYPE "/dev/disk/by-partlabel/${prefix}drbd")" = drbd ] ||
-        fail "the disk has data, but neither copy is known to be complete; choose one by: drbdadm primary --force $name"
-    drbdadm new-current-uuid --clear-bitmap "$name/0"
-fi
-echo "waiting until both disks are up to date"
-await_disks UpToDate/UpToDate 86400
-drbdadm primary "$name"
-signatures=$(wipefs --no-act --noheadings --output TYPE "/dev/drbd$minor")
-[ -n "$signatures" ] || mkfs.ext4 -q "/dev/drbd$minor"
-mountpoint -q "$directory" || mount "/dev/drbd$minor" "$directory"
-
-# create_once DIRECTORY FUNCTION: the function fills $new, which gets its name only when it is complete.
-create_once() {
-    [ ! -e "$1" ] || return 0
-    new=$1.incomplete
-    rm -rf "$new"
-    "$2"
-    sync --file-system "$new"
-    mv -T "$new" "$1"
+# copy_import TARGET: no user can reach the copy while root writes it.
+copy_import() {
+    mkdir "$directory/$incomplete/copy"
+    importer copy "$directory/$incomplete/copy" >"$directory/.ocf-aws-import"
+    mv -T "$directory/$incomplete/copy" "$1"
 }
+
+require_content() {
+    [ -z "$content" ] || disk_entries | cut -d / -f 2 | grep -qxF "$content" ||
+        fail "the disk has files, but no directory $content, so they may be of another service. Give new volumes, or erase" \
+            "these by running on each node: sh $PWD/node.sh --remove && $how_to_discard"
+}
+
+# plan_filling FUNCTION [DIRECTORY]: the function fills an empty disk, which then has that directory.
+plan_filling() {
+    filler=$1 content=${2-}
+    if is_configured || is_removing; then return 0; fi
+    if has_data; then
+        require_content
+        note "$name serves the data that the disk has"
+    else
+        change "+ $directory/$content: ${import:+a copy of }${import:-new}"
+    fi
+}
+
+fill_disk() {
+    if has_data; then
+        [ -z "$import" ] || require_current_copy
+        require_content
+        return 0
+    fi
+    [ -z "$import" ] || [ -n "$must_copy" ] || fail "the copy on the disk is incomplete; run this again"
+    install -d -o root -g root -m 755 "$directory/"
+    # The disk is empty, or has what an interrupted run has left.
+    find "$directory/" -xdev -mindepth 1 ! -path "$directory/$incomplete" ! -path "$directory/lost+found*" -delete
+    install -d -m 700 "$directory/$incomplete"
+    sync --file-system "$directory"
+    "$filler"
+    sync --file-system "$directory"
+    rm -r "${directory:?}/$incomplete"
+}
+
+release_disk() {
+    ! is_disk_mounted || umount "$directory"
+    drbdadm secondary "$name"
+}
+
+prepare_disk() (
+    echo "waiting until both disks are up to date"
+    await_disks UpToDate/UpToDate 86400
+    trap release_disk EXIT
+    trap 'exit 1' HUP INT TERM
+    drbdadm primary "$name"
+    signatures=$(wipefs --no-act --noheadings --output TYPE "$drbd_device")
+    [ -n "$signatures" ] || mkfs.ext4 -q "$drbd_device"
+    require_free_directory
+    is_disk_mounted || mount "$drbd_device" "$directory"
+    fill_disk
+    [ -z "$regions" ] || write_time
+    # The labels are on the disk, which is mounted only here until the cluster starts the service.
+    if command -v selinuxenabled >/dev/null && selinuxenabled; then
+        restorecon -R "$directory"
+    fi
+    trap - EXIT
+    release_disk
+)
+
+filler=true content=''
+if ! is_configured && ! is_removing; then
+    { is_own_drbd_file && grep -qF "device $drbd_device;" "$drbd_file"; } ||
+        fail "$node has no disk $name as $drbd_device; run node.sh on both nodes"
+    require_free_directory
+    [ -z "$import" ] || importer unused
+    [ -z "$must_copy" ] || importer check
+    await_disks '(Inconsistent|UpToDate|Outdated)/(Inconsistent|UpToDate|Outdated)' 60
+    # Two new disks have nothing to copy.
+    if [ "$disks" = Inconsistent/Inconsistent ]; then
+        [ "$(wipefs --no-act --noheadings --output TYPE "$partition")" = drbd ] ||
+            fail "the disk has data, but neither copy is known to be complete; choose one by: drbdadm primary --force $name"
+        change "~ DRBD $name: both empty disks count as up to date" drbdadm new-current-uuid --clear-bitmap "$name/0"
+    fi
+    [ -n "$(disk_entries)" ] || change "+ file system on $drbd_device"
+    queue prepare_disk
+fi

@@ -1,16 +1,30 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
+# The settings may have passwords.
+install_imported_settings() {
+    printf %s "$imported_settings" | cat my.cnf - | install -g "$service_user" -m 640 /dev/stdin "$directory/my.cnf"
+    [ -n "$tls_files" ] || return 0
+    install -d -m 700 "$directory/mariadb-tls"
+    printf %s "$tls_files" | while read -r setting path; do
+        cp -RLT --remove-destination "$path" "$directory/mariadb-tls/$setting"
+    done
+    chgrp -R "$service_user" "$directory/mariadb-tls"
+    chmod -R u=rwX,g=rX,o= "$directory/mariadb-tls"
+}
+
 create_database() {
     if [ -n "$import" ]; then
-        [ -d "$import/mysql" ] || fail "$import is no data directory of MariaDB; correct --import"
-        [ -z "$(find /proc/[0-9]*/cwd -maxdepth 0 -lname "$(realpath "$import")" 2>/dev/null)" ] ||
-            fail "a process uses $import; stop the database"
-        cp -a "$import" "$new"
+        copy_import "$directory/mariadb"
+        install_imported_settings
+        # The lists of binary logs may name the files of the original.
+        find "$directory/mariadb" -maxdepth 1 -type f -name '*.index' -exec sed -i 's|^/.*/|./|' {} +
     else
-        install -d -o "$service_user" -g "$service_user" -m 700 "$new"
-        runuser -u "$service_user" -- env --chdir=/ \
-            mysql_install_db --no-defaults --auth-root-socket-user="$service_user" --datadir="$new" --skip-test-db --skip-name-resolve >/dev/null
+        install -m 644 my.cnf "$directory"
+        install -d -o "$service_user" -g "$service_user" -m 700 "$directory/mariadb"
+        runuser -u "$service_user" -- env --chdir=/ mysql_install_db --no-defaults --auth-root-socket-user="$service_user" \
+            --datadir="$directory/mariadb" --skip-test-db --skip-name-resolve >/dev/null
     fi
 }
-[ -e "$directory/my.cnf" ] || install -m 644 my.cnf "$directory"
-create_once "$directory/mariadb" create_database
-echo "on the active node, connect with: mysql --defaults-file=$directory/my.cnf"
+
+require_port "$directory/my.cnf" port
+plan_filling create_database mariadb
+is_removing || note "on the active node, connect with: mysql --defaults-file=$directory/my.cnf"

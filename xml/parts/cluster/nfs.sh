@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-# All users may create files. The server treats a client's root as nobody.
+# The server treats the root of a client as the user 65534, so at first only that root may write.
 create_export() {
-    if [ -n "$import" ]; then cp -a "$import" "$new"; else install -d -m 777 "$new"; fi
+    if [ -n "$import" ]; then copy_import "$directory/data"; else install -d -o 65534 -g 65534 -m 755 "$directory/data"; fi
+    install -d "$directory/state"
 }
-create_once "$directory/data" create_export
-mkdir -p "$directory/state"
+
+plan_filling create_export data

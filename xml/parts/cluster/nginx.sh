@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-copy() {
-    cp -a "$import" "$new"
+copy_site() {
+    copy_import "$directory/data"
 }
-create_once "$directory/data" copy
+
+plan_filling copy_site data

@@ -1,12 +1,17 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-if [ ! -e "$directory/.ocf-aws-filled" ]; then
-    # The user may have left links here, which root must not follow. cp opens the directory again when it ends.
+# The top of the disk becomes the directory of the service. Its owner comes last, who could put links there.
+create_directory() {
+    # The cluster.sh of version 0.3.0 would import over a disk without this file.
+    touch "$directory/.ocf-aws-filled"
     if [ -n "$import" ]; then
-        install -d -o root -g root -m 700 "$directory"
-        cp -a --remove-destination "$import/." "$directory"
+        top=$directory/$incomplete/top
+        copy_import "$top"
+        find "$top" -mindepth 1 -maxdepth 1 ! -name lost+found ! -name '.ocf-aws-*' -exec mv -t "$directory" {} +
+        rm -rf "$top/lost+found" "$top"/.ocf-aws-*
+        # The directory is empty now, so this copies its owner, mode and ACL.
+        cp -aT "$top" "$directory/"
     fi
     [ -z "$user" ] || chown -- "$user:" "$directory"
-    sync --file-system "$directory"
-    rm -f "$directory/.ocf-aws-filled"
-    dd if=/dev/null of="$directory/.ocf-aws-filled" conv=excl status=none
-fi
+}
+
+plan_filling create_directory

@@ -4,17 +4,22 @@ as_owner() {
 }
 
 create_database() {
+    pg_data=$directory/postgresql
     if [ -n "$import" ]; then
-        /usr/libexec/ocf-aws/postgresql copy-data "$import" "$new" "$clients"
+        PATH=$programs:$PATH /usr/libexec/ocf-aws/postgresql copy-data "$import" "$pg_data" "$clients"
+        mv -T "$pg_data/ocf-aws-import" "$directory/.ocf-aws-import"
     else
-        install -d -o "$service_user" -g "$service_user" -m 700 "$new"
-        as_owner "$programs/initdb" -D "$new" --data-checksums -E UTF8 --locale=C.UTF-8 \
+        install -d -o "$service_user" -g "$service_user" -m 700 "$pg_data"
+        as_owner "$programs/initdb" -D "$pg_data" --data-checksums -E UTF8 --locale=C.UTF-8 \
             --auth-local=peer --auth-host=scram-sha-256 >/dev/null
         for network in $clients; do
             echo "host all all $network scram-sha-256"
-        done | as_owner tee -a "$new/pg_hba.conf" >/dev/null
+        done | as_owner tee -a "$pg_data/pg_hba.conf" >/dev/null
     fi
     printf '%s\n' "listen_addresses = '*'" "port = $port" "unix_socket_directories = '$sockets'" |
-        as_owner tee -a "$new/postgresql.conf" >/dev/null
+        as_owner tee -a "$pg_data/postgresql.conf" >/dev/null
 }
-create_once "$directory/postgresql" create_database
+
+[ -z "$must_copy" ] || /usr/libexec/ocf-aws/postgresql can-import "$programs" "$import" "$clients"
+require_port "$directory/postgresql/postgresql.conf" port
+plan_filling create_database postgresql

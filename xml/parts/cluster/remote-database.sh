@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-/usr/libexec/ocf-aws/postgresql begin
+is_configured || is_removing || change "+ ticket: this region becomes the active one" /usr/libexec/ocf-aws/postgresql begin

@@ -1,3 +1,3 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-cibadmin --query --xpath "//nvpair[@name='have-watchdog'][@value='true']" >/dev/null 2>&1 ||
+is_removing || cib_has "/crm_config//nvpair[@name='have-watchdog'][@value='true']" ||
     fail "the cluster runs without sbd; run node.sh on each node"

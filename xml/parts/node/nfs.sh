@@ -7,3 +7,7 @@ for unit in $units; do
         spare "$unit" "$each"
     done
 done
+# nfsdcld would go on keeping the list of clients on the node's own disk, and they would lose their locks.
+! is_unit_running nfsdcld || is_active_here || change "~ unit nfsdcld: stops now" systemctl stop nfsdcld
+! is_disk_mounted || [ "$(stat -c %a "$directory/data")" != 777 ] ||
+    note "each user of each client may replace the files in $directory/data; restrict that with chown and chmod"

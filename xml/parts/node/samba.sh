@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 need smbd Samba
-id -- "$samba_user" >/dev/null || fail "$node has no user $samba_user; create it, with the same number on all nodes"
+need_user "$samba_user"
 # A new installation shares directories only for printing.
 for unit in $units; do
     case $unit in nmb*) continue ;; esac
@@ -10,3 +10,4 @@ for unit in $units; do
         case $each in /var/tmp | /var/spool/samba | /var/lib/samba/*) ;; *) spare "$unit" "$each" ;; esac
     done
 done
+plan_port "$directory/smb.conf" 'smb ports' "${prefix}samba"

@@ -1,7 +1,10 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 need sbd 'the package sbd'
-timeout="//nvpair[@name='stonith-watchdog-timeout' or @name='fencing-watchdog-timeout']"
-if ! systemctl is-active --quiet sbd || ! cibadmin --query --xpath "$timeout" >/dev/null 2>&1; then
+if ! systemctl is-active --quiet sbd ||
+    ! cib_has "/crm_config//nvpair[@name='stonith-watchdog-timeout' or @name='fencing-watchdog-timeout']"; then
     # shellcheck disable=SC2086 # a list
-    /usr/libexec/ocf-aws/watchdog prepare $watchdog_settings
+    {
+        lines=$(/usr/libexec/ocf-aws/watchdog plan $watchdog_settings)
+        plan_lines_of "$lines" /usr/libexec/ocf-aws/watchdog prepare $watchdog_settings
+    }
 fi

@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-need debugfs e2fsprogs
+finish "$node is ready"

@@ -1,0 +1,1 @@
+../node/mariadb-import.sh

@@ -1,0 +1,1 @@
+../node/replication-facts.sh

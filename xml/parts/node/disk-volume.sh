@@ -1,0 +1,60 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+# Whether a device has no signature. One that cannot be read ends the script.
+is_blank() {
+    signatures=$(wipefs --no-act --noheadings --output TYPE "$1") || fail "$1 cannot be read"
+    [ -z "$signatures" ]
+}
+
+# Databases on raw devices leave no signature. A new volume of EBS reads as zeros, or if it is encrypted
+# as random bytes, which cannot be compressed.
+looks_new() {
+    size=$((16 << 20))
+    cmp -s -n "$size" "$1" /dev/zero || [ "$(head -c "$size" "$1" | gzip -1 | wc -c)" -gt "$size" ]
+}
+
+create_partitions() {
+    parted --script "$own_volume" mklabel gpt mkpart "${prefix}check" 1MiB 33MiB mkpart "${prefix}drbd" 33MiB 100%
+    udevadm settle
+}
+
+format_check() {
+    ! is_blank "$check_partition" || mkfs.ext4 -q "$check_partition"
+}
+
+need drbdadm drbd-utils
+need parted parted
+need debugfs e2fsprogs
+require_free_directory
+is_configured || ! cib_has "/resources//primitive[@type='Filesystem']//nvpair[@name='directory']
+    [starts-with(concat(@value, '/'), '${directory%/}/') or starts-with('$directory/', concat(@value, '/'))]" ||
+    fail "another resource of the cluster mounts a volume on, above or below $directory; give another --directory"
+own_volume=$(value_for "$node" "$disk") check_partition=/dev/disk/by-partlabel/${prefix}check is_new_volume=''
+# The names of NVMe devices change between boots.
+case $own_volume in vol-*) own_volume=/dev/disk/by-id/nvme-Amazon_Elastic_Block_Store_vol${own_volume#vol-} ;; esac
+[ -b "$own_volume" ] || fail "there is no $own_volume on $node; attach the volume, or correct --disk"
+if is_blank "$own_volume"; then
+    number=$(mountpoint -x "$(realpath "$own_volume")")
+    require_lasting --disk "$own_volume" "$number"
+    [ ! -e "/sys/dev/block/$number/partition" ] || fail "$own_volume is a partition; give --disk a whole volume"
+    [ ! -e "$partition" ] || fail "another volume than $own_volume has the partition $partition; correct --disk, or detach that volume"
+    looks_new "$own_volume" || fail "$own_volume has data of an unknown kind, and is unchanged; give a new volume," \
+        "or erase this one by: dd if=/dev/zero of=$own_volume bs=1M count=16"
+    is_new_volume=yes
+    change "+ partitions ${prefix}check and ${prefix}drbd on $own_volume, which is empty" create_partitions
+elif [ "$(lsblk --noheadings --output PARTLABEL "$own_volume" | xargs)" != "${prefix}check ${prefix}drbd" ]; then
+    fail "$own_volume has data ($(echo "$signatures" | xargs)), and is unchanged; give an empty volume"
+fi
+if [ -n "$is_new_volume" ] || is_blank "$check_partition"; then
+    change "+ file system on $check_partition" format_check
+fi
+[ -d "$directory" ] || change "+ directory $directory" install -d "$directory"
+
+if [ -n "$must_copy" ]; then
+    case $(realpath -m "$directory")/ in "$(realpath "$import")"/*)
+        fail "--directory $directory is part of --import $import; choose another one"
+        ;;
+    esac
+    bytes=$(blockdev --getsize64 "$own_volume")
+    # The small partition has 33 MiB, and ext4 keeps about a tenth for itself and for root.
+    importer check $(((bytes / 1024 - 33 * 1024) * 9 / 10))
+fi

@@ -1,0 +1,36 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+# The port is in a file on the disk, which the server reads only when it starts.
+is_port_changing() {
+    is_configured && ! is_removing && [ "${former_port:-$port}" != "$port" ]
+}
+
+# port_in FILE SETTING: the last line counts.
+port_in() {
+    sed -n "s/^$2 = //p" "$1" | tail -n 1
+}
+
+# require_port FILE SETTING
+require_port() {
+    ! is_port_changing || ! is_disk_mounted || [ "$(port_in "$1" "$2")" = "$port" ] ||
+        fail "$1 does not have the port $port yet; run node.sh here first"
+}
+
+# plan_port FILE SETTING RESOURCE
+plan_port() {
+    is_port_changing || return 0
+    if ! is_disk_mounted; then
+        note "the port changes when this script runs on the node that has $directory mounted"
+        return 0
+    fi
+    case $(port_in "$1" "$2") in
+    "$port") return 0 ;;
+    "$former_port") ;;
+    *) fail "$1 has no line \"$2 = $former_port\"; write \"$2 = $port\" there yourself" ;;
+    esac
+    ! runs_here "$3" || fail "the port can change to $port only while $3 is stopped. Run:
+  crm_resource --resource $3 --meta --set-parameter target-role --parameter-value Stopped && crm_resource --wait
+  sh $PWD/node.sh && sh $PWD/cluster.sh
+  crm_resource --resource $3 --meta --delete-parameter target-role"
+    change "~ $1: $2 = $port" sed -i "s/^$2 = $former_port\$/$2 = $port/" "$1"
+    queue sync --file-system "$1"
+}

@@ -1,0 +1,15 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+control_database() {
+    runuser -u postgres -- env --chdir=/ "$programs/pg_ctl" -D "$pg_data" --timeout=3600 "$1" >/dev/null
+}
+
+if is_removing && grep -qsxF "data=$pg_data" /etc/ocf-aws/postgresql.conf; then
+    ! cib_has "/resources//primitive[@id='db' or @id='db-copy']" ||
+        fail "the cluster still has a replicated database; first run: sh $PWD/cluster.sh --remove"
+    ! has_data || ! control_database status || change "~ database in $pg_data: stops" control_database stop
+    # Corosync would not start with the drop-in but without the settings.
+    plan_deletion /etc/systemd/system/corosync.service.d/postgresql.conf
+    queue systemctl daemon-reload
+    plan_deletion /etc/ocf-aws/postgresql.password /etc/ocf-aws/postgresql.conf
+    note "the data stays in $pg_data"
+fi
