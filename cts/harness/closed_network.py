@@ -33,7 +33,7 @@ print(*ThreadPoolExecutor(len(sys.argv)).map(answers, sys.argv[2:]))
 def close(scenario: dict[str, Any]) -> dict[str, Any]:
     """Give the machines of a scenario their groups, and add the stranger.
 
-    Nodes reach only each other and AWS. Clients may send anything, and log in by ssh.
+    Nodes reach only each other and AWS. Clients may send anything, log in by ssh, and be pinged.
     """
     nodes, clients = list(scenario["nodes"].values()), scenario["clients"]
 
@@ -55,7 +55,8 @@ def close(scenario: dict[str, Any]) -> dict[str, Any]:
         node["security_groups"] = ["nodes"]
     for client in clients.values():
         if "vpc" in client:
-            vpc_of(client).setdefault("security_groups", {})["clients"] = {"in": logins}
+            group = {"in": [*logins, ["icmp/-1", "0.0.0.0/0"]]}
+            vpc_of(client).setdefault("security_groups", {})["clients"] = group
             client.setdefault("security_groups", ["clients"])
     return scenario | {"enforce_security_groups": True}
 
@@ -80,8 +81,8 @@ def check_shut_out(lab: Lab, host: str, port: int, source: str = STRANGER) -> No
     places = {f"{host}:{port}"}
     for name, node in lab.topology.nodes.items():
         if lab.is_running(name):
-            # DRBD listens only until it is connected.
             sockets = lab.exec(name, "ss", "-Hltn").stdout.splitlines()
+            # pcsd may be stopped, and DRBD listens only until it is connected.
             ports = {port, 2224, 7789, *(line.split()[3].rpartition(":")[2] for line in sockets)}
             places |= {f"{node.enis[0].ip}:{one}" for one in ports}
     reached = answering(lab, source, *places)

@@ -82,6 +82,8 @@ def test_inbound_rule_admits_its_ports_and_their_answers(lab, source, network, h
 
 
 def test_connection_needs_a_rule_at_both_ends(lab):
+    lab.exec("client-c", "ping", "-c1", "-w30", CLIENT)
+    assert lab.exec("n1", "ping", "-c1", "-w1", CLIENT, check=False).returncode == 1
     assert reaches(lab, "n1", f"{N2}:2224")
     with rule(lab, "Ingress", f"{N1}/32", 9000):
         assert is_dropped(lab, "n1", f"{N2}:9000")
