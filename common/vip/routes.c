@@ -7,6 +7,7 @@
 #include "vip/routes.h"
 
 #include "base/log.h"
+#include "vip/not_checked.h"
 #include "vip/replies.h"
 #include "vip/source_dest.h"
 
