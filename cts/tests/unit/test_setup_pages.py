@@ -49,6 +49,8 @@ def setup(line: str, directory: Path, node_count: int = 2) -> str:
     ("line", "node_count"), [(line, count) for line in LINES for count in node_counts(line)]
 )
 def test_command_line_is_accepted(line: str, node_count: int, tmp_path: Path) -> None:
+    if "--service" not in line:  # it changes the service of the first example
+        setup(LINE.search((DOCS / "set-up/service.md").read_text())[1], tmp_path)
     setup(line, tmp_path, node_count)
     assert len(list(tmp_path.glob("*/cluster.sh"))) == 1
 
