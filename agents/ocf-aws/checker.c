@@ -79,6 +79,10 @@ check_step_file(struct checker *c, const char *path)
 {
     const char *text = read_file(c, path);
 
+    if (xml_select(c->root, "part/step[concat(@of, '/', @file)='%s']",
+                   path + strlen(c->directory) + 1) == NULL) {
+        report_line(c, path, 1, "no <step> names this file");
+    }
     if (text != NULL && !text_begins_with(text, "# SPDX-")) {
         report_line(c, path, 1, "the first line must be the licence, because the build drops it");
     }

@@ -166,6 +166,7 @@ setup_run(struct terminal *t, struct parts *p, const char *const *arguments)
     PASS_PROBLEM(setup_keep_omitted(&s));
     PASS_PROBLEM(setup_complete_options(t, p, OPTIONS_ALL, &s.options));
     PASS_PROBLEM(setup_check_options(t, p));
+    PASS_PROBLEM(setup_pin_defaults(&s));
     setup_give_difference(&s);
     return combine(t, &s);
 }

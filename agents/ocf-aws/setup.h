@@ -80,6 +80,9 @@ const char *setup_recall(struct setup *s);
 /*! \brief Combine `typed` and `earlier` to `options`, and give these to the parts. */
 const char *setup_keep_omitted(struct setup *s);
 
+/*! \brief Add the defaults to `options` that would differ on another node, or on another day. */
+const char *setup_pin_defaults(struct setup *s);
+
 /*! \brief Give the parts the command lines, and the names of the options that have changed. */
 void setup_give_difference(const struct setup *s);
 

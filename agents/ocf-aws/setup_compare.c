@@ -110,6 +110,8 @@ record_service(const struct setup *s, const struct change *c)
     }
     record(c, parts_value(s->p, "options_property"),
            stays ? parts_value(s->p, "wanted_options") : "");
+    record(c, parts_value(s->p, "nodes_property"),
+           stays ? parts_value(s->p, "names_of_nodes") : "");
     record(c, parts_value(s->p, "port_property"), stays ? parts_value(s->p, "port") : "");
 }
 
@@ -360,5 +362,11 @@ setup_compare(struct terminal *t, struct parts *p, const char *const *arguments)
     PASS_PROBLEM(look(&s, arguments));
     PASS_PROBLEM(choose_options(&s));
     setup_give_difference(&s);
+    if (!has_argument(&s, "removing") && setup_difference(p, s.typed, s.options)[0] != '\0') {
+        BUF_CAT(&t->text,
+                "note: the service keeps options that these files lack, so " AGAIN
+                ", and then aws.sh: ",
+                parts_value(p, "wanted_options"), "\n");
+    }
     return compare(&s, &t->text);
 }

@@ -136,6 +136,25 @@ recall_option(const struct setup *s, const struct variable *options, const struc
     return options;
 }
 
+/* A replaced node may come last in the cluster. The home region and DRBD's ids depend on the order.
+ */
+static void
+restore_order_of_nodes(struct setup *s)
+{
+    const char *nodes = "";
+
+    for (const char **name = pool_split(parts_fill(s->p, "{recorded_nodes} {names_of_nodes}"), " ");
+         *name != NULL; name++) {
+        const char *address = parts_value(s->p, pool_format("nodes.%s", *name));
+
+        if (address[0] != '\0') {
+            nodes = pool_add_word(nodes, pool_format("%s=%s", *name, address));
+        }
+    }
+    s->facts = variables_with(s->facts, "nodes", nodes);
+    s->facts = variables_with(s->facts, "first_node", pool_copy(nodes, strcspn(nodes, "=")));
+}
+
 const char *
 setup_recall(struct setup *s)
 {
@@ -155,6 +174,7 @@ setup_recall(struct setup *s)
         (record[0] == '\0' || parts_value(p, "own_resources")[0] == '\0')) {
         return NULL;
     }
+    restore_order_of_nodes(s);
     s->facts = variables_with(s->facts, "installed", "yes");
     if (record[0] == '\0' && s->written == NULL) {
         s->facts = variables_with(s->facts, "has_no_memory", "yes");
@@ -219,6 +239,17 @@ setup_keep_omitted(struct setup *s)
     for (const char *name = NULL; (name = find_needless(s)) != NULL;) {
         s->options = variables_with(s->options, name, NULL);
         assume(s, s->options);
+    }
+    return NULL;
+}
+
+const char *
+setup_pin_defaults(struct setup *s)
+{
+    for (const char **name = pool_split(parts_value(s->p, "pinned"), " "); *name != NULL; name++) {
+        const struct xml_node *option = xml_select(s->p->root, "part/option[@name='%s']", *name);
+
+        PASS_PROBLEM(setup_add_option(s->t, s->p, option, parts_value(s->p, *name), &s->options));
     }
     return NULL;
 }

@@ -3,7 +3,8 @@
   <engine gives="node_numbers node_count first_node recorded_instances vpc vpc_networks service_units service_user
     service_argument check_url_port dns_name_domain ascs_sid ers_sid secrets
     arguments typed changed installed has_no_memory wanted_options installed_options"
-    reads="output example other_services own_resources property_set default_set recorded_options port_property shared_resources"/>
+    reads="output example other_services own_resources property_set default_set
+    recorded_options recorded_nodes names_of_nodes pinned port_property shared_resources"/>
   <option name="name" kind="name" argument="NAME" en="A name for the service." ja="サービスに付ける名前。"/>
   <option name="service" kind="choice" argument="SERVICE" en="What to protect." ja="保護するサービス。"/>
   <option name="data" kind="choice" argument="DATA" en="How the data gets to the other nodes." ja="データを他のノードに引き継ぐ方法。"/>
@@ -59,7 +60,7 @@
   <add name="all_instances" each="n,i in recorded_instances" value="{n}={i}" if="!instances.{n}"/>
 
   <set name="own_resources" cib="resources//*[@id='{anchor}']"/>
-  <set name="other_services" cib="resources//primitive[@class!='stonith'][@type!='instance-health']"/>
+  <set name="other_services" cib="resources//primitive[not(@class='stonith' or @type='instance-health')]"/>
   <set name="has_health" cib="resources//primitive[@type='instance-health']"/>
   <set name="has_device" cib="resources//primitive[@class='stonith'][@type!='fence_watchdog']"/>
   <!-- The name of Pacemaker 3.0.2 takes precedence. A time that is not zero has another digit than 0. -->

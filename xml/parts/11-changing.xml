@@ -4,11 +4,18 @@
   <!-- `ocf-aws report` masks the first property, which may have a password in a command, because of its name. -->
   <set name="options_property" value="{name}-setup-options"/>
   <set name="port_property" value="{name}-setup-port"/>
+  <set name="nodes_property" value="{name}-setup-nodes"/>
+  <add name="names_of_nodes" each="n,a in nodes" value="{n}"/>
+  <set name="recorded_nodes" cib="crm_config/*/nvpair[@name='{nodes_property}']"/>
   <set name="recorded_options" cib="crm_config/*/nvpair[@name='{options_property}']"/>
   <!-- Version 0.3.0 has left no record. These elements tell its services from others with such names. -->
   <set name="is_from_setup" cib="constraints/*[@id=concat(@rsc, '-leaves-failing-node')][starts-with(@id, '{prefix}')] |
     constraints/*[@id='{prefix}topology-then-hana' or @id='{prefix}ers-apart-from-ascs' or @id='{prefix}routes-by-tunnel'] |
     resources//nvpair[@value='/run/{prefix}volume-check'] | crm_config/*/nvpair[@name='{options_property}']"/>
+
+  <!-- These defaults depend on the node that runs setup, and no resource has them. -->
+  <add name="pinned" value="clients" if="regions clients"/>
+  <add name="pinned" value="programs" if="programs data=replication node_count=3"/>
 
   <set name="other_tickets" cib="constraints/rsc_ticket[@id!='{name}-needs-ticket']"/>
   <add name="shared_resources" value="health health-clone active"/>

@@ -104,6 +104,26 @@ concurrent_fencing_is_set_unless_it_is_the_default(void **state)
                         " concurrent-fencing");
 }
 
+static void
+other_services_get_no_new_default(void **state)
+{
+    OCF_PARTS struct parts p = {0};
+    OCF_XML struct xml_document *document = NULL;
+    const struct xml_node *plan = NULL;
+
+    (void)state;
+    open_parts(&p, OLD);
+    xml_set_attribute(xml_add_element(p.cib.resources, "primitive"), "id", "made-from-a-template");
+    parts_give(&p, "ip", "10.1.0.10");
+    document = plan_make(&p);
+    plan = xml_root(document, NULL);
+    assert_null(*plan_settings(plan, "default"));
+    assert_null(*plan_settings(plan, "property[@name='node-health-strategy']"));
+    assert_non_null(
+        xml_select(plan, "*[@id='web-vip']/meta[@name='failure-timeout'][@value='60s']"));
+    assert_null(xml_select(plan, "*[@id='web-service']/meta[@value='60s']"));
+}
+
 int
 main(void)
 {
@@ -112,6 +132,7 @@ main(void)
         cmocka_unit_test(existing_property_is_set_by_the_name_that_counts),
         cmocka_unit_test(watchdog_is_noticed_by_either_name),
         cmocka_unit_test(concurrent_fencing_is_set_unless_it_is_the_default),
+        cmocka_unit_test(other_services_get_no_new_default),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -75,4 +75,5 @@ def test_mistake_is_named_with_its_line(parts, body, line, said):
 def test_forgotten_file_is_named(parts):
     (parts / "node/new.sh").write_text("true\n")
     said = check(parts, "")
+    assert "node/new.sh:1: no <step> names this file" in said
     assert "node/new.sh:1: the first line must be the licence" in said

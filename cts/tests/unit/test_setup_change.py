@@ -5,6 +5,7 @@ No agent runs here. cluster/test_setup_changing.py has the whole scripts in a re
 """
 
 import os
+import re
 import shlex
 import subprocess
 import xml.etree.ElementTree as ET
@@ -104,7 +105,7 @@ class Cluster:
         if done.stdout:
             self.run("cibadmin", "--patch", "-X", diff.stdout)
             self.settle()
-        return [line for line in done.stdout.splitlines() if "-setup-" not in line]
+        return [line for line in done.stdout.splitlines() if not re.search("^note|-setup-", line)]
 
     def refusal(self, options, *more):
         done = self.compare(options, *more)
@@ -243,6 +244,16 @@ def test_files_for_an_empty_cluster_add_no_default_to_other_services(web):
     assert "+ group web-2" in web.compare(SHOP).stdout
     web.run("cibadmin", "--delete", "-X", '<nvpair id="rsc-options-failure-timeout"/>')
     assert "would set failure-timeout also for web-vip web-service" in web.refusal(SHOP)
+
+
+def test_replaced_node_keeps_its_place_and_gets_its_region(empty):
+    options = f"""{WEB} --dns-name a.b.c --regions a=eu-west-1,b=eu-west-2 --instances a=i-1,b=i-2
+        --region-ips eu-west-2=10.1.2.10"""
+    empty.install(options)
+    empty.apply(options)
+    empty.run("cibadmin", "--delete", "-X", '<instance_attributes id="nodes-1"/>')
+    plan = empty.apply(options, "nodes=b=10.0.4.10 a=10.0.2.99")
+    assert plan == ["~ node a: region '' -> eu-west-1"]
 
 
 def test_fence_device_with_a_replaced_instance_is_refused(empty):

@@ -8,7 +8,8 @@ compare() {
         >"$work/plan" 2>"$work/refusal" || fail "$(sed 's/^ocf-aws: //' "$work/refusal")"
 }
 
-ocf-aws setup --help | grep -q -e --without || fail "$node has an older ocf-aws than the one that has written this script; upgrade it"
+ocf-aws setup --help | grep -e --without >/dev/null ||
+    fail "$node has an older ocf-aws than the one that has written this script; upgrade it"
 if ! is_configured && ! is_removing; then
     [ "$node" = "$first_node" ] || fail "run this on $first_node"
 fi
