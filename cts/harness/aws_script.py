@@ -28,8 +28,8 @@ WAYS = {
     "secondary": ("one-subnet", f"--secondary-ip {SECONDARY}"),
     "regions": (
         "regions",
-        f"--transit-gateway-ip {VIP} --transit-gateways {{hubs}} --regions {{regions}} "
-        "--clients 10.0.0.0/8",
+        f"""--transit-gateway-ip {VIP} --transit-gateways {{hubs}} --regions {{regions}}
+        --clients 10.0.0.0/8""",
     ),
 }
 

@@ -55,6 +55,6 @@
   <step of="aws" file="records.sh" rank="41" uses="dns_name dns_zone"/>
   <step of="aws" file="target-groups.sh" rank="42" uses="target_group probe_port"/>
   <step of="aws" file="terraform.sh" rank="80"/>
-  <step of="aws" file="main.sh" rank="90" uses="calls_aws" en="the permissions, ports and routes that the service needs; --terraform writes them as Terraform"
+  <step of="aws" file="main.sh" rank="90" uses="calls_aws secrets" en="the permissions, ports and routes that the service needs; --terraform writes them as Terraform"
     ja="サービスに必要な権限、ポート、ルート (--terraform で Terraform 形式を出力)"/>
 </part>

@@ -24,12 +24,24 @@ def matching(account, *texts):
     return [key for key, value in entries if all(text in key + json.dumps(value) for text in texts)]
 
 
+def routes_to(account, node):
+    found = matching(account, "route rtb-", f"{VIP}/32", Ec2(account.lab).eni(node))
+    return [key.split()[1] for key in found]
+
+
+def fail_over(account):
+    route = {"DestinationCidrBlock": f"{VIP}/32", "NetworkInterfaceId": Ec2(account.lab).eni("n2")}
+    for table in routes_to(account, "n1"):
+        account.call("ec2", "ReplaceRoute", RouteTableId=table, **route)
+    assert routes_to(account, "n2")
+
+
 def test_former_options_work_until_they_are_revoked(account):
     first, cloud = account.state(), Ec2(account.lab)
     account.write(f"""--ip {VIP} --transit-gateway {{hub}} --clients 10.2.0.0/16
         --dns-name shop.corp.example --probe-port 3990 --target-group {{targets[web]}}""")
     account.run()
-    cloud.move_routes("n2")
+    fail_over(account)
     record = {
         "Name": "shop.corp.example",
         "Type": "A",
@@ -44,8 +56,8 @@ def test_former_options_work_until_they_are_revoked(account):
     )
     account.write(f"--ip {VIP} --check-port 8081")
     assert {line[0] for line in plan_of(account.run())} == {"+"}
-    assert cloud.owners() == {"n2"}
-    assert "billing" in cloud.targets()
+    assert not routes_to(account, "n1")
+    assert account.table("billing") in routes_to(account, "n2")
     assert matching(account, "policy ", "shop.corp.example")
     account.run("--revoke")
     assert not matching(account, "shop.corp.example")
@@ -76,7 +88,7 @@ def test_new_first_node_gets_the_same_role_and_group(account):
     old, other = lab.topology.nodes.values()
     account.write(f"--ip {VIP}")
     account.run()
-    Ec2(lab).move_routes("n2")
+    fail_over(account)
     new = lab.launch(like="n1", address="10.0.2.7")
     account.write(f"""--ip {VIP} --nodes n1=10.0.2.7,n2={other.enis[0].ip}
         --instances n1={new},n2={other.instance}""")
@@ -105,14 +117,14 @@ def test_service_of_the_last_release_is_changed_and_removed(account):
     first, way = account.state(), f"--ip {VIP} --transit-gateway {{hub}} --clients 10.2.0.0/16"
     account.write(way, program=str(release.build(release.FOURTH) / "build/bin/ocf-aws"))
     account.operator.run_aws("web")
-    Ec2(account.lab).move_routes("n2")
+    fail_over(account)
     account.write(f"{way} --check-port 8081")
     said = account.run("--revoke")
     assert {line[0] for line in plan_of(said)} == {"+"}
     account.run("--revoke", *offered(said))
     assert not [c for c in account.changes(first) if "/8080" in c or "0.0.0.0/0" in c]
     assert not matching(account, f"route {account.table('sandbox', 'sandbox')} {VIP}")
-    assert Ec2(account.lab).owners() == {"n2"}
+    assert not routes_to(account, "n1")
     account.run(*EVERYTHING, *offered(account.run(*EVERYTHING)))
     assert account.state() == first
 

@@ -171,7 +171,8 @@ def test_shellcheck_accepts_each_script(written):
         scripts += [file] * (not lines <= seen)
         seen |= lines
     # SC2034: a step names the variables of all its variants.
-    argv = ["shellcheck", "--exclude=SC2034", *scripts]
+    # SC2030, SC2031: aws.sh keeps variables local by subshells; lint-steps checks the others.
+    argv = ["shellcheck", "--exclude=SC2034,SC2030,SC2031", *scripts]
     done = subprocess.run(argv, capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout
 

@@ -3,6 +3,7 @@
 # Objects name a group as VPC/NAME, since a new one has no id yet. A rule is in|out,PROTOCOL,FROM,TO,NETWORK.
 #   groups  ID VPC NAME LABEL REGION
 #   rules   ID GROUP RULE
+# shellcheck disable=SC2030,SC2031 # subshells keep variables local
 
 read_groups() {
     fetch "SecurityGroups[].[['groups', GroupId, VpcId, GroupName, Tags[?Key=='ocf-aws:cluster'] | [0].Value, '$at'],

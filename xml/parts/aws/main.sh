@@ -132,6 +132,9 @@ main() {
     read_options "$@"
     command -v aws >/dev/null || fail "the AWS CLI is missing; run this in CloudShell, for example"
     cd "$(dirname "$0")" || exit
+    for file in $secrets; do
+        [ ! -e "$file" ] || note "$PWD/$file is a secret of the nodes. This script does not need it; delete it unless this is a node."
+    done
 
     find_present
     [ "$mode" = remove ] || list_wanted

@@ -5,6 +5,7 @@
 #   interfaces  ID INSTANCE INDEX SUBNET SOURCE-CHECK DESCRIPTION REGION
 #   addresses   INTERFACE ADDRESS
 #   attached    INTERFACE GROUP
+# shellcheck disable=SC2030,SC2031 # subshells keep variables local
 
 read_instances() {
     once instances "$at" || return 0
@@ -99,7 +100,7 @@ is_former_node() { has marks "$1" node "$us" && ! has own_interfaces "$1"; }
 check_former_nodes() (
     for eni in $(rows marks _ node | awk -v label="$label:" 'index($3, label) == 1 { print $1 }'); do
         instance=$(pick 2 interfaces "$eni")
-        if ! has own_interfaces "$eni" && has instances "${instance:-None}" _ _ running && ! is_adopted "$instance"; then
+        if ! has own_interfaces "$eni" && has instances "$instance" _ _ running && ! is_adopted "$instance"; then
             refuse "$instance runs and is tagged as a node, but this script does not know it; run ocf-aws setup again. If it has left the cluster: --adopt $instance"
         fi
     done

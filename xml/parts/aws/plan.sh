@@ -8,7 +8,7 @@
 
 # Objects are added in this order, and dropped in reverse. IAM is first, because administrators most often lack its
 # permissions. A mark precedes its object, and routes come when the nodes may move them.
-kinds='role profile membership grant mark group closure rule attachment association forwarding check target route record'
+kinds='role profile membership grant association mark group closure rule attachment forwarding check target route record'
 # One call changes all items of a place.
 batched='grant mark rule attachment target'
 

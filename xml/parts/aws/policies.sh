@@ -4,6 +4,7 @@
 #   policies  ROLE NAME
 #   texts     ROLE/NAME JSON
 #   granted   ROLE/NAME GRANT
+# shellcheck disable=SC2030,SC2031 # subshells keep variables local
 
 # allow_in POLICY 'ACTION ...' 'RESOURCE ...' [CONDITION]
 allow_in() (

@@ -2,6 +2,7 @@
 # The record in Route 53. The agent creates it, and aws.sh deletes it with the service. Its mark has the value ZONE/NAME.
 #   zones    ID
 #   records  ZONE/NAME TYPE VALUE,... JSON SET-IDENTIFIER
+# shellcheck disable=SC2030,SC2031 # subshells keep variables local
 
 lower() { echo "$1" | tr '[:upper:]' '[:lower:]'; }
 

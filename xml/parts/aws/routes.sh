@@ -7,6 +7,7 @@
 #   uses     TABLE SUBNET|main|GATEWAY
 #   routes   TABLE DESTINATION TARGET STATE ORIGIN INSTANCE
 # The mark of a route has the target that it may have beside a node, or "any".
+# shellcheck disable=SC2030,SC2031 # subshells keep variables local
 
 read_network() {
     once network "$at" || return 0
@@ -226,7 +227,7 @@ want_home_routes() (
 
 want_routes() (
     for table in $route_tables; do
-        has homes "$(first 2 tables "$table" | grep . || echo None)" || refuse "--route-tables: $table is no route table of the nodes' VPC"
+        has homes "$(first 2 tables "$table")" || refuse "--route-tables: $table is no route table of the nodes' VPC"
     done
     rows homes | while read -r network at; do
         for destination in $(value_of "$at" "$region_ips" "$routed"); do want_home_routes "$network" "$destination"; done
@@ -269,7 +270,7 @@ drop_route() {
     tgw-*) change ec2 delete-transit-gateway-route --transit-gateway-route-table-id "$place" --destination-cidr-block "$items" ;;
     *) change ec2 delete-route --route-table-id "$place" "--$(destination_option)" "$items" ;;
     esac
-    ! has wanted route _ _ "$items" ||
+    [ "${value%%-*}$transit_gateway_ip" = tgw ] || ! has wanted route _ _ "$items" ||
         note "The monitor of $items reports a deleted route until you run on the active node: crm_resource --resource RESOURCE --force-start"
 }
 

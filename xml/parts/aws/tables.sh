@@ -14,11 +14,12 @@ put() {
     printf '%s\n' "$*" >>"$put_file"
 }
 
-# scan ACTION COLUMN TABLE WORD...: run an action of awk for the rows that begin with the words. _ matches any word.
+# scan ACTION COLUMN TABLE WORD...: run an action of awk for the rows that begin with the words.
+# _ matches any word, and an empty word matches none.
 scan() {
     scan_action=$1
     shift
-    WORDS="$*" awk 'BEGIN { n = split(ENVIRON["WORDS"], word) }
+    WORDS="$*" awk -v n=$# 'BEGIN { if (split(ENVIRON["WORDS"], word) != n) exit }
         { for (i = 3; i <= n; i++) if (word[i] != "_" && word[i] "" != $(i - 2)) next; value = $(word[1]) }'"
         $scan_action" "$work/$2"
 }

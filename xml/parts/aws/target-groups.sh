@@ -3,6 +3,7 @@
 #   target_groups  NAME/ID TYPE VPC PROTOCOL BALANCER
 #   targets        NAME/ID TARGET
 # A check is PROTOCOL|PORT|INTERVAL|TIMEOUT|HEALTHY|UNHEALTHY|CODES|PATH|CROSS-ZONE|TERMINATION. Its mark has the first one.
+# shellcheck disable=SC2030,SC2031 # subshells keep variables local
 
 cross_zone=load_balancing.cross_zone.enabled
 termination=target_health_state.unhealthy.connection_termination.enabled

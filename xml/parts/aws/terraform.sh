@@ -1,8 +1,9 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # The wanted objects as Terraform. An object that the services of a cluster share has a file of its own, which is the
 # same for each of them. No text of the user gets here but names, ids and addresses, which need no escapes.
+# shellcheck disable=SC2030,SC2031 # subshells keep variables local
 
-identifier() { echo "$label $*" | sed "s/ $label/ /g; s/[^A-Za-z0-9-]/_/g; s/_*\$//"; }
+identifier() { echo "$label $*" | sed "s/ $label/ /g; s/[^A-Za-z0-9-]/_/g; s/__/_/; s/_*\$//"; }
 
 # resource FILE TYPE NAME EXISTING-ID LINE...: Terraform imports an existing object, unless it has it already.
 resource() (

@@ -4,6 +4,7 @@
 #   gateways        ID OWNER
 #   attachments     ID GATEWAY TYPE RESOURCE OWNER TABLE
 #   entrances       ATTACHMENT GATEWAY VPC SUBNET,...
+# shellcheck disable=SC2030,SC2031 # subshells keep variables local
 
 # read_gateway_table TABLE GATEWAY
 read_gateway_table() {
@@ -58,7 +59,7 @@ is_other_site() {
 # is_on_gateway_path VPC|GATEWAY DESTINATION TARGET: such a route leads an address towards a node.
 is_on_gateway_path() (
     case $2 in *.*/32 | */128) ;; *) exit 1 ;; esac
-    behind=$(first 4 attachments "$3" "$1" | grep . || echo None)
+    behind=$(first 4 attachments "$3" "$1")
     ! has homes "$behind" || exit 0
     if among "${2%/*}" "$transit_gateway_ip"; then
         has named_gateways "$3" || has named_gateways "$behind" || is_other_site "$behind" || { [ "${3%%-*}" = eni ] && is_other_site "$1"; }
@@ -188,7 +189,7 @@ want_gateways() {
         for address in $moved; do
             destination=$(with_length "$address")
             table=$(rows present route _ _ "$destination" | awk '$5 ~ /^eni-/ && !n++ { print $3 }')
-            active=$(first 2 tables "${table:-None}" | grep . || first 4 nodes)
+            active=$(first 2 tables "$table" | grep . || first 4 nodes)
             if [ "$owner" = "$account" ]; then want_in_own_gateway; else want_in_shared_gateway; fi
             [ "$motion" = fixed ] || allow_gateway
         done
