@@ -108,7 +108,8 @@ class _Region:
 
     def commands(self, vpc: Vpc) -> Iterator[str]:
         yield "add table inet groups"
-        leaving, arriving, clients = [], [], []
+        leaving, arriving = [], []
+        clients: list[str] = []
         for eni in (eni for eni in self._region["enis"] if eni["vpc"] == vpc.id):
             name, groups = eni["id"], self._groups(eni)
             if balancer := self._balancer(eni):
