@@ -12,7 +12,6 @@
   <set name="address_rank" value="70"/>
   <add name="labels" value="samba_share_t={directory}/data samba_etc_t={directory}/smb.conf samba_var_t={directory}/samba"/>
   <add name="restarted" value="{prefix}samba"/>
-  <add name="fixed" value="samba_user"/>
   <password name="password"/>
   <resource id="{prefix}samba" agent="ocf:aws:generic-service" like="generic-service" group="{group}"
     en="The cluster starts Samba instead of systemd. Clients must open their files again after a failover."

@@ -4,7 +4,6 @@
   <option name="replica" kind="flag" en="In the second region: copy the database of the first." ja="2 つ目のリージョンで指定する。1 つ目のリージョンのデータベースを複製する。"/>
   <set name="data" value="replication"/>
   <set name="ticket" value="yes"/>
-  <add name="fixed" value="remote_nodes"/>
   <set name="last_remote" each="a in remote_nodes" value="{a}"/>
   <add name="own_addresses" each="n,a in nodes" value="{a}"/>
   <refuse if="!data=replication" en="--remote-nodes is for --data replication; a disk is mirrored between regions with --regions."

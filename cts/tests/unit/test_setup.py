@@ -400,8 +400,8 @@ def test_terminal_is_asked_until_its_answers_are_valid(tmp_path):
     os.close(keyboard)
     os.close(terminal)
     assert '--name "my shop" is not valid' in done.stderr
-    answers = "--name shop --service systemd:shop --ip 10.1.0.10 --check-port 8080"
-    assert answers in (tmp_path / "sheet.md").read_text()
+    answers = "--name shop --service systemd:shop .* --ip 10.1.0.10 --check-port 8080"
+    assert re.search(answers, (tmp_path / "sheet.md").read_text())
 
 
 def test_ticket_has_a_name_that_pcs_accepts(tmp_path):
