@@ -9,6 +9,8 @@ from lab.topology import CITIES, OWN_NETWORKS, VPN_SITES, Member
 from harness.setup import Operator
 
 SECRET = "of-the-lab-only"
+# The acceptance test logs in across the tunnel. Answers of PostgreSQL may meet another gateway.
+_FORWARDED = "22,5432,32768-65535"
 CONNECTION = """
 connections {{
     {name} {{
@@ -105,6 +107,7 @@ def protect(operator: Operator) -> None:
         choices = f"""--service vpn --vpn-connection {CITIES[far]}
             --vpn-networks {",".join(networks(far))}
             --vpn-peers {peers} --vpn-local-networks {clients(region)},{OWN_NETWORKS[region]}
+            --forwarded-ports {_FORWARDED}
             --ping-source {inner_address(region)} --ping-target {inner_address(far)}"""
         operator.write_files("gateway", *choices.split())
         operator.run_aws("gateway")
