@@ -133,10 +133,20 @@ def test_removal_of_a_service_of_the_last_release_keeps_fencing(account):
     account.write(f"--ip {VIP}", program=str(release.build(release.FOURTH) / "build/bin/ocf-aws"))
     account.operator.run_aws("web")
     account.write(f"--ip {VIP}")
+    # The old group is the only way of n1 to the API.
+    (old,) = [key.split()[1] for key in matching(account, "group sg-", "ocf-aws-")]
+    (closed,) = [key.split()[1] for key in matching(account, "group sg-", '"billing"')]
+    (found,) = account.call("ec2", "DescribeSecurityGroups", GroupIds=[closed])["SecurityGroups"]
+    if outbound := found["IpPermissionsEgress"]:
+        account.call("ec2", "RevokeSecurityGroupEgress", GroupId=closed, IpPermissions=outbound)
+    groups = {"NetworkInterfaceId": Ec2(account.lab).eni("n1"), "Groups": [old, closed]}
+    account.call("ec2", "ModifyNetworkInterfaceAttribute", **groups)
     said = account.run("--remove")
     assert plan_of(said) == []
     account.run("--remove", *offered(said))
     assert not matching(account, f"{VIP}/32")
+    assert not matching(account, f"rule {old} in")
+    assert matching(account, f"rule {old} out")
     assert not matching(account, "policy ocf-aws-", "ec2:ReplaceRoute")
     assert matching(account, "policy ocf-aws-", "ec2:StopInstances")
 

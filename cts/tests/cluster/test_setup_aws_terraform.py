@@ -7,6 +7,7 @@ micromamba create -p $PWD/build/tofu -c conda-forge opentofu terraform-provider-
 import re
 
 import pytest
+from harness.audit import OWN_ROUTES
 from harness.aws_script import opened
 from harness.setup import served_by
 from lab.state import REPOSITORY
@@ -35,6 +36,7 @@ def take_over(lab, node):
     assert served_by(lab, "office", f"http://{VIP}:8080/") == node
 
 
+@pytest.mark.breaks(OWN_ROUTES)  # the agent runs without a cluster
 def test_form_serves_a_client_and_does_not_undo_a_failover(agents):
     with opened("awstofu", "neighbourhood", agents) as account:
         lab = account.lab

@@ -7,6 +7,7 @@
 
 read_groups() {
     fetch "SecurityGroups[].[['groups', GroupId, VpcId, GroupName, Tags[?Key=='ocf-aws:cluster'] | [0].Value, '$at'],
+        IpPermissionsEgress[?IpProtocol=='-1' || (FromPort <= to_number('443') && ToPort >= to_number('443'))].['allows_https', '^'],
         [IpPermissions, IpPermissionsEgress][].UserIdGroupPairs[].['references', '^', GroupId]]" \
         ec2 describe-security-groups --filters "Name=vpc-id,Values=$(pick 1 homes _ "$at" | joined ,)"
 }
@@ -33,6 +34,15 @@ dependents_of() {
     for eni in $(pick 1 attached _ "$1"); do [ "$(pick 2 attached "$eni")" != "$1" ] || echo "$eni"; done
 }
 
+# Print the rules of a group of version 0.3.0 on which the cluster itself may depend: those that somebody has added
+# for Corosync, and the only way to the API.
+vital_rules() {
+    rows rules _ "$1" | awk '$3 ~ /,sg-|,udp,540|^in,-1/ { print $1 }'
+    for eni in $(pick 1 attached _ "$1"); do
+        [ "$(for group in $(pick 2 attached "$eni"); do rows allows_https "$group"; done)" != "$1" ] || pick 1 rules _ "$1" out,-1,-1,-1,0.0.0.0/0
+    done
+}
+
 # find_group ID VPC/NAME OWNER: OWNER is "ours" for the cluster's group, ID for that of version 0.3.0, and "kept" for the user's.
 find_group() (
     owner=$3 is_new=''
@@ -44,7 +54,7 @@ find_group() (
         have closure "$2" - - kept
     fi
     users=$(dependents_of "$1")
-    [ "$3" != "$1" ] || users="$users $(services_of "${2#*/}")"
+    [ "$3" != "$1" ] || users="$users $(services_of "${2#*/}") $(vital_rules "$1")"
     users=$(words "$users" | joined ' ')
     [ -z "$users" ] || owner=kept
     [ -n "$is_new" ] || for id in $(pick 1 rules _ "$1"); do
