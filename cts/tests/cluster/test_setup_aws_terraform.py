@@ -9,7 +9,7 @@ import re
 import pytest
 from harness.audit import OWN_ROUTES
 from harness.aws_script import opened
-from harness.setup import served_by
+from harness.setup import HOME, served_by
 from lab.state import REPOSITORY
 from lab.topology import VIP
 
@@ -44,10 +44,10 @@ def test_form_serves_a_client_and_does_not_undo_a_failover(agents):
             --dns-name shop.corp.example --probe-port 3990 --target-group {{targets[web]}}""")
         said = account.run("--terraform")
         # The package has the provider under the name of Terraform's registry.
-        lab.exec("client", "mkdir", "/root/plugins")
+        lab.exec("client", "mkdir", f"{HOME}/plugins")
         source = f"{TOFU}/plugins/registry.terraform.io"
-        lab.exec("client", "cp", "-rs", source, "/root/plugins/registry.opentofu.org")
-        tofu(account, "init", "-plugin-dir=/root/plugins")
+        lab.exec("client", "cp", "-rs", source, f"{HOME}/plugins/registry.opentofu.org")
+        tofu(account, "init", f"-plugin-dir={HOME}/plugins")
         tofu(account, "apply", "-auto-approve")
         # These are the arguments of the user's own resources.
         for instance, name in re.findall(r'(i-\w+): iam_instance_profile = "(.*)"', said):

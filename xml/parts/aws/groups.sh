@@ -102,7 +102,7 @@ find_groups() (
 
 # Turn [PROTOCOL/]FROM[-TO] or icmp into PROTOCOL,FROM,TO.
 port_range() {
-    case $1 in icmp) echo icmp,-1,-1 && return ;; */*) set -- "${1%/*}" "${1#*/}" ;; *) set -- tcp "$1" ;; esac
+    case $1 in icmp) echo icmp,-1,-1 && return 0 ;; */*) set -- "${1%/*}" "${1#*/}" ;; *) set -- tcp "$1" ;; esac
     echo "$1,${2%-*},${2#*-}"
 }
 

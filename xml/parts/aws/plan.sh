@@ -75,7 +75,7 @@ change() {
     if [ -n "$applying" ]; then
         echo "  $1 $2"
         insist "$@"
-        return
+        return 0
     fi
     printf '      aws'
     [ "$at" = "$region" ] || set -- "$@" --region "$at"

@@ -188,7 +188,7 @@ allow_through() {
         [ "$(echo "$1" | cut -d : -f 5)" = "$3" ] || refuse "$2 $1: the role must be in account $3, which owns the routes"
     elif [ "$3" = "$account" ]; then
         allow "$4" "$5"
-        return
+        return 0
     else
         refuse "the routes belong to account $3; ask it for the role above, and give that to ocf-aws setup as $2"
     fi
