@@ -250,6 +250,7 @@ def fill_disk(node, service):
         name=db directory=/srv/disk import={OLD} import_links=outside user=nobody service_user=postgres
         programs=${{PATH%%:*}} clients=10.0.0.0/16 port=5432 sockets=/run/postgresql
         is_configured() {{ true; }}
+        require_port() {{ true; }}
         {steps("node/plan", "node/disk-facts", "node/import", "cluster/disk", f"cluster/{service}")}
         is_disk_mounted() {{ true; }}
         must_copy=yes; fill_disk""")

@@ -45,7 +45,7 @@ blkdiscard --force --zeroout /dev/xvdf
 mkdir /srv/old; echo 10 >/srv/old/orders; ln -s old /srv/link
 """
 STATE = """find /etc/drbd.d /etc/ocf-aws /etc/sysctl.d /srv -xdev -printf '%p %C@\\n'; cksum /dev/xvdf
-    cat /proc/mounts; cibadmin --query --scope configuration; cat /run/role 2>&1 || true"""
+    grep /srv /proc/mounts; cibadmin --query --scope configuration; cat /run/role 2>&1 || true"""
 OTHER_DISK = """echo 'resource r0 {{ device minor {}; disk /dev/xvdh; meta-disk internal;
     on n1 {{ address 10.0.2.10:{}; }} on n2 {{ address 10.0.4.10:7000; }} }}' >/etc/drbd.d/r0.res"""
 

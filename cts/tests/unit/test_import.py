@@ -110,6 +110,7 @@ def import_mariadb(*settings):
     return f"""{printed}mkdir old/mysql; echo '[mysqld]' >my.cnf; echo secret >key
         import=$PWD/old directory=$PWD/new service_user=$(id -g)
         copy_import() {{ cp -a old "$1"; }}
+        require_port() {{ :; }}
         plan_filling() {{ "$1"; }}
         {steps("node/plan", "node/mariadb-import", "cluster/mariadb", must_copy="yes")}"""
 

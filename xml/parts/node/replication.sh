@@ -47,3 +47,7 @@ is_configured || require_free_port "$pg_data"
 plan_file "$pg_password" 600 "$(cat "$password_source")" "the password for the replication"
 plan_file "$pg_settings" 644 "$new_settings" "the settings of the replication"
 plan_lines_of "$lines" /usr/libexec/ocf-aws/postgresql prepare
+# After a removal the databases are as after a stop of the whole cluster.
+if has_data && ! is_configured && [ ! -e "$pg_settings" ]; then
+    change "~ database in $pg_data: examined as at a start of the cluster" /usr/libexec/ocf-aws/postgresql rejoin
+fi
