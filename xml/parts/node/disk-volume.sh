@@ -17,8 +17,16 @@ create_partitions() {
     udevadm settle
 }
 
+is_check_blank() {
+    if [ ! -e "$check_partition" ]; then
+        note "udev has not created $check_partition, which the cluster needs; run udevadm trigger, and then this again"
+        return 1
+    fi
+    is_blank "$check_partition"
+}
+
 format_check() {
-    ! is_blank "$check_partition" || mkfs.ext4 -q "$check_partition"
+    ! is_check_blank || mkfs.ext4 -q "$check_partition"
 }
 
 need drbdadm drbd-utils
@@ -44,7 +52,7 @@ if is_blank "$own_volume"; then
 elif [ "$(lsblk --noheadings --output PARTLABEL "$own_volume" | xargs)" != "${prefix}check ${prefix}drbd" ]; then
     fail "$own_volume has data ($(echo "$signatures" | xargs)), and is unchanged; give an empty volume"
 fi
-if [ -n "$is_new_volume" ] || is_blank "$check_partition"; then
+if [ -n "$is_new_volume" ] || is_check_blank; then
     change "+ file system on $check_partition" format_check
 fi
 [ -d "$directory" ] || change "+ directory $directory" install -d "$directory"

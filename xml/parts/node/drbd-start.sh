@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 create_metadata() {
-    is_blank "$partition" || return 0
+    # drbdadm itself fails for a partition that is missing.
+    [ ! -e "$partition" ] || is_blank "$partition" || return 0
     # An empty volume is no restored one.
     rm -f "/var/lib/ocf-aws/drbd-$name.volume"
     # Without --force DRBD takes the random bytes of a new encrypted volume for data.
