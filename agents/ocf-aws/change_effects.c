@@ -34,6 +34,21 @@ check_primitive(const struct change *c, const struct simulation *s, const char *
     return NULL;
 }
 
+/* crm_simulate assumes that a file has masked values, and ignores a change of a private parameter
+ * such as `user` if the digest of the others matches. */
+static int
+simulate(const struct cib *c, struct simulation *ret, struct err *e)
+{
+    OCF_CIB struct cib copy = {0};
+
+    cib_copy(c, &copy);
+    for (const struct xml_node **n = SELECT(copy.root, "../status//*[@op-secure-digest]");
+         *n != NULL; n++) {
+        xml_set_attribute(*n, "op-secure-digest", "none");
+    }
+    return simulation_run(&copy, deadline_in(&clock_system, NULL, LOOK_MS, -1), ret, e);
+}
+
 const char *
 change_predict(const struct change *c, const char **ret_running)
 {
@@ -42,7 +57,7 @@ change_predict(const struct change *c, const char **ret_running)
     const char *running = "";
     struct err e = {0};
 
-    if (simulation_run(&c->result, deadline_in(&clock_system, NULL, LOOK_MS, -1), &s, &e) < 0) {
+    if (simulate(&c->result, &s, &e) < 0) {
         return pool_format("Pacemaker cannot try the change: %s; see: crm_verify --live-check -V",
                            e.text);
     }

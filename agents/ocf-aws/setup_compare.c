@@ -103,7 +103,11 @@ static void
 record_service(const struct setup *s, const struct change *c)
 {
     bool stays = !has_argument(s, "removing");
+    const char *place = parts_value(s->p, "was.data_place");
 
+    if (place[0] != '\0' && (stays || s->p->installed != NULL)) {
+        record(c, parts_value(s->p, "left_property"), stays ? "" : place);
+    }
     if (stays &&
         strcmp(argument(s, "wanted_options"), parts_value(s->p, "recorded_options")) == 0) {
         return;
@@ -112,6 +116,8 @@ record_service(const struct setup *s, const struct change *c)
            stays ? parts_value(s->p, "wanted_options") : "");
     record(c, parts_value(s->p, "nodes_property"),
            stays ? parts_value(s->p, "names_of_nodes") : "");
+    record(c, parts_value(s->p, "epoch_property"),
+           stays ? A(xml_parent(c->live->root), "epoch") : "");
     record(c, parts_value(s->p, "port_property"), stays ? parts_value(s->p, "port") : "");
 }
 
@@ -196,9 +202,10 @@ plan_change(const struct setup *s, struct change *c, const char **ret_running)
     const struct variable *wanted = p->given;
     size_t shown = 0;
 
-    if (!has_argument(s, "removing") && parts_value(p, "own_resources")[0] == '\0') {
-        return parts_fill(p, "the cluster has parts of {name}, but not {anchor}; restore that, or "
-                             "run this with --remove first");
+    if (!has_argument(s, "removing") && parts_value(p, "was.own_resources")[0] == '\0') {
+        return parts_fill(p,
+                          "the cluster has parts of {name}, but not {was.anchor}; restore that, or "
+                          "run this with --remove first");
     }
     /* A service that would be refused today can still be corrected and removed. */
     p->given = p->installed;

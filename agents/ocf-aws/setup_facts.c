@@ -4,8 +4,11 @@
 #include "cluster/cluster_nodes.h"
 #include "cluster/known_services.h"
 #include "cluster/quorum.h"
+#include "cluster/resources.h"
 #include "kinds.h"
 #include "setup.h"
+
+#include <fnmatch.h>
 
 #define FACTS_MS 20000
 
@@ -188,6 +191,45 @@ setup_read_facts(const struct terminal *t, struct parts *p)
     return problem;
 }
 
+static const char *
+short_unit_name(const char *unit)
+{
+    const char *dot = strrchr(unit, '.');
+
+    return dot != NULL && strcmp(dot, ".service") == 0 ? pool_copy(unit, (size_t)(dot - unit))
+                                                       : unit;
+}
+
+static bool
+has_unit(const struct known_service *service, const char *unit)
+{
+    for (const char *const *pattern = service->units; *pattern != NULL; pattern++) {
+        if (fnmatch(*pattern, unit, 0) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Return the resources that run a unit of the service, or the same server as its unit. */
+static const char *
+find_unit_owners(struct parts *p, const struct known_service *service)
+{
+    const char *own = short_unit_name(parts_value(p, "service_argument"));
+    const char *ids = "";
+
+    for (const struct xml_node **n = SELECT(p->cib.root, "resources//primitive"); *n != NULL; n++) {
+        const char *unit = short_unit_name(resource_parameter(
+            &p->cib, *n, "unit", cib_is(*n, "class", "ocf") ? "" : cib_attribute(*n, "type")));
+
+        if ((own[0] != '\0' && strcmp(own, unit) == 0) || has_unit(service, unit) ||
+            has_unit(known_service_of(&p->cib, *n), own)) {
+            ids = pool_add_word(ids, resource_id(*n));
+        }
+    }
+    return ids;
+}
+
 void
 setup_give_service(struct parts *p)
 {
@@ -198,5 +240,6 @@ setup_give_service(struct parts *p)
         units = pool_format("%s %s", units, *unit);
     }
     give(p, "service_units", units);
+    give(p, "unit_owners", find_unit_owners(p, service));
     give(p, "service_user", service->user.otherwise != NULL ? service->user.otherwise : "");
 }

@@ -5,6 +5,12 @@
   <set name="options_property" value="{name}-setup-options"/>
   <set name="port_property" value="{name}-setup-port"/>
   <set name="nodes_property" value="{name}-setup-nodes"/>
+  <set name="epoch_property" value="{name}-setup-epoch"/>
+  <set name="recorded_epoch" cib="crm_config/*/nvpair[@name='{epoch_property}']"/>
+  <!-- This property exists from the removal of a service with data until it is set up again. -->
+  <set name="left_property" value="{name}-setup-left-data"/>
+  <set name="data_place" value="/dev/disk/by-partlabel/{prefix}drbd" if="data=disk"/>
+  <set name="data_place" value="{volume}/postgresql" if="data=replication"/>
   <add name="names_of_nodes" each="n,a in nodes" value="{n}"/>
   <set name="recorded_nodes" cib="crm_config/*/nvpair[@name='{nodes_property}']"/>
   <set name="recorded_options" cib="crm_config/*/nvpair[@name='{options_property}']"/>
@@ -39,9 +45,18 @@
   <!-- The standbys replicate through this address. -->
   <add name="fixed" value="ip" if="data=replication node_count=3"/>
   <set name="spelling" with-dashes="--{o}"/>
+  <refuse if="was.data_place data_place !data_place={was.data_place}"
+    en="--data and --volume cannot change while the cluster has {name}, whose current data is in {was.data_place}. Make {first_node} the active node, run cluster.sh --remove and node.sh --remove, and then setup with all options except an earlier --import. node.sh then tells how to import the current data."
+    ja="{name} がクラスターにある間は、--data と --volume を変更できません。最新のデータは {was.data_place} にあります。{first_node} を稼働系にして cluster.sh --remove と node.sh --remove を実行してから、以前の --import を除くすべてのオプションを指定して setup を実行してください。最新のデータを取り込む手順は node.sh が表示します。"/>
   <refuse each="o in fixed" if="changed.{o}"
     en='{spelling} cannot change from "{was.{o}}" while the cluster has {name}. Run cluster.sh --remove and node.sh --remove, which keep the data, and then setup with all options.'
     ja='{name} がクラスターにある間は、{spelling} を "{was.{o}}" から変更できません。cluster.sh --remove と node.sh --remove を実行してから (データは残ります)、すべてのオプションを指定して setup を実行してください。'/>
+  <refuse if="changed.import import"
+    en="--import {import}: {name} has data already, which is never overwritten. To replace it, run cluster.sh --remove and node.sh --remove, and then setup with all options. node.sh then tells how to give up that data."
+    ja="--import {import}: {name} にはすでにデータがあり、上書きはしません。置き換える場合は、cluster.sh --remove と node.sh --remove を実行してから、すべてのオプションを指定して setup を実行してください。現在のデータを破棄する手順は node.sh が表示します。"/>
+  <refuse if="changed.port !vpc data=disk service=postgresql|mariadb|samba"
+    en="--port {port}: files from --nodes cannot change the port on the disk; run setup on a node, without --nodes."
+    ja="--port {port}: --nodes で作成したファイルでは、ディスク上のポート設定を変更できません。ノード上で --nodes を付けずに setup を実行してください。"/>
   <refuse if="changed.fencing !fencing={present_fencing}"
     en="--fencing {fencing}: fencing serves the whole cluster, so the scripts do not replace it. Change it by pcs or crmsh as in the manual, and then run setup with --without fencing."
     ja="--fencing {fencing}: フェンシングはクラスター全体で共有するため、スクリプトでは変更しません。マニュアルに従って pcs または crmsh で変更してから、--without fencing を付けて setup を実行してください。"/>

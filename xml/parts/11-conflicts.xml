@@ -24,16 +24,18 @@
     en="{spelling}: the resource {rival} has the same value, and the two would stop each other. To change that service, give its --name."
     ja="{spelling}: リソース {rival} と同じ値のため、互いの動作を妨げます。既存のサービスを変更する場合は、そのサービスの --name を指定してください。"/>
 
-  <set name="same_unit" cib="{others}[(*/nvpair[@name='unit']/@value | self::*[@class!='ocf']/@type)
-    [.='{service_argument}' or .='{service_argument}.service' or concat(., '.service')='{service_argument}']]"/>
-  <refuse if="service=systemd same_unit"
-    en="--service systemd:{service_argument}: the resource {same_unit} runs this unit already. To change that service, give its --name."
-    ja="--service systemd:{service_argument}: このユニットは、リソース {same_unit} がすでに管理しています。既存のサービスを変更する場合は、そのサービスの --name を指定してください。"/>
+  <set name="same_unit" cib="{others}[contains(' {unit_owners} ', concat(' ', @id, ' '))]"/>
+  <refuse if="same_unit"
+    en="--service: the resource {same_unit} runs this unit or its server already. To change that service, give its --name."
+    ja="--service: このユニットまたはサーバーは、リソース {same_unit} がすでに管理しています。既存のサービスを変更する場合は、そのサービスの --name を指定してください。"/>
 
   <!-- These ports are bound or checked on all addresses of a node. -->
   <add name="bound_ports" value="{check_port} {probe_port}"/>
   <add name="bound_ports" value="{check_url_port}" if="!check_url_port=80|443"/>
-  <add name="bound_ports" value="{port}" if="service=postgresql|mariadb|samba"/>
+  <add name="bound_ports" value="{port}" if="service=postgresql|mariadb|samba|nfs"/>
+  <!-- Each nginx may listen on an address of its own. -->
+  <set name="other_nginx" cib="{others}[@type='nginx']"/>
+  <add name="bound_ports" value="{port}" if="service=nginx !other_nginx"/>
   <add name="taken_ports" cib="{others}/*/nvpair[@name='check_port' or @name='pgport' or (@name='port' and ../../@type='nlb-health-probe')]"/>
   <add name="taken_ports" cib="crm_config/*/nvpair[@name=concat(substring-before(@name, '-setup-port'), '-setup-port')][@name!='{port_property}']"/>
   <set name="url_with_port" cib="{others}[*/nvpair[@name='check_url'][contains(concat(@value, '/'), ':{p}/')]]"/>

@@ -6,6 +6,7 @@
   <step of="cluster" file="plan.sh" rank="0"/>
   <step of="cluster" file="options.sh" rank="1"/>
   <step of="cluster" file="identity.sh" rank="2" uses="nodes cluster_name anchor"/>
+  <step of="cluster" file="age.sh" rank="2" uses="name vpc epoch_property recorded_epoch options_property wanted_options"/>
   <step of="cluster" file="compare.sh" rank="3"
     uses="name first_node nodes node_numbers recorded_instances region vpc vpc_networks token quorum_device wanted_options installed_options without"/>
   <step of="cluster" file="configure.sh" rank="88" uses="name has_health ticket_name"

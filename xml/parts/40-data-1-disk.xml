@@ -148,6 +148,7 @@
   <step of="node" file="drbd-start.sh" rank="43" uses="name"/>
   <step of="node" file="disk-retry.sh" rank="90" uses="prefix anchor"/>
   <step of="cluster" file="disk-facts.sh" rank="10" uses="name prefix minor directory"/>
+  <step of="cluster" file="disk-adoption.sh" rank="30" uses="name directory port"/>
   <step of="cluster" file="disk.sh" rank="30" uses="name directory import regions" en="the file system, only if the disk has none" ja="ファイルシステムの作成 (未作成の場合のみ)"/>
   <step of="cluster" file="drbd-secret.sh" rank="89" uses="name"/>
 </part>

@@ -172,7 +172,7 @@
 
   <step of="node" file="replication-facts.sh" rank="3" uses="volume"/>
   <step of="node" file="replication-remove.sh" rank="4" uses="programs"/>
-  <step of="node" file="replication.sh" rank="60" uses="volume import" en="the database: created or imported on the first node, copied on the others" ja="データベースの準備 (最初のノードで作成または取り込み、他のノードへ複製)"/>
+  <step of="node" file="replication.sh" rank="60" uses="name first_node volume import" en="the database: created or imported on the first node, copied on the others" ja="データベースの準備 (最初のノードで作成または取り込み、他のノードへ複製)"/>
   <step of="cluster" file="replication-facts.sh" rank="10" uses="volume"/>
   <step of="cluster" file="replication.sh" rank="50" uses="import" en="the database stops, for the cluster to start it" ja="クラスターに引き渡すためのデータベースの停止"/>
 </part>

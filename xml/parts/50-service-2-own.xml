@@ -9,6 +9,14 @@
     ja="サービスの監視方法として、--check-port、--check-url、--check のいずれかを指定してください。"/>
   <set name="port" value="{check_url_port}"/>
   <set name="port" value="{check_port}" if="check_port"/>
+  <!-- Another checked port is the usual way to move the service. Any other check may have a port of its own. -->
+  <set name="moves_port" value="yes" if="check_port was.check_port"/>
+  <refuse if="changed.port was.port !typed.port !without.port !moves_port"
+    en="The new check would take the port {was.port} from the clients. Add --port {was.port} to keep it, or --port with their new one."
+    ja="監視方法を変更すると、クライアント用のポート {was.port} が閉じられます。維持する場合は --port {was.port} を、変更する場合は --port で新しいポートを指定してください。"/>
+  <notice if="changed.port port !typed.port"
+    en="The port for clients becomes {port}, like that of the check. If they use another one, give --port."
+    ja="クライアント用のポートは、監視と同じ {port} になります。別のポートを使う場合は --port を指定してください。"/>
   <add name="restarted" value="{prefix}service"/>
   <resource id="{prefix}service" agent="ocf:aws:generic-service" like="generic-service" group="{group}" en="Your service." ja="保護するサービス。">
     <param name="check_port" value="{check_port}" if="check_port" en="This port of the node must accept a connection." ja="ノードのこのポートに接続できることを確認する。"/>
@@ -23,5 +31,5 @@
     <op name="reload-agent" timeout="60s"/>
   </template>
   <step of="node" file="own.sh" rank="7" uses="user" if="user"/>
-  <step of="cluster" file="own.sh" rank="50" uses="directory user import" if="data=disk"/>
+  <step of="cluster" file="own.sh" rank="50" uses="prefix directory user import" if="data=disk"/>
 </part>

@@ -53,6 +53,10 @@
   <step of="node" file="postgresql-remove.sh" rank="4" uses="prefix port"/>
   <step of="node" file="postgresql.sh" rank="7" uses="programs service_user port"/>
   <step of="node" file="postgresql-disk.sh" rank="50" uses="prefix port former_port sockets directory programs import clients" if="data=disk"/>
-  <step of="node" file="postgresql-clients.sh" rank="65" uses="admitted formerly_admitted programs service_user"/>
+  <step of="node" file="postgresql-version.sh" rank="50" uses="programs" if="data=disk"/>
+  <step of="node" file="postgresql-rules.sh" rank="65" uses="admitted formerly_admitted programs service_user"/>
+  <step of="node" file="postgresql-clients.sh" rank="65" uses="admitted formerly_admitted"/>
+  <step of="cluster" file="postgresql-version.sh" rank="49" uses="programs" if="data=disk"/>
+  <step of="cluster" file="postgresql-rules.sh" rank="49" uses="admitted formerly_admitted programs service_user" if="data=disk"/>
   <step of="cluster" file="postgresql.sh" rank="50" uses="directory sockets programs import port clients service_user" if="data=disk" en="the database, only if the disk has none" ja="データベースの作成または取り込み (未作成の場合のみ)"/>
 </part>

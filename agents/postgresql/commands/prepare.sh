@@ -91,7 +91,8 @@ require_prepared() {
     "$(system_identifier 2>/dev/null) $(settings_digest)") ;;
     "$(system_identifier 2>/dev/null) "*)
         fail "The database in $data was prepared with other settings or another password. Restore $settings and" \
-            "$password_file. To begin again, stop the database, and move $data away on all nodes."
+            "$password_file. To begin again, stop the database, and move $data away on all nodes." \
+            "To keep its contents, then import the data of the last active node."
         ;;
     *)
         fail "$data has files that prepare has not created; they are unchanged. Move them away. To take a" \

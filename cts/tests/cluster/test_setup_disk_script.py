@@ -37,6 +37,7 @@ TOOLS = {
 }
 RESET = """
 [ ! -e shop/cluster.sh ] || sh shop/cluster.sh --remove
+crm_attribute --name shop-setup-left-data --delete
 ! mountpoint -q /srv/shop || umount /srv/shop
 rm -rf shop /srv/* /etc/drbd.d/* /etc/ocf-aws/* /dev/disk /dev/drbd0 /run/role
 echo 'global { usage-count no; }' >/etc/drbd.d/global_common.conf
@@ -220,3 +221,32 @@ def test_database_gets_another_port_and_other_clients(node):
     psql = "cd /; runuser -u postgres -- psql -h /tmp -p 5433 -Atc"
     assert node.sh(f'{psql} "{rules}"') == "10.0.2.0\n"
     assert plan(node.sh("sh shop/node.sh")) == []
+
+
+def test_database_is_set_up_again_with_other_clients_and_in_another_place(node):
+    scripts = "sh shop/node.sh; sh shop/cluster.sh xml"
+    removal = "sh shop/cluster.sh --remove; sh shop/node.sh --remove"
+    psql = "runuser -u postgres -- env --chdir=/ psql -h /tmp -Atc"
+    node.setup("--service postgresql --clients 10.0.2.0/24")
+    node.sh(f"{scripts}; {psql} 'CREATE TABLE t AS SELECT 1000'; {removal}; cp -a shop /srv/stale")
+    node.setup("--service postgresql --clients 10.0.4.0/24")
+    node.sh(scripts)
+    assert "has changed since" in node.sh("sh /srv/stale/node.sh", code=1)
+    rules = "SELECT address FROM pg_hba_file_rules WHERE address LIKE '10.%'"
+    assert node.sh(f'{psql} "{rules}"') == "10.0.4.0\n"
+
+    node.sh(f"{removal}; ocf-aws setup --name shop --data replication --without disk")
+    node.sh(re.search("active node, run: (.*)", node.without_change("node.sh", code=1))[1])
+    try:
+        node.sh("sh shop/node.sh")
+        assert node.sh(f"{psql} 'TABLE t'") == "1000\n"
+    finally:
+        node.sh("sh shop/node.sh --remove; umount /mnt")
+
+
+def test_another_user_gets_the_disk(node):
+    node.setup(OWN.replace("/run/up", "/srv/shop/up"))
+    node.sh("sh shop/node.sh; sh shop/cluster.sh xml")
+    node.setup("--user postgres")
+    node.sh(node.sh("sh shop/cluster.sh", code=1).partition("Run:")[2] + "crm_resource --wait")
+    assert node.sh("stat -c %U /srv/shop/up") == "postgres\n"

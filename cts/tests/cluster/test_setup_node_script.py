@@ -92,7 +92,7 @@ class Node:
 
     def files(self):
         places = "/etc/ocf-aws /etc/sysctl.d /etc/tmpfiles.d /etc/systemd/system"
-        return self.sh(f"find {places} -type f -printf '%p %C@\\n'")
+        return self.sh(f"find {places} -type f ! -path '*/removed/*' -printf '%p %C@\\n'")
 
     def run(self, *arguments):
         script = f"PATH=/run/test/bin:$PATH sh /run/test/db/node.sh {' '.join(arguments)}"
@@ -209,6 +209,20 @@ def test_abandoned_migration_from_the_plan_to_the_second_attempt(node):
     assert node.sh(f"runuser -u postgres -- {psql} 'TABLE t'") == "1000\n"
 
 
+def test_removed_database_keeps_its_password_and_is_imported_for_other_settings(node):
+    assert node.prepare(REPLICATION).returncode == 0
+    psql = "runuser -u postgres -- psql -h /tmp -Atc"
+    node.sh(f"{psql} 'SET synchronous_commit = local; CREATE TABLE t AS SELECT 1000'")
+    assert node.run("--remove").returncode == 0
+    node.sh("rm -r /run/test/db")
+    assert node.prepare(REPLICATION, "--dry-run").returncode == 0
+    said = node.prepare("--clients 10.0.2.0/24").stderr
+    node.sh("; ".join(["cd /run/test", *re.findall("(?:each node|and then): (.*)", said)]))
+    done = node.run()
+    assert done.returncode == 0, done.stderr
+    assert node.sh(f"{psql} 'TABLE t'") == "1000\n"
+
+
 def test_idle_connection_of_a_database_gets_keepalives(node):
     """All services have this step, and the script for nginx is the fastest."""
     node.sh(f"sysctl {KEEPALIVE}=7200")
@@ -288,7 +302,7 @@ def test_replicated_database_is_changed_removed_and_set_up_again(agents):
         operator.run("n1", "sh", "db/cluster.sh", "--remove")
         for name in operator.nodes:
             operator.run(name, "sh", "db/node.sh", "--remove")
-            assert operator.run(name, "ls", "/etc/ocf-aws") == ""
+            assert operator.run(name, "ls", "/etc/ocf-aws") == "removed\n"
         operator.write_files("db")
         operator.run_on_nodes("db", "xml")
         until(lambda: setup.succeeds(lab, read), 120, "the former table", 1)

@@ -7,6 +7,7 @@ No agent runs here. cluster/test_setup_changing.py has the whole scripts in a re
 import os
 import re
 import shlex
+import shutil
 import subprocess
 import xml.etree.ElementTree as ET
 
@@ -152,7 +153,9 @@ def test_service_is_understood_changed_and_removed(empty, options, commit):
     empty.apply(options, "removing=yes")
     assert empty.values("resources/*") == [*fencing, "health-clone"]
     assert set(empty.values("constraints/*", "rsc")) <= set(fencing)
-    assert empty.values("crm_config/*") == ["cib-bootstrap-options"]
+    has_data = "--disk" in options or "postgresql" in options
+    records = empty.values("crm_config/*[@id='ocf-aws']/*", "name")
+    assert records == ["web-setup-left-data"] * has_data
     assert empty.values("alerts/*") == []
     assert empty.apply(options, "removing=yes") == []
 
@@ -228,6 +231,7 @@ def test_removal_passes_the_marker_of_the_quorum_device_on(web):
         (f"{SECOND} {OWN} --check-port 9000", "--start: the resource web-service has the same"),
         (SHOP.replace("9000", "8080"), "Port 8080 belongs to another service"),
         (f"{SHOP} --check-url http://localhost:8080/", "Port 8080 belongs"),
+        (f"{SECOND} --service nginx --port 8080", "Port 8080 belongs"),
         (f"{SHOP} --probe-port 8080", "Port 8080 belongs"),
         (SHOP.replace("shop", "erp.service"), "the resource erp runs this unit"),
         (SHOP.replace("0.20", "0.10"), "10.1.0.10 belongs to another resource"),
@@ -262,3 +266,73 @@ def test_fence_device_with_a_replaced_instance_is_refused(empty):
     empty.apply(options)
     assert "give --instances again" in empty.refusal("--name web", "recorded_instances=b=i-3")
     assert "pcmk_host_map again, with b:i-3" in empty.refusal("--name web --instances a=i-1,b=i-3")
+
+
+def test_data_is_neither_moved_nor_replaced_and_its_place_outlives_the_service(empty):
+    options = f"{DB} {DISK} --import /srv/old"
+    place, left = "/dev/disk/by-partlabel/web-drbd", "crm_config//*[@name='web-setup-left-data']"
+    empty.install(options)
+    empty.apply(options)
+    said = empty.refusal("--name web --data replication", "without=disk")
+    assert f"current data is in {place}" in said
+    assert "cannot change the port on the disk" in empty.refusal("--name web --port 5433")
+    assert "has data already" in empty.refusal("--name web --import /srv/other")
+    assert empty.apply("--name web", "without=import") == ["- --import /srv/old"]
+    assert "has data already" in empty.refusal(options)
+    for _ in range(2):
+        empty.apply(options, "removing=yes")
+        assert empty.values(left, "value") == [place]
+    empty.write_second(options)
+    empty.apply(options)
+    assert empty.values(left) == []
+
+
+def test_options_that_change_back_get_a_new_epoch(web):
+    epochs = set()
+    for port in (444, 443, 444):
+        web.apply(f"--name web --more-ports {port}")
+        epochs.update(web.values("crm_config//*[@name='web-setup-epoch']", "value"))
+    assert len(epochs) == 3
+
+
+@pytest.mark.parametrize("check", ["--check-url http://localhost:9090/", "--check true"])
+def test_another_check_does_not_take_the_port_from_the_clients(web, check):
+    assert "Add --port 8080" in web.refusal(f"--name web {check}", "without=check-port")
+    web.apply(f"--name web {check} --port 8080", "without=check-port")
+    assert "- --port 8080" in web.apply("--name web", "without=more-ports port")
+
+
+@pytest.mark.parametrize(
+    ("agent", "service"),
+    [
+        ('class="systemd" type="nginx.service"', "nginx"),
+        ('class="systemd" type="postgresql@15-main"', f"postgresql --programs /opt/pg {DISK}"),
+        ('class="ocf" provider="heartbeat" type="nginx"', "systemd:nginx --check-port 81"),
+    ],
+)
+def test_same_server_as_another_kind_of_service_is_refused(web, agent, service):
+    web.edit("resources", f'<primitive id="erp" {agent}/>')
+    web.write_second(f"{SECOND} --service {service}")
+    assert "the resource erp runs this unit" in web.refusal(f"{SECOND} --service {service}")
+
+
+def test_restart_for_a_private_parameter_is_shown(web):
+    """Unlike the controller, crm_simulate records no digest without the private parameters."""
+    tree = ET.parse(web.file)
+    for op in tree.iterfind(".//lrm_resource[@id='web-service']/*"):
+        op.set("op-secure-params", " user ")
+    tree.write(web.file)
+    ask = [
+        shutil.which("crm_resource"),
+        "--digests",
+        "-r",
+        "web-service",
+        "-N",
+        "a",
+        "--output-as=xml",
+    ]
+    digest = ET.fromstring(web.run(*ask).stdout).find(".//digest[@type='nonprivate']").get("hash")
+    for op in tree.iterfind(".//*[@op-secure-params]"):
+        op.set("op-secure-digest", digest)
+    tree.write(web.file)
+    assert "~ restart web-service" in web.compare("--name web --user shop").stdout

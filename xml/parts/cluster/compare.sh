@@ -8,6 +8,11 @@ compare() {
         >"$work/plan" 2>"$work/refusal" || fail "$(sed 's/^ocf-aws: //' "$work/refusal")"
 }
 
+# is_changing OPTION
+is_changing() {
+    grep -q "^[-+~] $1 " "$work/plan"
+}
+
 ocf-aws setup --help | grep -e --without >/dev/null ||
     fail "$node has an older ocf-aws than the one that has written this script; upgrade it"
 if ! is_configured && ! is_removing; then

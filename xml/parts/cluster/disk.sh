@@ -19,7 +19,7 @@ copy_import() {
 require_content() {
     [ -z "$content" ] || disk_entries | cut -d / -f 2 | grep -qxF "$content" ||
         fail "the disk has files, but no directory $content, so they may be of another service. Give new volumes, or erase" \
-            "these by running on each node: sh $PWD/node.sh --remove && $how_to_discard"
+            "these by running on each node: sh $PWD/node.sh --remove && $how_to_discard && $how_to_forget"
 }
 
 # plan_filling FUNCTION [DIRECTORY]: the function fills an empty disk, which then has that directory.
@@ -34,10 +34,17 @@ plan_filling() {
     fi
 }
 
+# plan_adoption FUNCTION [LINE]: the function fits a disk that has data to the options, or refuses it.
+plan_adoption() {
+    adopter=$1
+    is_configured || is_removing || [ $# = 1 ] || ! has_data || change "$2"
+}
+
 fill_disk() {
     if has_data; then
         [ -z "$import" ] || require_current_copy
         require_content
+        "$adopter"
         return 0
     fi
     [ -z "$import" ] || [ -n "$must_copy" ] || fail "the copy on the disk is incomplete; run this again"
@@ -76,7 +83,7 @@ prepare_disk() (
     release_disk
 )
 
-filler=true content=''
+filler=true adopter=true content=''
 if ! is_configured && ! is_removing; then
     { is_own_drbd_file && grep -qF "device $drbd_device;" "$drbd_file"; } ||
         fail "$node has no disk $name as $drbd_device; run node.sh on both nodes"

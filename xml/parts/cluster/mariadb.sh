@@ -1,7 +1,10 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
+directory_mark='# ocf-aws has written the paths below for '
+
 # The settings may have passwords.
 install_imported_settings() {
-    printf %s "$imported_settings" | cat my.cnf - | install -g "$service_user" -m 640 /dev/stdin "$directory/my.cnf"
+    printf '%s\n%s' "$directory_mark$directory/" "$imported_settings" | cat my.cnf - |
+        install -g "$service_user" -m 640 /dev/stdin "$directory/my.cnf"
     [ -n "$tls_files" ] || return 0
     install -d -m 700 "$directory/mariadb-tls"
     printf %s "$tls_files" | while read -r setting path; do
@@ -25,6 +28,12 @@ create_database() {
     fi
 }
 
+adopt_database() {
+    adopt_port "$directory/my.cnf" port
+    adopt_paths "$directory/my.cnf" "$(sed -n "s|^$directory_mark\(.*\)/\$|\1|p" "$directory/my.cnf")"
+}
+
 require_port "$directory/my.cnf" port
 plan_filling create_database mariadb
+plan_adoption adopt_database "~ $directory/my.cnf: port $port, and paths in $directory"
 is_removing || note "on the active node, connect with: mysql --defaults-file=$directory/my.cnf"

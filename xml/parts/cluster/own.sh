@@ -14,4 +14,16 @@ create_directory() {
     [ -z "$user" ] || chown -- "$user:" "$directory"
 }
 
+adopt_directory() {
+    [ -z "$user" ] || require_writable "$user" "$directory"
+}
+
+if [ -n "$user" ] && is_changing --user; then
+    require_mounted --user
+    can_write "$user" "$directory" || fail "--user $user cannot write to $directory. Run:
+  crm_resource --resource ${prefix}service --meta --set-parameter target-role --parameter-value Stopped && crm_resource --wait
+  $(how_to_give "$user" "$directory") && sh $PWD/cluster.sh
+  crm_resource --resource ${prefix}service --meta --delete-parameter target-role"
+fi
 plan_filling create_directory
+plan_adoption adopt_directory

@@ -1,10 +1,11 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
+pg_data=$directory/postgresql
+
 as_owner() {
     runuser -u "$service_user" -- env --chdir=/ "$@"
 }
 
 create_database() {
-    pg_data=$directory/postgresql
     if [ -n "$import" ]; then
         PATH=$programs:$PATH /usr/libexec/ocf-aws/postgresql copy-data "$import" "$pg_data" "$clients"
         mv -T "$pg_data/ocf-aws-import" "$directory/.ocf-aws-import"
@@ -16,10 +17,20 @@ create_database() {
             echo "host all all $network scram-sha-256"
         done | as_owner tee -a "$pg_data/pg_hba.conf" >/dev/null
     fi
+    echo "$clients_mark$clients" | as_owner tee -a "$pg_data/pg_hba.conf" >/dev/null
     printf '%s\n' "listen_addresses = '*'" "port = $port" "unix_socket_directories = '$sockets'" |
         as_owner tee -a "$pg_data/postgresql.conf" >/dev/null
 }
 
+adopt_database() {
+    require_same_version
+    adopt_port "$pg_data/postgresql.conf" port
+    compare_rules note
+    [ -z "$edits" ] || replace_rules "$edits"
+}
+
+! is_changing --programs || require_mounted --programs
 [ -z "$must_copy" ] || /usr/libexec/ocf-aws/postgresql can-import "$programs" "$import" "$clients"
 require_port "$directory/postgresql/postgresql.conf" port
 plan_filling create_database postgresql
+plan_adoption adopt_database "~ $pg_data: port $port, and the clients $clients"

@@ -12,6 +12,12 @@ is_disk_mounted() {
     [ -b "$drbd_device" ] && mountpoint -q "$directory" && [ "$(mountpoint -d "$directory")" = "$(mountpoint -x "$drbd_device")" ]
 }
 
+# require_mounted OPTION
+require_mounted() {
+    is_disk_mounted || fail "$1 can change only on the node that has $directory mounted, so run this there." \
+        "If no node has, first let the cluster start ${prefix}filesystem"
+}
+
 require_free_directory() {
     ! is_disk_mounted || return 0
     ! mountpoint -q "$directory" || fail "another volume is mounted on $directory; give another --directory, or mount" \
@@ -43,6 +49,11 @@ has_data() {
         printf %s "$entries" | grep -qvxE '[0-9]+/(\.|\.\.|lost\+found|\.ocf-aws-time)'
 }
 
+# disk_record PATH: print a small file of the disk, if it exists.
+disk_record() {
+    if is_disk_mounted; then read_record "$directory/$1"; else peek "cat /$1"; fi
+}
+
 import_record() {
-    if is_disk_mounted; then read_record "$directory/.ocf-aws-import"; else peek 'cat /.ocf-aws-import'; fi
+    disk_record .ocf-aws-import
 }

@@ -9,7 +9,7 @@ give_secret() {
     echo "$1" | /usr/libexec/ocf-aws/drbd-secret "$name" /dev/stdin
 }
 
-known_hash=$(crm_attribute --type crm_config --name "$name-secret-hash" --query --quiet --default=none)
+known_hash=$(property "$name-secret-hash")
 used_secret='' new_secret=''
 [ ! -e "$drbd_file" ] || used_secret=$(sed -n 's/^ *shared-secret "\(.*\)";$/\1/p' "$drbd_file")
 [ ! -e drbd-secret ] || new_secret=$(cat drbd-secret)

@@ -6,6 +6,11 @@ cib_has() {
     return 1
 }
 
+# property NAME: print a property of the cluster, or "none".
+property() {
+    crm_attribute --type crm_config --name "$1" --query --quiet --default=none || fail "the property $1 cannot be read"
+}
+
 # Whether the cluster had the service when the script began.
 is_configured() {
     [ -n "$configured" ]

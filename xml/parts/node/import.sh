@@ -21,14 +21,20 @@ has_started() {
 # Only the first node imports. Once the copy has served, its source no longer matters.
 is_importing() {
     [ -n "$import" ] && [ "$node" = "$first_node" ] && ! is_removing &&
-        { ! is_configured || { [ -e "$unserved" ] && ! has_started; }; }
+        { ! is_configured || { [ -e "$unserved" ] && [ -d "$import" ] && ! has_started; }; }
 }
 
 require_current_copy() {
-    reason=$(import_record | importer compare 2>&1) || fail "$name has data already, but $reason. Nothing is overwritten.
+    reason=$(import_record | importer compare 2>&1) && return 0
+    # The cluster may have started the service after cluster.sh had ended.
+    ! is_configured || fail "cluster.sh has not seen $name run on its copy, and $reason.
+  If clients have used $name in the cluster, its data is the current one; run: rm $unserved
+  Only if they have gone on using $import, run cluster.sh --remove.
+  Then run the scripts again."
+    fail "$name has data already, but $reason. Nothing is overwritten.
   To serve that data as it is, run: ocf-aws setup --name $name --without import
   To import again, which gives up whatever clients have written to that data, run cluster.sh --remove,
-  and on each node: sh $PWD/node.sh --remove && $how_to_discard
+  and on each node: sh $PWD/node.sh --remove && $how_to_discard && $how_to_forget
   Then run the scripts again."
 }
 

@@ -11,13 +11,18 @@ port_in() {
 
 # require_port FILE SETTING
 require_port() {
-    ! is_port_changing || ! is_disk_mounted || [ "$(port_in "$1" "$2")" = "$port" ] ||
-        fail "$1 does not have the port $port yet; run node.sh here first"
+    is_port_changing || return 0
+    require_mounted --port
+    [ "$(port_in "$1" "$2")" = "$port" ] || fail "$1 does not have the port $port yet; run node.sh here first"
 }
 
 # plan_port FILE SETTING RESOURCE
 plan_port() {
-    is_port_changing || return 0
+    if ! is_port_changing; then
+        ! is_configured || ! is_disk_mounted || [ "$(port_in "$1" "$2")" = "$port" ] ||
+            note "$1 lacks the line \"$2 = $port\"; correct that file, or --port"
+        return 0
+    fi
     if ! is_disk_mounted; then
         note "the port changes when this script runs on the node that has $directory mounted"
         return 0

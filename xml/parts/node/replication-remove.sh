@@ -1,4 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
+# The data works only with its password and its settings, so a removal keeps these here.
+pg_kept=/etc/ocf-aws/removed
+
 control_database() {
     runuser -u postgres -- env --chdir=/ "$programs/pg_ctl" -D "$pg_data" --timeout=3600 "$1" >/dev/null
 }
@@ -10,6 +13,10 @@ if is_removing && grep -qsxF "data=$pg_data" /etc/ocf-aws/postgresql.conf; then
     # Corosync would not start with the drop-in but without the settings.
     plan_deletion /etc/systemd/system/corosync.service.d/postgresql.conf
     queue systemctl daemon-reload
+    for file in postgresql.password postgresql.conf; do
+        ! has_data || [ ! -e "/etc/ocf-aws/$file" ] ||
+            plan_file "$pg_kept/$file" 600 "$(cat "/etc/ocf-aws/$file")" "for a later setup with this data"
+    done
     plan_deletion /etc/ocf-aws/postgresql.password /etc/ocf-aws/postgresql.conf
     note "the data stays in $pg_data"
 fi

@@ -14,10 +14,26 @@ require_same_database() {
         [ "$(setting_of "$pg_settings" "$key")" = "$(setting_of postgresql.conf "$key")" ] ||
             fail "the database has $key=$(setting_of "$pg_settings" "$key") in $pg_settings, which cannot change to" \
                 "$(setting_of postgresql.conf "$key"). Run ocf-aws setup with the former value; or remove the service," \
-                "move $pg_data away on all nodes, and set it up again with --import of the last active node's data"
+                "move $pg_data to $pg_data.old on all nodes, and set it up again with --import of the last active node's data"
     done
 }
 
+is_removed_database() {
+    has_data && [ ! -e "$pg_settings" ] && grep -qsxF "data=$pg_data" "$pg_kept/postgresql.conf"
+}
+
+require_former_settings() {
+    for key in agent nodes network active programs; do
+        former=$(setting_of "$pg_kept/postgresql.conf" "$key")
+        [ "$former" = "$(setting_of postgresql.conf "$key")" ] ||
+            fail "the database in $pg_data was removed with $key=$former, and is unchanged.
+  Set it up with the former value; --clients, and --ip on two nodes, can change once the cluster has it.
+  Or, if $first_node was the last active node, import it. Run on each node: $how_to_discard
+  and then: ocf-aws setup --name $name --import $pg_data.old"
+    done
+}
+
+! is_removed_database || require_former_settings
 new_settings=$(cat postgresql.conf)
 if [ -e "$pg_settings" ]; then
     ! is_configured || require_same_database
@@ -28,6 +44,8 @@ fi
 # A database keeps its password, also if these files are of another run of `setup`.
 if has_data && [ -s "$pg_password" ]; then
     password_source=$pg_password
+elif is_removed_database && [ -s "$pg_kept/postgresql.password" ]; then
+    password_source=$pg_kept/postgresql.password
 else
     password_source=$PWD/password
     [ -s password ] || [ ! -s "$pg_password" ] || password_source=$pg_password
@@ -46,6 +64,7 @@ is_configured || require_free_port "$pg_data"
 
 plan_file "$pg_password" 600 "$(cat "$password_source")" "the password for the replication"
 plan_file "$pg_settings" 644 "$new_settings" "the settings of the replication"
+! grep -qsxF "data=$pg_data" "$pg_kept/postgresql.conf" || plan_deletion "$pg_kept/postgresql.password" "$pg_kept/postgresql.conf"
 plan_lines_of "$lines" /usr/libexec/ocf-aws/postgresql prepare
 # After a removal the databases are as after a stop of the whole cluster.
 if has_data && ! is_configured && [ ! -e "$pg_settings" ]; then

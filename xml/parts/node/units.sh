@@ -9,6 +9,11 @@ leave_to_cluster() {
     disabled | static | indirect | generated | transient | enabled-runtime | linked* | masked*) ;;
     *) change "~ unit $1: does not start at boot" systemctl disable "$1" ;;
     esac
+    if cib_has "/resources//primitive[not(ancestor::*/@id='$anchor')]
+        [(*/nvpair[@name='unit']/@value | self::*[@class!='ocf']/@type)[.='${1%.service}' or .='${1%.service}.service']]"; then
+        is_configured || fail "another resource of the cluster runs the unit $1; to change that service, give its --name"
+        return 0
+    fi
     ! is_unit_running "$1" || is_active_here || change "~ unit $1: stops now" systemctl stop "$1"
 }
 

@@ -1,0 +1,200 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""Single steps of node.sh and cluster.sh, with a CIB in a file and a directory for the disk.
+
+cluster/test_setup_disk_script.py has the whole scripts.
+"""
+
+import os
+import subprocess
+
+import pytest
+from lab.state import REPOSITORY
+
+PARTS = REPOSITORY / "xml/parts"
+FACTS = """
+name=shop prefix=shop- anchor=shop node=a first_node=a minor=0 directory=$PWD/disk service_user=u
+configured=yes import='' must_copy='' replica='' port=2 former_port=2 mounted=true programs=$PWD
+is_disk_mounted() { $mounted; }
+runuser() { shift 3; "$@"; }
+is_changing() { [ "$1" = "${changing-}" ]; }
+read_record() { cat "$1"; }
+plan_filling() { :; }
+plan_adoption() { is_configured || "$1"; }
+"""
+DISK = ("cluster/port-on-disk", "cluster/disk-adoption")
+
+
+def step(name):
+    return (PARTS / f"{name}.sh").read_text()
+
+
+class Steps:
+    def __init__(self, directory):
+        self.directory = directory
+        self.write("cib.xml", subprocess.check_output(["cibadmin", "--empty"], text=True))
+        self.write(
+            "pg_ctl", '#!/bin/sh\n[ $1 = --version ] && echo "pg_ctl (PostgreSQL) 15.4"'
+        ).chmod(0o755)
+
+    def write(self, name, text=""):
+        path = self.directory / name
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_text(text)
+        return path
+
+    def run(self, before, *names, after="apply_plan", code=0):
+        functions = step("node/identity").partition('[ "$(id -u)"')[0]
+        # The second FACTS replaces is_disk_mounted.
+        head = [step("node/plan"), functions, FACTS, step("node/disk-facts"), FACTS]
+        script = "\n".join([*head, before, *map(step, names), after])
+        done = subprocess.run(
+            [
+                "sh",
+                "-euc",
+                script.replace("/usr/libexec/ocf-aws/", "./").replace("/etc/ocf-aws/", "./etc/"),
+            ],
+            cwd=self.directory,
+            env={"PATH": os.environ["PATH"], "CIB_file": str(self.directory / "cib.xml")},
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            text=True,
+            check=False,
+        )
+        assert done.returncode == code, done.stdout
+        return done.stdout
+
+
+@pytest.fixture
+def steps(tmp_path):
+    return Steps(tmp_path)
+
+
+def test_removed_service_starts_only_with_the_data_that_it_has_left(steps):
+    def start(more, code):
+        facts = "configured='' left_property=left data_place=$PWD/new; has_data() { false; }"
+        return steps.run(f"{facts}; {more}", "node/left-data", code=code)
+
+    steps.run("mkdir original db db.old; crm_attribute --name left --update $PWD/db")
+    for other in ("", "import=original", "import=db.old", "has_data() { true; }"):
+        assert f"--import {steps.directory}/db\n" in start(other, 1)
+    start("import=db", 0)
+    start("data_place=$PWD/db; has_data() { true; }", 0)
+    start("rmdir db; import=db.old", 0)
+    forget = start("data_place=$PWD/db", 1).partition("of it, run: ")[2].splitlines()[0]
+    start(f"{forget}; {forget}", 0)
+
+
+def test_old_files_are_refused_unless_they_have_the_present_options(steps):
+    facts = "vpc=vpc-1 epoch_property=e options_property=o recorded_epoch='' wanted_options=other"
+    options = "\"--start 'a  b' --check '<&>'\""
+    steps.run(facts, "node/age")
+    steps.run(f"crm_attribute -n e -v 9; crm_attribute -n o --update={options}")
+    assert "has changed since" in steps.run(f"{facts} recorded_epoch=5", "node/age", code=1)
+    for current in ("recorded_epoch=9", f"wanted_options={options}", "removing=yes"):
+        steps.run(f"{facts} {current}", "node/age")
+
+
+def rule(network):
+    return f"host all all {network} scram-sha-256"
+
+
+def rules(file):
+    return [line for line in file.read_text().splitlines() if not line.startswith("#")]
+
+
+def test_rules_follow_the_clients_after_an_abandoned_change_and_after_a_removal(steps):
+    own, wide, narrow = rule("10.9.0.0/16"), "10.0.0.0/16", "10.0.2.0/24"
+    hba = steps.write("disk/postgresql/pg_hba.conf", f"{own}\n{rule(wide)}\n")
+    names = "node/postgresql-rules", "node/postgresql-clients"
+    for network in (narrow, wide):
+        facts = f"pg_data={hba.parent} formerly_admitted={wide} admitted={network}"
+        steps.run(facts, *names)
+        assert rules(hba) == [own, rule(network)]
+        assert steps.run(facts, *names) == "nothing to change\n"
+
+    steps.write("disk/postgresql/PG_VERSION", "15\n")
+    settings = steps.write("disk/postgresql/postgresql.conf", "port = 1\n")
+    facts = f"configured='' clients={narrow} admitted={narrow} formerly_admitted={narrow}"
+    steps.run(facts, *DISK, "cluster/postgresql-version", names[0], "cluster/postgresql")
+    assert (rules(hba), rules(settings)) == ([own, rule(narrow)], ["port = 2"])
+
+
+def test_adopted_mariadb_gets_its_port_and_paths(steps):
+    text = 'port = {0}\n# ocf-aws has written the paths below for {1}/\nssl_key = "{1}/k"\nx = "/b/a/c"\n'
+    file = steps.write("disk/my.cnf", text.format(1, "/a"))
+    steps.run("configured=''", *DISK, "cluster/mariadb")
+    assert file.read_text() == text.format(2, file.parent)
+
+
+def test_adopted_share_gets_its_port_paths_and_user(steps):
+    text = "smb ports = {0}\npassdb backend = tdbsam:{1}/samba/passdb.tdb\npath = {1}/data\n"
+    file = steps.write("disk/smb.conf", text.format(1, "/srv/a.b"))
+    steps.run("mkdir disk/data; echo secret >password")
+    facts = "pdbedit() { echo old:1000:; }; smbpasswd() { echo $*; }; configured=''"
+    assert "-a new" in steps.run(f"{facts} samba_user=new", *DISK, "cluster/samba")
+    assert file.read_text() == text.format(2, file.parent)
+    assert "-a old" not in steps.run(f"{facts} samba_user=old", *DISK, "cluster/samba")
+
+
+@pytest.mark.parametrize("situation", ["changing=--user", "configured=''"])
+def test_user_who_cannot_write_to_the_disk_is_refused(steps, situation):
+    steps.run(f"mkdir disk; user=u {situation}", *DISK, "cluster/own")
+    said = steps.run(f"user=u {situation}; runuser() {{ false; }}", *DISK, "cluster/own", code=1)
+    assert "chown -hR" in said
+
+
+@pytest.mark.parametrize(
+    ("change", "name"),
+    [
+        ("port=3", "mariadb"),
+        ("user=u changing=--user", "own"),
+        ("changing=--programs", "postgresql"),
+    ],
+)
+def test_standby_refuses_a_change_that_depends_on_the_disk(steps, change, name):
+    said = steps.run(f"mounted=false {change}", *DISK, f"cluster/{name}", code=1)
+    assert "can change only on the node that has" in said
+
+
+def test_programs_of_another_major_version_are_refused(steps):
+    steps.write("disk/postgresql/PG_VERSION", "14\n")
+    assert "of PostgreSQL 14" in steps.run("", "node/postgresql-version", code=1)
+
+
+def test_unit_of_another_resource_is_not_stopped(steps):
+    group = '<group id="web"><primitive id="x" class="systemd" type="nginx.service"/></group>'
+    steps.run(f"cibadmin --create -o resources -X '{group}'")
+    facts = "systemctl() { echo static; }; is_active_here() { false; }; service_units=''"
+    leave = "leave_to_cluster nginx; apply_plan"
+    assert "stops now" in steps.run(f"{facts} anchor=web", "node/units", after=leave)
+    assert "stops now" not in steps.run(facts, "node/units", after=leave)
+    said = steps.run(f"{facts} configured=''", "node/units", after=leave, code=1)
+    assert "another resource of the cluster runs the unit nginx" in said
+
+
+def test_copy_that_may_have_served_is_not_offered_for_erasing(steps):
+    steps.write("import", "#!/bin/sh\necho it has changed; exit 1").chmod(0o755)
+    steps.write("etc/shop.unserved")
+    steps.write("disk/orders")
+    facts = (
+        """import=old import_links=all; crm_mon() { echo '<resource id="x" active="false"/>'; }"""
+    )
+    steps.run(facts, "node/import")
+    said = steps.run(f"{facts}; mkdir old", "node/import", code=1)
+    assert "rm ./etc/shop.unserved" in said and "wipefs" not in said
+
+
+def test_removed_database_keeps_its_password_and_names_its_settings(steps):
+    settings = f"data={steps.directory}/db/postgresql\nnetwork=10.0.0.0/16\n"
+    steps.write("db/postgresql/PG_VERSION")
+    steps.write("kept/postgresql.conf", settings)
+    steps.write("kept/postgresql.password", "first\n")
+    steps.write("password", "second\n")
+    steps.write("postgresql", "#!/bin/sh\n").chmod(0o755)
+    facts = "configured='' volume=$PWD/db pg_kept=kept; require_free_port() { :; }"
+    names = "node/helpers", "node/replication-facts", "node/replication"
+    steps.write("postgresql.conf", settings.replace("/16", "/24"))
+    assert "removed with network=10.0.0.0/16" in steps.run(facts, *names, code=1)
+    steps.write("postgresql.conf", settings)
+    steps.run(facts, *names)
+    assert steps.run("cat etc/postgresql.password; ls kept", after="") == "first\n"

@@ -1,0 +1,1 @@
+../node/postgresql-version.sh
