@@ -75,8 +75,10 @@ class Account:
             "--region": REGION,
         }
         words = f"{service} {options}".format(**self.ids).split()
+        flags = [word for word in words if word == "--ticket"]
+        words = [word for word in words if word not in flags]
         given |= dict(zip(words[::2], words[1::2], strict=True))
-        argv = [f"{option}={value}" for option, value in given.items()]
+        argv = flags + [f"{option}={value}" for option, value in given.items()]
         self.operator.run("n1", "rm", "-rf", name)
         self.operator.run("n1", program, "setup", "--name", name, *argv)
         self.operator.copy_files(name, self.operator.desk, source="n1")
@@ -160,9 +162,9 @@ def _compare(plan: list[str], changes: list[str], state: dict[str, Any]) -> None
 
 
 @contextlib.contextmanager
-def opened(name: str, scenario: str, agents: Path) -> Iterator[Account]:
+def opened(name: str, scenario: str, agents: Path, node_count: int = 2) -> Iterator[Account]:
     """Run a lab in which the nodes have no role, and the address has no routes."""
-    described = SCENARIOS[scenario](2)
+    described = SCENARIOS[scenario](node_count)
     if scenario == "one-subnet":
         described = neighbourhood.around(described)
     options: dict[str, Any] = {"agents": agents, "with_cluster": False}

@@ -49,11 +49,12 @@
   <step of="aws" file="policies.sh" rank="10" uses="stops_instances"/>
   <step of="aws" file="roles.sh" rank="11" uses="node_role permissions_boundary"/>
   <step of="aws" file="groups.sh" rank="20" uses="ports security_group service_rules node_rules gateway_rules"/>
-  <step of="aws" file="routes.sh" rank="30" uses="clients routed routes route_tables region_ips remote_nodes ticket role_arn"/>
+  <step of="aws" file="routes.sh" rank="30" uses="clients routed routes route_tables region_ips remote_nodes ticket booth_ip role_arn"/>
   <step of="aws" file="transit-gateways.sh" rank="31" uses="ip transit_gateway transit_gateway_ip transit_gateways transit_gateway_role_arn"/>
   <step of="aws" file="addresses.sh" rank="40" uses="elastic_ip secondary_ip"/>
   <step of="aws" file="records.sh" rank="41" uses="dns_name dns_zone"/>
   <step of="aws" file="target-groups.sh" rank="42" uses="target_group probe_port"/>
+  <step of="aws" file="in-use.sh" rank="50"/>
   <step of="aws" file="terraform.sh" rank="80"/>
   <step of="aws" file="main.sh" rank="90" uses="calls_aws secrets" en="the permissions, ports and routes that the service needs; --terraform writes them as Terraform"
     ja="サービスに必要な権限、ポート、ルート (--terraform で Terraform 形式を出力)"/>

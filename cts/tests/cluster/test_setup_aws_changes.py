@@ -7,7 +7,8 @@ import pytest
 from harness import release
 from harness.aws_script import EVERYTHING, offered, opened, plan_of
 from harness.ec2 import Ec2
-from lab.topology import VIP
+from lab.state import REPOSITORY, until
+from lab.topology import PUBLIC_IP, VIP
 
 pytestmark = [pytest.mark.long, pytest.mark.own_lab]
 
@@ -90,6 +91,7 @@ def test_new_first_node_gets_the_same_role_and_group(account):
     account.run()
     fail_over(account)
     new = lab.launch(like="n1", address="10.0.2.7")
+    account.call("ec2", "StopInstances", InstanceIds=[old.instance])
     account.write(f"""--ip {VIP} --nodes n1=10.0.2.7,n2={other.enis[0].ip}
         --instances n1={new},n2={other.instance}""")
     before = account.state()
@@ -139,6 +141,8 @@ def test_removal_of_a_service_of_the_last_release_keeps_fencing(account):
     (found,) = account.call("ec2", "DescribeSecurityGroups", GroupIds=[closed])["SecurityGroups"]
     if outbound := found["IpPermissionsEgress"]:
         account.call("ec2", "RevokeSecurityGroupEgress", GroupId=closed, IpPermissions=outbound)
+    inner = [{"IpProtocol": "-1", "UserIdGroupPairs": [{"GroupId": closed}]}]
+    account.call("ec2", "AuthorizeSecurityGroupEgress", GroupId=closed, IpPermissions=inner)
     groups = {"NetworkInterfaceId": Ec2(account.lab).eni("n1"), "Groups": [old, closed]}
     account.call("ec2", "ModifyNetworkInterfaceAttribute", **groups)
     said = account.run("--remove")
@@ -149,6 +153,114 @@ def test_removal_of_a_service_of_the_last_release_keeps_fencing(account):
     assert matching(account, f"rule {old} out")
     assert not matching(account, "policy ocf-aws-", "ec2:ReplaceRoute")
     assert matching(account, "policy ocf-aws-", "ec2:StopInstances")
+
+
+def test_nothing_of_a_second_service_of_the_last_release_is_offered(account):
+    program = str(release.build(release.FOURTH) / "build/bin/ocf-aws")
+    for name, address in (("web", VIP), ("shop", "10.1.0.11")):
+        account.write(f"--ip {address}", name=name, program=program)
+        account.operator.run_aws(name)
+    account.write(f"--ip {VIP}")
+    _, ids = offered(account.run("--remove"))
+    assert f"{VIP}/32" in ids
+    assert "sg" not in ids
+    assert "10.1.0.11" not in ids
+
+
+def test_service_in_use_is_not_cut_off(account):
+    group, node = account.ids["targets"]["web"], account.lab.topology.nodes["n1"]
+    account.write(f"--elastic-ip {PUBLIC_IP} --probe-port 3990 --target-group {group}")
+    account.run()
+    (address,) = account.call("ec2", "DescribeAddresses", PublicIps=[PUBLIC_IP])["Addresses"]
+    held = {"AllocationId": address["AllocationId"], "NetworkInterfaceId": node.enis[0].id}
+    account.call("ec2", "AssociateAddress", AllowReassociation=True, **held)
+    server = f"setsid --fork python3 {REPOSITORY}/cts/lab/service.py 3990 >/dev/null 2>&1"
+    account.lab.exec("n1", "sh", "-c", server)
+
+    def is_healthy():
+        return "'healthy'" in str(
+            account.call("elasticloadbalancing", "DescribeTargetHealth", TargetGroupArn=group)
+        )
+
+    until(is_healthy, 120, "a healthy target", 1)
+    removal = account.refusal("--remove")
+    account.write("--dns-name shop.corp.example")
+    for said in (removal, account.refusal("--revoke")):
+        assert f"has {PUBLIC_IP}" in said
+        assert "is healthy in" in said
+    assert "cuts its clients off" in account.run("--remove", *offered(removal))
+
+
+def test_cluster_is_removed_after_its_instances(account):
+    account.write(f"--ip {VIP}")
+    account.run()
+    for node in ("n1", "n2"):
+        account.lab.terminate(node)
+    account.operator.run_aws("web", *EVERYTHING)
+    left = {key.split()[0] for key in matching(account, "ocf-aws-")}
+    assert not left & {"role", "profile", "policy", "group"}
+    assert not matching(account, f"{VIP}/32")
+
+
+def test_standby_site_knows_production_and_leaves_its_routes(agents):
+    def write(region):
+        nodes = [one for one in account.lab.topology.nodes.values() if one.region == region]
+        addresses = ",".join(f"{one.name}={one.enis[0].ip}" for one in nodes)
+        instances = ",".join(f"{one.name}={one.instance}" for one in nodes)
+        account.write(f"""--ticket --transit-gateway-ip {VIP} --transit-gateways {{hubs}}
+            --region {region} --nodes {addresses} --instances {instances} --dns-name {name}""")
+
+    with opened("awspair", "regions", agents, node_count=4) as account:
+        control, name = account.lab.control, "shop.corp.example"
+        regions = list(dict.fromkeys(one.region for one in account.lab.topology.nodes.values()))
+        found = control.topology()["regions"]
+        vpcs = [{"VPCRegion": one, "VPCId": found[one]["vpcs"]["main"]["id"]} for one in regions]
+        private = {
+            "VPC": vpcs[0],
+            "HostedZoneConfig": {"PrivateZone": True},
+            "CallerReference": "a",
+        }
+        made = account.call("route53", "CreateHostedZone", Name="corp.example", **private)
+        zone = made["HostedZone"]["Id"].split("/")[-1]
+        account.call("route53", "AssociateVPCWithHostedZone", HostedZoneId=zone, VPC=vpcs[1])
+        write(regions[0])
+        account.operator.run_aws("web")
+        record = {"Name": name, "Type": "A", "TTL": 10, "ResourceRecords": [{"Value": "10.0.2.10"}]}
+        batch = {"Changes": [{"Action": "CREATE", "ResourceRecordSet": record}]}
+        account.call("route53", "ChangeResourceRecordSets", HostedZoneId=zone, ChangeBatch=batch)
+        write(regions[1])
+        assert "when the service starts here" in account.run("--dry-run")
+
+        # Version 0.3.0 has left no tags.
+        for region in regions:
+            for tag in control.aws(region, "ec2", "DescribeTags")["Tags"]:
+                if tag["Key"].startswith("ocf-aws-"):
+                    mark = {"Resources": [tag["ResourceId"]], "Tags": [{"Key": tag["Key"]}]}
+                    control.aws(region, "ec2", "DeleteTags", **mark)
+        said = account.refusal()
+        assert "not tagged as a node of web" in said
+        assert f"--adopt {name}" in said
+        said = account.run("--remove", "--adopt", f"{VIP}/32")
+        assert "the other site needs them" in said
+        assert not plan_of(said)
+
+
+def test_form_keeps_former_objects_and_those_of_another_service(account):
+    def form(*options):
+        account.run("--terraform", *options)
+        return account.operator.run(account.operator.desk, "sh", "-c", "cat web/terraform/*.tf")
+
+    account.write(f"--ip {VIP} --dns-name shop.corp.example")
+    account.run()
+    account.write("--ip 10.1.0.11", name="shop")
+    account.run(name="shop")
+    account.write("--ip 10.1.0.20 --check-port 8081")
+    other = "mkdir web/terraform; echo '# of shop' >web/terraform/ocf-aws-x.shop.tf"
+    account.operator.run(account.operator.desk, "sh", "-c", other)
+    former = [f'"{VIP}/32"', "shop.corp.example", "from_port = 8080"]
+    before, after = form(), form("--revoke")
+    assert [text for text in former if text in before and text not in after] == former
+    assert "# of shop" in after
 
 
 def test_ports_of_the_nodes_are_opened_on_the_interface_of_corosync(agents):

@@ -129,10 +129,35 @@ def test_only_tables_and_records_of_the_service_are_planned(account):
     assert "shop.corp.example" in writing["Condition"]["ForAllValues:StringEquals"].values()
 
 
-@pytest.mark.parametrize("way", ["--ip 10.9.77.1", "--dns-name www.billing.example"])
+@pytest.mark.parametrize(
+    "way",
+    ["--ip 10.9.77.1", "--dns-name www.billing.example", "--dns-name www.billing.example --ticket"],
+)
 def test_thing_of_another_team_can_be_named(account, way):
     account.write(way)
     assert plan_of(account.run("--dry-run", *offered(account.refusal())))
+
+
+def test_udp_group_keeps_its_connections_and_a_foreign_role_gets_a_warning(account):
+    group = {"Name": "udp", "Protocol": "UDP", "Port": 53, "VpcId": node_vpc(account)}
+    arn = account.call("elasticloadbalancing", "CreateTargetGroup", **group)["TargetGroups"][0][
+        "TargetGroupArn"
+    ]
+    off = {"Key": "target_health_state.unhealthy.connection_termination.enabled", "Value": "false"}
+    account.call(
+        "elasticloadbalancing", "ModifyTargetGroupAttributes", TargetGroupArn=arn, Attributes=[off]
+    )
+    ec2 = {"Effect": "Allow", "Principal": {"Service": "ec2.amazonaws.com"}}
+    trust = {"Version": "2012-10-17", "Statement": [ec2 | {"Action": "sts:AssumeRole"}]}
+    account.call("iam", "CreateRole", RoleName="own", AssumeRolePolicyDocument=json.dumps(trust))
+    account.call("iam", "CreateInstanceProfile", InstanceProfileName="own")
+    account.call("iam", "AddRoleToInstanceProfile", InstanceProfileName="own", RoleName="own")
+    account.write(f"--probe-port 3990 --target-group {arn} --role own")
+    for option in ("--dry-run", "--terraform"):
+        said = account.run(option)
+        assert "cross_zone" in said
+        assert "termination" not in said
+        assert "not other regions" in said
 
 
 def test_nat_keeps_the_ports_of_the_cluster_closed(account, undo):

@@ -26,6 +26,14 @@ def tofu(account, command, *options):
     return account.operator.run("client", *account.operator.as_administrator(), *argv)
 
 
+def initialize(account):
+    # The package has the provider under the name of Terraform's registry.
+    account.lab.exec("client", "mkdir", f"{HOME}/plugins")
+    source = f"{TOFU}/plugins/registry.terraform.io"
+    account.lab.exec("client", "cp", "-rs", source, f"{HOME}/plugins/registry.opentofu.org")
+    tofu(account, "init", f"-plugin-dir={HOME}/plugins")
+
+
 def take_over(lab, node):
     """Run the agent as the cluster does, with the permissions that the form has given."""
     server = f"setsid --fork python3 {REPOSITORY}/cts/lab/service.py 8080 >/dev/null 2>&1"
@@ -43,11 +51,7 @@ def test_form_serves_a_client_and_does_not_undo_a_failover(agents):
         account.write(f"""--ip {VIP} --transit-gateway {{hub}} --clients 10.2.0.0/16
             --dns-name shop.corp.example --probe-port 3990 --target-group {{targets[web]}}""")
         said = account.run("--terraform")
-        # The package has the provider under the name of Terraform's registry.
-        lab.exec("client", "mkdir", f"{HOME}/plugins")
-        source = f"{TOFU}/plugins/registry.terraform.io"
-        lab.exec("client", "cp", "-rs", source, f"{HOME}/plugins/registry.opentofu.org")
-        tofu(account, "init", f"-plugin-dir={HOME}/plugins")
+        initialize(account)
         tofu(account, "apply", "-auto-approve")
         # These are the arguments of the user's own resources.
         for instance, name in re.findall(r'(i-\w+): iam_instance_profile = "(.*)"', said):
@@ -67,3 +71,26 @@ def test_form_serves_a_client_and_does_not_undo_a_failover(agents):
         account.run("--terraform")
         tofu(account, "plan", "-detailed-exitcode")
         assert "Terraform manages web" in account.refusal("--remove")
+
+
+@pytest.mark.own_lab
+def test_change_keeps_old_routes_until_revoked_and_the_port_of_another_service(agents):
+    def applied():
+        tofu(account, "apply", "-auto-approve")
+        return "\n".join(account.state())
+
+    with opened("awstofu2", "neighbourhood", agents) as account:
+        account.write(f"--ip {VIP}")
+        account.run("--terraform")
+        initialize(account)
+        applied()
+        account.write("--ip 10.1.0.11", name="shop")
+        account.run(name="shop")
+        account.write("--ip 10.1.0.20 --check-port 8081")
+        account.run("--terraform")
+        assert f"{VIP}/32" in applied()
+        account.run("--terraform", "--revoke")
+        state = applied()
+        assert f"{VIP}/32" not in state
+        assert "in tcp/8080-8080 10.0.0.0/16" in state
+        assert "in tcp/8081-8081 10.0.0.0/16" in state

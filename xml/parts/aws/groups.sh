@@ -2,20 +2,22 @@
 # Security groups. The services of a cluster share them, because an interface can have only five.
 # Objects name a group as VPC/NAME, since a new one has no id yet. A rule is in|out,PROTOCOL,FROM,TO,NETWORK.
 #   groups  ID VPC NAME LABEL REGION
-#   rules   ID GROUP RULE
+#   rules   ID GROUP RULE DESCRIPTION
+#   exits   GROUP NETWORK      all outbound traffic is allowed
 # shellcheck disable=SC2030,SC2031 # subshells keep variables local
 
 read_groups() {
     fetch "SecurityGroups[].[['groups', GroupId, VpcId, GroupName, Tags[?Key=='ocf-aws:cluster'] | [0].Value, '$at'],
-        IpPermissionsEgress[?IpProtocol=='-1' || (FromPort <= to_number('443') && ToPort >= to_number('443'))].['allows_https', '^'],
+        IpPermissionsEgress[?IpProtocol=='-1'].IpRanges[].['exits', '^', CidrIp],
+        IpPermissionsEgress[?IpProtocol=='-1'].Ipv6Ranges[].['exits', '^', CidrIpv6],
         [IpPermissions, IpPermissionsEgress][].UserIdGroupPairs[].['references', '^', GroupId]]" \
         ec2 describe-security-groups --filters "Name=vpc-id,Values=$(pick 1 homes _ "$at" | joined ,)"
 }
 
 read_rules() {
     fetch "SecurityGroupRules[].[['rules', SecurityGroupRuleId, GroupId, join(',', [IsEgress && 'out' || 'in', IpProtocol,
-        to_string(not_null(FromPort, '-1')), to_string(not_null(ToPort, '-1')), CidrIpv4 || CidrIpv6 || PrefixListId || ReferencedGroupInfo.GroupId])],
-        Tags[].['rule_tags', '^', Key]]" ec2 describe-security-group-rules --filters "Name=group-id,Values=$1"
+        to_string(not_null(FromPort, '-1')), to_string(not_null(ToPort, '-1')), CidrIpv4 || CidrIpv6 || PrefixListId || ReferencedGroupInfo.GroupId]),
+        Description], Tags[].['rule_tags', '^', Key]]" ec2 describe-security-group-rules --filters "Name=group-id,Values=$1"
     rows rule_tags | sed -n "s/^\([^ ]*\) \(ocf-aws-.*\):rule\$/\1 rule \2 - $at/p" >>"$work/marks"
     rm -f "$work/rule_tags"
 }
@@ -35,11 +37,14 @@ dependents_of() {
 }
 
 # Print the rules of a group of version 0.3.0 on which the cluster itself may depend: those that somebody has added
-# for Corosync, and the only way to the API.
+# for Corosync, and outbound ones, unless a group that stays allows everything. Corosync and the API need those.
 vital_rules() {
     rows rules _ "$1" | awk '$3 ~ /,sg-|,udp,540|^in,-1/ { print $1 }'
     for eni in $(pick 1 attached _ "$1"); do
-        [ "$(for group in $(pick 2 attached "$eni"); do rows allows_https "$group"; done)" != "$1" ] || pick 1 rules _ "$1" out,-1,-1,-1,0.0.0.0/0
+        open=$(for group in $(pick 2 attached "$eni"); do among "$(pick 3 groups "$group")" "$old" || pick 2 exits "$group"; done)
+        rows rules _ "$1" | while read -r id _ rule _; do
+            case $rule in out,*:*) among ::/0 "$open" ;; out,*) among 0.0.0.0/0 "$open" ;; esac || echo "$id"
+        done
     done
 }
 
@@ -53,8 +58,8 @@ find_group() (
     else
         have closure "$2" - - kept
     fi
-    users=$(dependents_of "$1")
-    [ "$3" != "$1" ] || users="$users $(services_of "${2#*/}") $(vital_rules "$1")"
+    users=$(dependents_of "$1") sharers=$(strangers_in "$1" && services_of "${2#*/}")
+    [ "$3" != "$1" ] || users="$users $sharers $(vital_rules "$1")"
     users=$(words "$users" | joined ' ')
     [ -z "$users" ] || owner=kept
     [ -n "$is_new" ] || for id in $(pick 1 rules _ "$1"); do
@@ -69,7 +74,7 @@ find_group() (
         [ "$its" != kept ] || { owner=kept && users=${users:-rules that are not only for $name}; }
     done
     if [ "$3" = "$1" ] && [ "$owner" = kept ]; then
-        note "The security group $1 of version 0.3.0 stays, because of $users. --adopt takes single rules of it: $(rows rules _ "$1" | awk '{ print $1 " (" $3 ")" }' | joined ' ')"
+        note "The security group $1 of version 0.3.0 stays, because of $users. If you know that nothing needs one of its rules, --adopt with its id deletes it: $(rows rules _ "$1" | awk '{ print $1 " (" $3 ")" }' | joined ' ')"
     elif [ "$mode $3 $owner" = 'remove ours kept' ]; then
         note "The security group $1 stays, because of $users."
     fi
@@ -83,12 +88,16 @@ find_group() (
 )
 
 # owner_of_old_rule ID RULE OWNER-OF-GROUP: in a group that stays, offer only the rules for the ports of this service.
+# Other services and machines may use the same port, so offer none while the group has $sharers.
 owner_of_old_rule() {
-    if [ "$3" = kept ] && among "${2%,*}" "$(for port in $ports; do echo "in,$(port_range "$port")"; done)"; then echo "$1"; else echo "$3"; fi
+    own=$(for port in $ports; do echo "in,$(port_range "$port")"; done)
+    if [ "$3" = kept ] && [ -z "$sharers" ] && among "${2%,*}" "$own"; then echo "$1"; else echo "$3"; fi
 }
 
 find_groups() (
     old=$(old_labels) named="$security_group $(recall rules)"
+    # The form has one file for the rules of all services.
+    [ "$mode" != terraform ] || named="$named $(rows marks | sed -n "s/^[^ ]* rules:\([^ ]*\) $label:.*/\1/p")"
     rows groups | while read -r id network title tag at; do
         if [ "$tag" = "$label" ]; then
             find_group "$id" "$network/$title" ours

@@ -3,7 +3,7 @@
 
 usage() {
     cat <<END
-usage: sh aws.sh [--dry-run] [--revoke | --remove [--with-fencing] | --terraform] [--adopt ID,...]
+usage: sh aws.sh [--dry-run] [--revoke | --remove [--with-fencing] | --terraform [--revoke]] [--adopt ID,...]
   --dry-run       show the plan, and change nothing
   --revoke        also take away what $name no longer needs; run cluster.sh first
   --remove        remove $name; run cluster.sh --remove first
@@ -20,8 +20,11 @@ read_options() {
         --dry-run) dry_run=yes ;;
         --with-fencing) with_fencing=yes ;;
         --revoke | --remove | --terraform)
-            [ "$mode" = add ] || fail "--$mode and $1 exclude each other"
-            mode=${1#--}
+            case $mode$1 in
+            add*) mode=${1#--} ;;
+            revoke--terraform | terraform--revoke) mode=terraform drops=yes ;;
+            *) fail "--$mode and $1 exclude each other" ;;
+            esac
             ;;
         --adopt=*) adopted=$(words "$adopted ${1#*=}") ;;
         --adopt)
@@ -48,12 +51,12 @@ find_present() {
         read_groups
     done
     at=$region
-    [ -z "$calls_aws$drops" ] || read_roles
+    if [ -n "$calls_aws$drops" ] || [ "$mode" = terraform ]; then read_roles; fi
     find_label
     for at in $(recall region); do read_network; done
     at=$region
     read_named_gateways
-    [ -z "$drops" ] || check_former_nodes
+    [ "$mode" = add ] || check_former_nodes
     find_marks
     [ -z "$calls_aws$drops" ] || find_roles
     find_grants
@@ -84,8 +87,6 @@ list_wanted() {
         done
     done
 }
-
-is_terraformed() { has marks _ node "$us" terraform; }
 
 show_requests() {
     for owner in $(pick 1 requests); do
@@ -138,7 +139,9 @@ main() {
 
     find_present
     [ "$mode" = remove ] || list_wanted
+    [ "$mode" != terraform ] || find_form_routes
     compare
+    [ -z "$drops" ] || check_use
     check_policy_sizes
     check_group_quotas
     check_route_quotas

@@ -20,6 +20,11 @@ find_marks() (
 # other_users RESOURCE WHAT
 other_users() { pick 3 marks "$1" "$2" | awk -v us="$us" '$0 != us' | joined ' '; }
 
+# rivals RESOURCE WHAT: print the other users, except the same service in the other cluster of a ticket.
+rivals() {
+    for user in $(other_users "$@"); do [ -n "$ticket" ] && [ "${user#*:}" = "$name" ] || echo "$user"; done | joined ' '
+}
+
 # owner_by_mark RESOURCE WHAT OWNER: print the owner of an object, which is OWNER if it has no mark.
 owner_by_mark() {
     case $(pick 3 marks "$1" "$2") in '') echo "$3" ;; "$us") echo ours ;; *) echo kept ;; esac

@@ -61,6 +61,30 @@ find_node() (
     has nodes "$1" || fail "EC2 does not list the interface of $instance yet; run this again"
 )
 
+# The marks of terminated nodes are gone, but the policy for fencing still names their instances.
+find_terminated_cluster() (
+    read_roles
+    for role in $(pick 3 profiles | sed -n '/^ocf-aws-/p'); do read_role "$role"; done
+    label=$(label_of_fencing)
+    if [ -z "$label" ]; then
+        advice="No policy for fencing names the nodes. If they are terminated, give their --instances and --role to ocf-aws setup, or delete the cluster's objects ocf-aws-* by hand."
+        has proofs || fail "account $account has none of the nodes ${all_instances:-$nodes}; use the credentials of the cluster's account. $advice"
+        note "$advice" && exit 0
+    fi
+    put proofs "$label"
+    for instance in $(rows granted | sed -n "s,^[^/]*/$label-fence ec2:StopInstances|.*/\(i-[^|]*\)|.*,\1,p"); do
+        ! has instances "$instance" || is_adopted "$instance" || refuse_unknown_node "$instance"
+    done
+    for at in $(words "$region $regions" | sed 's/.*=//'); do
+        read_network
+        fetch "SecurityGroups[].['former_homes', '$at', VpcId]" ec2 describe-security-groups --filters "Name=tag:ocf-aws:cluster,Values=$label"
+        for table in $(pick 1 marks _ _ "$label:$name" node "$at"); do put former_homes "$at" "$(first 2 tables "$table")"; done
+        for network in $(pick 2 former_homes "$at"); do read_interfaces "$network"; done
+    done
+    [ -z "$dns_name$target_group$security_group" ] ||
+        note "The tags of the nodes are gone. Look for a record, targets or a health check of $name, and remove them by hand."
+)
+
 find_nodes() {
     fetch "[['caller', Arn]]" sts get-caller-identity
     partition=$(rows caller | cut -d : -f 2) account=$(rows caller | cut -d : -f 5)
@@ -71,10 +95,9 @@ find_nodes() {
         read_interfaces "$vpc"
     fi
     for entry in $nodes; do find_node "${entry%%=*}" "${entry#*=}"; done
+    has nodes || find_terminated_cluster
     if ! has proofs; then
-        if [ -n "$all_instances" ] || ! has nodes; then
-            fail "account $account has none of the nodes ${all_instances:-$nodes}; use the credentials of the cluster's account"
-        fi
+        [ -z "$all_instances" ] || fail "account $account has none of the nodes $all_instances; use the credentials of the cluster's account"
         note "Only their addresses identify the nodes. Check the account above, or give --instances to ocf-aws setup."
     fi
     echo "Account $account"
@@ -96,13 +119,15 @@ find_label() {
 
 is_former_node() { has marks "$1" node "$us" && ! has own_interfaces "$1"; }
 
-# A script that is older than a node must not take that node's ports and fencing away.
+refuse_unknown_node() {
+    refuse "$1 was set up as a node, but this script does not know it; run ocf-aws setup again. If it has left the cluster: --adopt $1"
+}
+
+# A script that is older than a node must not take that node's ports and fencing away. A fenced node is stopped.
 check_former_nodes() (
     for eni in $(rows marks _ node | awk -v label="$label:" 'index($3, label) == 1 { print $1 }'); do
         instance=$(pick 2 interfaces "$eni")
-        if ! has own_interfaces "$eni" && has instances "$instance" _ _ running && ! is_adopted "$instance"; then
-            refuse "$instance runs and is tagged as a node, but this script does not know it; run ocf-aws setup again. If it has left the cluster: --adopt $instance"
-        fi
+        if ! has own_interfaces "$eni" && has instances "$instance" && ! is_adopted "$instance"; then refuse_unknown_node "$instance"; fi
     done
 )
 

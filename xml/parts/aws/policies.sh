@@ -41,7 +41,7 @@ read_policies() (
 )
 
 label_of_fencing() {
-    for instance in $(pick 3 nodes); do
+    for instance in $(pick 3 nodes) $(words "$all_instances" | cut -d = -f 2); do
         rows granted | sed -n "s,^[^/]*/\(ocf-aws-[^ ]*\)-fence ec2:StopInstances|.*/$instance|.*,\1,p"
     done | sed -n 1p
 }

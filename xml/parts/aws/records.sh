@@ -11,7 +11,7 @@ read_zones() (
     fetch "HostedZones[?Name=='$(lower "$dns_zone").' && Config.PrivateZone].['namesakes', Id]" \
         route53 list-hosted-zones-by-name --dns-name "$(lower "$dns_zone")"
     for zone in $(rows namesakes | sed 's,.*/,,'); do
-        fetch "VPCs[].['zone_vpcs', '$zone', VPCId]" route53 get-hosted-zone --id "$zone"
+        fetch "VPCs[].['zone_vpcs', '$zone', VPCId, VPCRegion]" route53 get-hosted-zone --id "$zone"
         for network in $(pick 1 homes); do
             if has zone_vpcs "$zone" "$network" || [ "$(rows namesakes | count)" = 1 ]; then put zones "$zone"; fi
         done
@@ -42,13 +42,23 @@ find_records() (
     done
 )
 
+# other_site_has ZONE WHAT: with a ticket, the same service has marked the record in another region of the zone.
+other_site_has() (
+    [ -n "$ticket" ] || exit 1
+    for at in $(pick 3 zone_vpcs "$1"); do
+        has homes _ "$at" || try_fetch "Tags[].['far_marks', '$2']" ec2 describe-tags --filters "Name=key,Values=ocf-aws-*:$name:$2" ||
+            note "The other site could not be looked for in $at: $(last_error)"
+    done
+    has far_marks "$2"
+)
+
 want_record() (
     host=$(lower "$dns_name")
     has zones || refuse "account $account has no private hosted zone $dns_zone for the nodes' VPC; create it for the VPCs of nodes and clients, or give --dns-zone"
     for zone in $(rows zones); do
         place=$zone/$host what=record:$(digest "$zone/$host")
-        if has marks _ "$what" "$us" || is_adopted "$host"; then is_ours=yes; else is_ours=$ticket; fi
-        [ -n "$ticket" ] || [ -z "$(other_users _ "$what")" ] || refuse "$host belongs to $(other_users _ "$what"); choose another name, or remove that service"
+        if has marks _ "$what" "$us" || is_adopted "$host" || other_site_has "$zone" "$what"; then is_ours=yes; else is_ours=''; fi
+        [ -z "$(rivals _ "$what")" ] || refuse "$host belongs to $(rivals _ "$what"); choose another name, or remove that service"
         [ -n "$is_ours$(for network in $(pick 1 homes); do rows zone_vpcs "$zone" "$network"; done)" ] ||
             refuse "the zone $dns_zone ($zone) is not associated with the nodes' VPC; associate it. If only the clients need it: --adopt $host"
         rows records "$place" | while read -r _ type values _ identifier; do
@@ -58,13 +68,13 @@ want_record() (
                 want record "$place" "$type" "$values"
             elif ! is_inside "$values" '0.0.0.0/0 ::/0' || [ "$type" = CNAME ]; then
                 refuse "$host is an alias of $values, which the cluster does not replace; delete it, or choose another name"
-            elif [ -n "$is_ours" ]; then
+            elif [ -n "$is_ours" ] || among "$values" "$remote_nodes"; then
                 note "$host points to $values. The cluster replaces that when the service starts here."
             else
-                refuse "$host points to $values, which is no node; choose another name. To let the cluster take it over: --adopt $host"
+                refuse "$host points to $values, which is no node; choose another name. To let the cluster take it over${ticket:+, or if that is the other site}: --adopt $host"
             fi
         done
-        if has marks _ "$what" "$us" || is_adopted "$host" || ! has records "$place"; then remember "$what" "$place"; fi
+        if [ -n "$is_ours" ] || ! has records "$place"; then remember "$what" "$place"; fi
         allow route53:ListResourceRecordSets "arn:$partition:route53:::hostedzone/$zone"
         key=route53:ChangeResourceRecordSets
         allow $key "arn:$partition:route53:::hostedzone/$zone" \

@@ -106,6 +106,8 @@ want_roles() (
 )
 
 check_sharing() (
+    [ "$1" = "$label" ] ||
+        note "Other users of the role $1 get its permissions too. Only instances in $(pick 2 nodes | joined ' ') were checked, not other regions or services of AWS."
     strangers=$(strangers_with "$1")
     [ -n "$strangers" ] || exit 0
     if [ "$1" = "$node_role" ] || is_adopted "$1" || pick 3 present grant | cut -d / -f 1 | grep -Fqx "$1"; then

@@ -65,6 +65,11 @@ find_routes() (
                 continue
             fi
             if has homes "$holder" && ! among "$table" "${route_tables:-$table} $adopted"; then unmarked=kept; fi
+            if [ "$unmarked" != kept ] && is_for_both_sites "$destination" && ! is_adopted both-sites && { [ -n "$drops" ] || ! is_adopted "$destination"; }; then
+                unmarked=kept
+                [ -z "$drops" ] || has marks "$table" "route:$destination" ||
+                    note "The untagged routes for $destination stay, because the other site needs them too. Only when $name is gone from both, add both-sites to --adopt."
+            fi
             if ! has tables "$table" _ "$account"; then
                 [ "$mode $unmarked" != "remove $destination" ] || ask "$(first 3 tables "$table")" "Delete the route for $destination from $table."
                 unmarked=kept
@@ -81,8 +86,11 @@ find_forwarding() (
     done | sort -u)
     unknown=$(for destination in $others; do among "$destination" "$(own_destinations)" || echo "$destination"; done)
     for destination in $unknown; do
-        [ -z "$drops" ] || has marks _ "route:$destination" ||
-            note "Untagged routes lead $destination to the nodes, so the source/destination check stays off. If $name had that address: --adopt $destination"
+        if [ -z "$drops" ] || has marks _ "route:$destination"; then continue; fi
+        users=$(services_of "$label $(old_labels)" | joined ' ')
+        advice="If only $name had that address, this deletes its routes: --adopt $destination"
+        [ -z "$users" ] || advice="They may belong to $users."
+        note "Untagged routes lead $destination to the nodes, so the source/destination check stays off. $advice"
     done
     for eni in $(words "$(pick 5 nodes) $(pick 1 marks _ forwarding "$us")"); do
         at=$(pick 7 interfaces "$eni" _ _ _ False) unmarked=kept
@@ -125,9 +133,9 @@ check_cover() {
 # want_route TABLE DESTINATION TARGET MARK: TARGET is for a missing route.
 want_route() (
     place=$1 items=$2 value=$(pick 5 present route _ "$1" "$2") owner=$(first 3 tables "$1")
-    users=$(other_users "$1" "route:$2")
-    # With a ticket, the clusters of two regions share the routes.
-    [ -z "$users" ] || [ -n "$ticket" ] || refuse "the route for $2 belongs to $users; choose another address, or remove that service"
+    users=$(rivals "$1" "route:$2")
+    # The services of a cluster share its booth site.
+    [ -z "$users" ] || [ "${2%/*}" = "$booth_ip" ] || refuse "the route for $2 belongs to $users; choose another address, or remove that service"
     if [ -z "$value" ]; then
         value=$3 taken=$(first 3 routes "$1" "$2" _ _ CreateRoute)$(first 3 routes "$1" "$2" _ _ static)
         [ -z "$taken" ] || { refuse "$1 leads $2 to $taken, not to a node; choose another address, or delete that route" && exit 0; }

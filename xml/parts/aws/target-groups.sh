@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # The target group of a Network Load Balancer, which objects name as NAME/ID.
 #   target_groups  NAME/ID TYPE VPC PROTOCOL BALANCER
-#   targets        NAME/ID TARGET
+#   targets        NAME/ID TARGET STATE
 # A check is PROTOCOL|PORT|INTERVAL|TIMEOUT|HEALTHY|UNHEALTHY|CODES|PATH|CROSS-ZONE|TERMINATION. Its mark has the first one.
 # shellcheck disable=SC2030,SC2031 # subshells keep variables local
 
@@ -10,6 +10,9 @@ termination=target_health_state.unhealthy.connection_termination.enabled
 
 target_group_arn() { echo "arn:$partition:elasticloadbalancing:$at:$account:targetgroup/$place"; }
 attribute() { pick 3 attributes "$place" "$1" | grep . || echo "$2"; }
+
+# AWS does not allow connection termination for UDP and TCP_UDP.
+can_terminate() { among "$(pick 4 target_groups "$place")" 'TCP TLS'; }
 
 # Print the nodes as targets. The service listens on the first interface.
 node_targets() {
@@ -27,7 +30,8 @@ find_target_group() (
         elbv2 describe-target-groups --target-group-arns "$(target_group_arn)"
     has target_groups "$1" || exit 0
     fetch "Attributes[].['attributes', '$1', Key, Value]" elbv2 describe-target-group-attributes --target-group-arn "$(target_group_arn)"
-    fetch "TargetHealthDescriptions[?TargetHealth.State!='draining' && TargetHealth.Reason!='Target.NotRegistered'].['targets', '$1', Target.Id]" \
+    fetch "TargetHealthDescriptions[?TargetHealth.State!='draining' && TargetHealth.Reason!='Target.NotRegistered'].['targets', '$1', Target.Id,
+        TargetHealth.State]" \
         elbv2 describe-target-health --target-group-arn "$(target_group_arn)"
     for target in $(pick 2 targets "$1"); do
         if among "$target" "$(node_targets)"; then unmarked=$target; else unmarked=kept; fi
@@ -63,6 +67,7 @@ want_target_group() (
     before=$(pick 5 present check _ "$place")
     codes=$(pick 8 checks "$place" | grep '^200' || echo 200-399)
     check="HTTP|$probe_port|5|2|2|2|$codes|/|true|true"
+    can_terminate || check=${check%|*}\|${before##*|}
     for target in $(pick 4 present target _ "$place" _ _ kept); do
         is_adopted "$target" || { [ "$check" = "$before" ] && has marks _ "check:$place" "$us"; } ||
             refuse "--target-group $place has the target $target, which is no node and would fail the new health check; deregister it, or: --adopt $target"
@@ -71,7 +76,7 @@ want_target_group() (
     want check "$place" - "$check"
     for target in $(node_targets); do
         what=target:$(digest "$place"):$target
-        ! needs_mark _ "$what" target "$place" "$target" || remember "$what"
+        if [ "$mode" = terraform ] || needs_mark _ "$what" target "$place" "$target"; then remember "$what"; fi
         want target "$place" "$target"
     done
     balancer=$(pick 5 target_groups "$place")
@@ -107,7 +112,7 @@ set_check() (
 
 show_check() (
     split_check "$value"
-    echo "health check of $place: $protocol on port $port every $interval s, cross-zone $crosses, connection termination $terminates"
+    echo "health check of $place: $protocol on port $port every $interval s, cross-zone $crosses$(! can_terminate || echo ", connection termination $terminates")"
 )
 
 add_check() {

@@ -1,16 +1,58 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-# The wanted objects as Terraform. An object that the services of a cluster share has a file of its own, which is the
-# same for each of them. No text of the user gets here but names, ids and addresses, which need no escapes.
+# The wanted objects as Terraform. An object that the services of a cluster share is in a file that each of them writes.
+# Names, ids and addresses need no escapes; a grant that is read from IAM may.
+# Terraform deletes what leaves the form, so the form keeps the objects of former options until --revoke.
 # shellcheck disable=SC2030,SC2031 # subshells keep variables local
 
+is_terraformed() { has marks _ node "$us" terraform; }
+
+# The resource of a route table would delete a mark, so the nodes list the routes of the form as REGION+DESTINATION+TABLE+...
+# The value of a tag has room for seven tables.
+remember_form_routes() {
+    rows wanted route | sort | awk '{ key = $2 "+" $4; if (n[key]++ % 7 == 0) list[slot[key] = ++last] = key; list[slot[key]] = list[slot[key]] "+" $3 }
+        END { for (i = 1; i <= last; i++) print i, list[i] }' | while read -r number list; do remember "routes:$number" "$list"; done
+}
+
+find_form_routes() {
+    for number in $(recall routes); do pick 4 marks _ "routes:$number" "$us"; done | tr + ' ' | while read -r at destination listed; do
+        read_network
+        for table in $listed; do
+            case $table in tgw-*) read_gateway_table "$table" None ;; esac
+            for target in $(first 3 routes "$table" "$destination"); do have route "$table" "$destination" "$target" ours; done
+        done
+    done
+}
+
+keep_former_objects() {
+    rows difference surplus | while read -r _ kind at place item value _; do
+        case $kind:$place in mark:routes:* | check:* | forwarding:* | record:*) continue ;; esac
+        want "$kind" "$place" "$item" "$value"
+        [ "$kind" = mark ] || note "The form keeps what former options needed. After cluster.sh, write it with --terraform --revoke, and apply again."
+    done
+}
+
+# A rule of the form has the label as its description, and stays while another service has a mark on it.
+keep_shared_rules() {
+    rows present rule _ _ _ _ kept | while read -r _ at place item _; do
+        id=$(pick 1 rules _ "$(group_id "$place")" "$item")
+        if has marks "$id" rule "$us" && [ -z "$drops" ]; then
+            want rule "$place" "$item"
+        elif has marks "$id" rule && has rules "$id" _ _ "$label" && ! has wanted rule _ "$place" "$item"; then
+            shared_rule
+        fi
+    done
+}
+
 identifier() { echo "$label $*" | sed "s/ $label/ /g; s/[^A-Za-z0-9-]/_/g; s/__/_/; s/_*\$//"; }
+
+heading() { echo '# Written by aws.sh --terraform. To change it, run ocf-aws setup and that command again.'; }
 
 # resource FILE TYPE NAME EXISTING-ID LINE...: Terraform imports an existing object, unless it has it already.
 resource() (
     file=$work/terraform/$label.$1.tf type=$2 title=$(identifier "$3") existing=$4
     shift 4
     case $type in aws_iam_*) ;; *) set -- "region = \"$at\"" "$@" && existing=${existing:+$existing@$at} ;; esac
-    [ -e "$file" ] || echo '# Written by aws.sh --terraform. To change it, run ocf-aws setup and that command again.' >"$file"
+    [ -e "$file" ] || heading >"$file"
     {
         printf '\nresource "%s" "%s" {\n' "$type" "$title"
         printf '%s\n' "$@" | sed '/^$/d; s/^/  /'
@@ -46,14 +88,15 @@ terraform_grant() {
     role="\"${place%/*}\"" policy=${place#*/}
     ! has wanted role _ "${place%/*}" || role=aws_iam_role.$(identifier).name
     resource "${policy#"$label"-}" aws_iam_role_policy "$policy ${place%/*}" "$(if_present _ "${place%/*}:$policy")" "name = \"$policy\"" \
-        "role = $role" "policy = jsonencode($(pick 4 wanted grant _ "$place" | as_policy))"
+        "role = $role" "policy = jsonencode($(pick 4 wanted grant _ "$place" | as_policy | sed 's/\([$%]\){/\1&/g'))"
     put prerequisites "aws_iam_role_policy.$(identifier "$policy ${place%/*}")"
 }
 
-# Terraform's state says what is the service's, and the resource of a route table would delete a mark. Only the nodes get one.
+# Only the nodes get marks here. The health check is in the user's own resource, so its mark needs no value.
 terraform_mark() {
-    [ "$place" != node ] || for item in $items; do
-        resource "$name" aws_ec2_tag "$name $item" '' "resource_id = \"$item\"" "key = \"$us:node\"" "value = \"$value\""
+    case $place in rule | route:* | forwarding | group:*) return 0 ;; check:*) value=- ;; esac
+    for item in $items; do
+        resource "$name" aws_ec2_tag "$name $item $place" '' "resource_id = \"$item\"" "key = \"$us:$place\"" "value = \"$value\""
     done
 }
 
@@ -62,19 +105,28 @@ terraform_group() {
         "name = \"${place#*/}\"" 'description = "Nodes of a cluster"' "vpc_id = \"${place%%/*}\"" "$(cluster_tag)"
 }
 
+rule_type() { echo "aws_vpc_security_group_$(value_of "${item%%,*}" 'in=ingress out=egress')_rule"; }
+
+shared_rule() {
+    echo "$item" | while IFS=, read -r _ protocol from to peer; do
+        case $peer in *:*) family=6 ;; *) family=4 ;; esac
+        resource cluster-rules "$(rule_type)" "$item $(digest "$place")" "$id" \
+            "security_group_id = $(group_reference "$place")" "ip_protocol = \"$protocol\"" "from_port = $from" "to_port = $to" \
+            "cidr_ipv$family = \"$peer\"" "description = \"$label\"" '# Each service that uses the rule tags it.' 'lifecycle { ignore_changes = [tags] }'
+    done
+}
+
+# The mark refers to the rule, so Terraform rejects an outdated file of rules that lacks it.
 terraform_rule() {
     for item in $items; do
         id=$(pick 1 rules _ "$(group_id "$place")" "$item")
-        if has present rule _ "$place" "$item" _ kept; then
+        if has present rule _ "$place" "$item" _ kept && ! has rules "$id" _ _ "$label" && ! among "$label" "$(pick 3 marks "$id" rule | cut -d : -f 1)"; then
             note "The form leaves out the rule $item, which exists as $id for somebody else. Write the form again if that goes."
             continue
         fi
-        echo "$item" | while IFS=, read -r way protocol from to peer; do
-            case $peer in *:*) family=6 ;; *) family=4 ;; esac
-            resource "$name" "aws_vpc_security_group_$(value_of "$way" 'in=ingress out=egress')_rule" "$name $item $(digest "$place")" "$id" \
-                "security_group_id = $(group_reference "$place")" "ip_protocol = \"$protocol\"" "from_port = $from" "to_port = $to" \
-                "cidr_ipv$family = \"$peer\"" "tags = { \"$us:rule\" = \"-\" }"
-        done
+        shared_rule
+        resource "$name" aws_ec2_tag "$name $item $(digest "$place")" '' \
+            "resource_id = $(rule_type).$(identifier "$item $(digest "$place")").id" "key = \"$us:rule\"" 'value = "-"'
     done
 }
 
@@ -95,8 +147,9 @@ terraform_forwarding() { by_hand "aws_instance $(pick 2 interfaces "$place"): so
 
 terraform_check() (
     split_check "$value"
-    by_hand "aws_lb_target_group ${place%/*}: load_balancing_cross_zone_enabled = $crosses; in target_health_state," \
-        "enable_unhealthy_connection_termination = $terminates; in health_check, protocol = \"$protocol\", port = $port, path = \"$path\"," \
+    ending=$(! can_terminate || echo " in target_health_state, enable_unhealthy_connection_termination = $terminates;")
+    by_hand "aws_lb_target_group ${place%/*}: load_balancing_cross_zone_enabled = $crosses;$ending" \
+        "in health_check, protocol = \"$protocol\", port = $port, path = \"$path\"," \
         "matcher = \"$codes\", interval = $interval, timeout = $timeout, healthy_threshold = $healthy, unhealthy_threshold = $unhealthy"
 )
 
@@ -119,7 +172,7 @@ terraform_route() {
         ;;
     esac
     # An existing route may be in another configuration, such as that of the other region's cluster.
-    if has present route _ "$place" "$items" && ! has present route _ "$place" "$items" _ ours && ! has marks _ node "$us" terraform; then
+    if has present route _ "$place" "$items" && ! has present route _ "$place" "$items" _ ours; then
         refuse "routes for $items exist already. Destroying this form would delete them. To import them: --adopt $items"
     fi
     resource "$name" $type "$name $place $items" "$(if_present "$items" "${place}_$items")" "$@" \
@@ -128,13 +181,17 @@ terraform_route() {
 
 write_terraform() {
     mkdir "$work/terraform"
+    heading >"$work/terraform/$label.cluster-rules.tf"
+    [ -n "$drops" ] || keep_former_objects
+    keep_shared_rules
+    remember_form_routes
     # The resources of the profile and the group include the first two kinds, and the agent writes the record.
     rows wanted | sed '/^membership /d; /^closure /d; /^record /d' | as_steps >"$work/form"
     each_step form apply_step terraform
     end_if_refused
     mkdir -p terraform
     rows by_hand | sed 's/^/# Set in your own /' >>"$work/terraform/$label.$name.tf"
-    (set +f && rm -f terraform/ocf-aws-*.tf && cp "$work"/terraform/*.tf terraform)
+    (set +f && cp "$work"/terraform/*.tf terraform)
     [ -e terraform/provider.tf ] || cat >terraform/provider.tf <<END
 terraform {
   required_providers {

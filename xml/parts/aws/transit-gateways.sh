@@ -45,7 +45,7 @@ read_named_gateways() (
         read_entrances
         read_gateway "$gateway"
         if [ "$mode" = remove ] && has gateways "$gateway" && ! has gateways "$gateway" "$account"; then
-            ask "$(pick 2 gateways "$gateway")" "Delete the routes for $(words "$ip $transit_gateway_ip" | joined ' ') from the tables of $gateway."
+            ask "$(pick 2 gateways "$gateway")" "Delete the routes for $(words "$ip $transit_gateway_ip" | joined ' ') from the tables of $gateway${ticket:+, unless the other site still has $name}."
         fi
     done
 )
@@ -54,6 +54,24 @@ read_named_gateways() (
 is_other_site() {
     [ -n "$ticket" ] && has entrances _ _ "$1" && ! has vpcs "$1" _ "$region" &&
         { [ -z "$remote_nodes" ] || is_inside "$remote_nodes" "$(pick 2 blocks "$1")"; }
+}
+
+# With a ticket, the clusters of two regions share the routes of this destination.
+is_for_both_sites() { [ -n "$ticket" ] && among "${1%/*}" "$transit_gateway_ip"; }
+
+# far_holders DESTINATION: print the live interfaces at the other site to which an address leads.
+far_holders() {
+    rows routes _ "$1" _ active | while read -r table _ target _; do
+        if [ "${target%%-*}" = eni ] && is_other_site "$(first 2 tables "$table")"; then echo "$target"; fi
+    done | sort -u
+}
+
+# Without --remote-nodes, only a mark tells the other site from another team that uses the address.
+check_other_site() {
+    [ -n "$remote_nodes" ] || for eni in $(far_holders "$1"); do
+        is_adopted "$eni" || among "$name" "$(pick 3 marks "$eni" node | cut -d : -f 2)" ||
+            refuse "$1 leads to $eni, which is not tagged as a node of $name; choose another address. If it is a node of the other site: --adopt $eni"
+    done
 }
 
 # is_on_gateway_path VPC|GATEWAY DESTINATION TARGET: such a route leads an address towards a node.
@@ -188,6 +206,7 @@ want_gateways() {
         has homes _ "$at" || remember "region:$at"
         for address in $moved; do
             destination=$(with_length "$address")
+            ! is_for_both_sites "$destination" || check_other_site "$destination"
             table=$(rows present route _ _ "$destination" | awk '$5 ~ /^eni-/ && !n++ { print $3 }')
             active=$(first 2 tables "$table" | grep . || first 4 nodes)
             if [ "$owner" = "$account" ]; then want_in_own_gateway; else want_in_shared_gateway; fi

@@ -1,0 +1,47 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+# Look for signs that the cluster still uses what the plan takes away. A stop gives up Elastic IPs and secondary
+# addresses, and ends the answers to health checks. It leaves routes and records as they are.
+
+is_running() { has instances "$(pick 2 interfaces "$1")" _ _ running; }
+
+# A sign can outlast the service, for example if AWS did not answer during its stop.
+refuse_in_use() {
+    is_adopted in-use || refuse "$name seems to be in use: $1; $cluster_step first, and wait a minute. To cut its clients off: --adopt in-use"
+}
+
+check_held_addresses() (
+    allocations=$(pick 5 difference surplus grant | sed -n 's,.*:elastic-ip/\([^|]*\)|.*,\1,p')
+    [ -z "$allocations$elastic_ip" ] || fetch "Addresses[].['held', NetworkInterfaceId, PublicIp, AllocationId]" ec2 describe-addresses
+    for eni in $(rows own_interfaces); do
+        is_running "$eni" || continue
+        { rows held "$eni" && rows addresses "$eni"; } | while read -r _ address allocation; do
+            if among "$address" "$elastic_ip $secondary_ip"; then [ "$mode" = remove ]; else among "$allocation" "$allocations"; fi || continue
+            refuse_in_use "$eni has $address"
+        done
+    done
+)
+
+check_healthy_targets() {
+    rows targets _ _ healthy | while read -r place target _; do
+        if has wanted target _ "$place" "$target" || has present target _ "$place" "$target" _ kept; then continue; fi
+        refuse_in_use "$target is healthy in $place"
+    done
+}
+
+check_use() (
+    pick 1 surplus | grep -qvx mark || exit 0
+    cluster_step='run cluster.sh'
+    [ "$mode" != remove ] || cluster_step='run cluster.sh --remove'
+    check_held_addresses
+    check_healthy_targets
+    for destination in $(pick 5 difference surplus route); do
+        holders=$(far_holders "$destination" | joined ' ')
+        if [ -n "$holders" ] && is_for_both_sites "$destination" && ! is_adopted both-sites; then
+            refuse "$destination leads to $holders at the other site; run aws.sh there with --adopt $destination, which tags the routes that it needs. If no site needs them: --adopt both-sites"
+        fi
+    done
+    for eni in $(pick 5 nodes); do
+        ! is_running "$eni" ||
+            note "AWS cannot show whether $name still uses a route, port or record. Unless you have $cluster_step, this cuts its clients off. To undo it, run aws.sh with the former options of setup, and restart the service."
+    done
+)
