@@ -8,48 +8,13 @@
 #include <glob.h>
 #include <stdio.h>
 
-const struct xml_node *
-checker_part_of(const struct xml_node *n)
-{
-    while (xml_parent(xml_parent(n)) != NULL) {
-        n = xml_parent(n);
-    }
-    return n;
-}
-
-static void
-report_line(struct checker *c, const char *path, size_t line, const char *message)
-{
-    (void)fprintf(stderr, "%s:%zu: %s\n", path, line, message);
-    c->has_failed = true;
-}
-
-void
-checker_report(struct checker *c, const struct xml_node *n, const char *near, const char *message)
-{
-    const char *path = cib_attribute(checker_part_of(n), "path");
-    const char *text = pool_read(path);
-    size_t best = xml_line(n);
-
-    for (size_t number = 1; text != NULL && number <= xml_line(n); number++) {
-        const char *line = pool_copy(text, strcspn(text, "\n"));
-
-        if (strchr(line, '<') != NULL || strstr(line, near) != NULL) {
-            best = number;
-        }
-        text += strlen(line);
-        text += text[0] == '\n';
-    }
-    report_line(c, path, best, message);
-}
-
 static const char *
 read_file(struct checker *c, const char *path)
 {
     const char *text = pool_read(path);
 
     if (text == NULL) {
-        report_line(c, path, 1, strerror(errno));
+        checker_report_line(c, path, 1, strerror(errno));
     }
     return text;
 }
@@ -64,11 +29,13 @@ load_part(struct checker *c, const char *path)
         return;
     }
     if (strstr(text, "<?xml") != NULL) {
-        report_line(c, path, 1, "the parts become one document; remove the XML declaration");
+        checker_report_line(c, path, 1,
+                            "the parts become one document; remove the XML declaration");
     } else if (xml_parse(text, strlen(text), &document, NULL) < 0) {
-        report_line(c, path, xml_malformed_line(text),
-                    "this is not well-formed XML; check tags and quotes, and write & as &amp; and "
-                    "< as &lt;");
+        checker_report_line(
+            c, path, xml_malformed_line(text),
+            "this is not well-formed XML; check tags and quotes, and write & as &amp; and "
+            "< as &lt;");
     } else {
         xml_set_attribute(xml_insert_copy(c->root, NULL, xml_root(document, NULL)), "path", path);
     }
@@ -81,10 +48,11 @@ check_step_file(struct checker *c, const char *path)
 
     if (xml_select(c->root, "part/step[concat(@of, '/', @file)='%s']",
                    path + strlen(c->directory) + 1) == NULL) {
-        report_line(c, path, 1, "no <step> names this file");
+        checker_report_line(c, path, 1, "no <step> names this file");
     }
     if (text != NULL && !text_begins_with(text, "# SPDX-")) {
-        report_line(c, path, 1, "the first line must be the licence, because the build drops it");
+        checker_report_line(c, path, 1,
+                            "the first line must be the licence, because the build drops it");
     }
 }
 
@@ -95,7 +63,7 @@ visit_files(struct checker *c, const char *pattern, void (*visit)(struct checker
     glob_t found;
 
     if (glob(path, 0, NULL, &found) != 0) {
-        report_line(c, path, 1, "there are no such files");
+        checker_report_line(c, path, 1, "there are no such files");
         return;
     }
     for (size_t i = 0; i < found.gl_pathc; i++) {

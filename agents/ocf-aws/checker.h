@@ -15,6 +15,8 @@ struct checker {
     bool has_failed;
 };
 
+void checker_report_line(struct checker *c, const char *path, size_t line, const char *message);
+
 /*! \brief Print a fault, with the line of the start tag of \p n that has the text \p near. */
 void checker_report(struct checker *c, const struct xml_node *n, const char *near,
                     const char *message);

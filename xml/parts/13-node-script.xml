@@ -5,6 +5,7 @@
   <!-- With the option to remove, the script ends at rank 5. The old service stops at rank 45, as late as possible. -->
   <step of="node" file="plan.sh" rank="0"/>
   <step of="node" file="options.sh" rank="1"/>
+  <step of="node" file="queries.sh" rank="1"/>
   <step of="node" file="identity.sh" rank="1" uses="nodes cluster_name anchor"/>
   <step of="node" file="helpers.sh" rank="2" uses="anchor"/>
   <step of="node" file="age.sh" rank="2" uses="name vpc epoch_property recorded_epoch options_property wanted_options"/>

@@ -5,6 +5,7 @@
   <header of="cluster" en="cluster.sh [--dry-run] [--remove] [pcs|crm|xml]" ja="--dry-run は変更内容の表示のみ。--remove はサービスを停止して削除する (データは残る)。"/>
   <step of="cluster" file="plan.sh" rank="0"/>
   <step of="cluster" file="options.sh" rank="1"/>
+  <step of="cluster" file="queries.sh" rank="2"/>
   <step of="cluster" file="identity.sh" rank="2" uses="nodes cluster_name anchor"/>
   <step of="cluster" file="age.sh" rank="2" uses="name vpc epoch_property recorded_epoch options_property wanted_options"/>
   <step of="cluster" file="compare.sh" rank="3"

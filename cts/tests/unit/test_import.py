@@ -108,9 +108,9 @@ def test_link_of_a_user_brings_no_file_of_another(sh):
 def import_mariadb(*settings):
     printed = stand_in("my_print_defaults", "cat <<END\n" + "\n".join(settings) + "\nEND")
     return f"""{printed}mkdir old/mysql; echo '[mysqld]' >my.cnf; echo secret >key
-        import=$PWD/old directory=$PWD/new service_user=$(id -g)
+        import=$PWD/old directory=$PWD/new service_user=$(id -g) port=3306
         copy_import() {{ cp -a old "$1"; }}
-        require_port() {{ :; }}
+        plan_adoption() {{ :; }}
         plan_filling() {{ "$1"; }}
         {steps("node/plan", "node/mariadb-import", "cluster/mariadb", must_copy="yes")}"""
 

@@ -279,10 +279,9 @@ def install_settings(node, is_configured, code=0):
     """Run the steps of node.sh that need no volume, and return their output."""
     for tool in ("modprobe", "ss"):
         node.tool(tool, "")
-    names = ("plan", "helpers", "disk-facts", "disk-stop", "drbd-file", "drbd-secret")
-    script = f"""name=db prefix=db- node=n2 nodes= minor=0 minors=; cp db/drbd* .
-        is_configured() {{ return {int(not is_configured)}; }}
-        value_for() {{ echo 7789; }}
+    names = ("plan", "queries", "helpers", "disk-facts", "disk-stop", "drbd-file", "drbd-secret")
+    script = f"""name=db prefix=db- node=n2 nodes= minor=0 minors=0=7789; cp db/drbd* .
+        configured={"yes" * is_configured}
         {steps(*(f"node/{name}" for name in names))}
         apply_plan"""
     # The path of the handler stands in the file.

@@ -43,7 +43,7 @@ class Steps:
         return path
 
     def run(self, before, *names, after="apply_plan", code=0):
-        functions = step("node/identity").partition('[ "$(id -u)"')[0]
+        functions = step("node/queries")
         # The second FACTS replaces is_disk_mounted.
         head = [step("node/plan"), functions, FACTS, step("node/disk-facts"), FACTS]
         script = "\n".join([*head, before, *map(step, names), after])
