@@ -110,7 +110,7 @@ def import_mariadb(*settings):
     return f"""{printed}mkdir old/mysql; echo '[mysqld]' >my.cnf; echo secret >key
         import=$PWD/old directory=$PWD/new service_user=$(id -g) port=3306
         copy_import() {{ cp -a old "$1"; }}
-        plan_adoption() {{ :; }}
+        plan_adoption() {{ :; }}; require_port() {{ :; }}
         plan_filling() {{ "$1"; }}
         {steps("node/plan", "node/mariadb-import", "cluster/mariadb", must_copy="yes")}"""
 
@@ -120,6 +120,7 @@ def test_mariadb_keeps_tls_and_its_other_settings(sh):
     moved = ["--log-bin=$PWD/old/bin", "--datadir=$PWD/old", "--bind-address=127.0.0.1"]
     assert "does not keep bind-address" in sh(import_mariadb(*kept, *moved))
     assert sh("cat new/my.cnf").splitlines()[1:] == [
+        "# ocf-aws has written the paths below for new/",
         'ssl_key = "new/mariadb-tls/ssl_key"',
         "require_secure_transport",
         r'init_connect = "SET @a=\"#\""',
