@@ -46,7 +46,10 @@ directory_of() {
 find_units() (
     set -f
     loaded=$(systemctl list-units --type=service --all --full --plain --no-legend) || exit
-    files=$(systemctl list-unit-files --type=service --full --no-legend) || exit
+    # A list of all files can time out on a busy node. An empty list is an error, so the journal is asked for too.
+    set -- systemd-journald.service
+    for pattern in $service_units; do set -- "$@" "$pattern.service"; done
+    files=$(systemctl list-unit-files --type=service --full --no-legend "$@") || exit
     for unit in $(echo "$loaded" | awk '$2 != "not-found" { print $1 }') \
         $(echo "$files" | awk '$2 == "enabled" && $1 !~ /@[.]/ { print $1 }'); do
         for pattern in $service_units; do
@@ -57,4 +60,4 @@ find_units() (
 )
 
 units=''
-[ -z "$service_units" ] || units=$(find_units)
+[ -z "$service_units" ] || units=$(find_units) || fail "systemd has not listed its units; run this again"
