@@ -79,14 +79,14 @@ case $#:${1-} in
 1:release | 1:take-over | 1:discard | 1:may-serve) ;;
 2:release | 2:take-over) [ "$2" = --force ] || usage ;;
 3:plan | 4:can-import | 1:can-hand-over) ;;
-1:first | 1:stop | 1:guard | 1:begin | 1:probe | 1:watch | 1:unwatch) ;;
+1:first | 1:stop | 1:guard | 1:is-new | 1:begin | 1:probe | 1:watch | 1:unwatch) ;;
 *) usage ;;
 esac
 [ "$(id -u)" = 0 ] || fail "Run $0 as root."
 case $1 in can-import | copy-data | migrate | reserve-socket) ;; plan) read_settings "$2" ;; *) read_settings ;; esac
 case $1 in prepare | secure | can-hand-over | hand-over | first | standby | discard) read_password ;; esac
 case $1 in
-release | take-over | discard | begin | may-serve | probe | watch | unwatch)
+release | take-over | discard | is-new | begin | may-serve | probe | watch | unwatch)
     [ -n "$remote" ] || fail "$1 is for two regions, but $settings has no remote=."
     ;;
 resume | standby)
@@ -117,6 +117,7 @@ copy-data) copy_data "$2" "$3" "${4-}" ;;
 release) release "${2-}" ;;
 take-over) take_over "${2-}" ;;
 discard) discard ;;
+is-new) whether is_new_database ;;
 begin) begin ;;
 may-serve) may_serve ;;
 probe) probe ;;

@@ -38,5 +38,5 @@
     <line text="replica={replica}"/>
     <line text="ticket={ticket_name}"/>
   </file>
-  <step of="cluster" file="remote-database.sh" rank="89" if="!replica" en="this region becomes the active one" ja="このリージョンでのサービス開始"/>
+  <step of="cluster" file="remote-database.sh" rank="89" uses="first_node" if="!replica" en="this region becomes the active one" ja="このリージョンでのサービス開始"/>
 </part>

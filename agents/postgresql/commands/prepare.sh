@@ -289,6 +289,18 @@ check_hand_over() {
     require_prepared
 }
 
+# The attributes of a database that was removed from the cluster would keep a new one from being promoted.
+forget_former_database() {
+    cibadmin --delete-all --force --xpath "/cib/configuration/nodes//nvpair[@name='$attr_data_status' or @name='$attr_score']"
+    for attribute in "$attr_score" "$attr_status" "$attr_agent_lsn" "$attr_complete" "$attr_position" "$attr_restored" \
+        "$attr_waiting" "$attr_seen" "$attr_forced" "$attr_member"; do
+        holders=$(values "$attribute")
+        for holder in $(echo "$holders" | cut -d ' ' -f 1); do
+            withdraw "$attribute" "$holder"
+        done
+    done
+}
+
 hand_over() {
     run_alone
     if is_managed; then
@@ -299,6 +311,7 @@ hand_over() {
     if [ -e "$before_hand_over" ]; then
         start_first
         require_all_copies
+        ! cluster_runs || forget_former_database
         remove_durably "$before_hand_over"
     fi
     if is_running; then

@@ -308,13 +308,29 @@ require_first_region() {
         "must copy it. $2"
 }
 
+has_new_lineage() {
+    read_ticket
+    [ -z "$replica$ticket_state" ] && [ "$(echo "$own_lineage" | wc -l)" = 1 ]
+}
+
+# Version 0.3.0 has not recorded each grant in the lineage, so this asks the running database.
+was_never_granted() {
+    [ "$(heartbeat granted)" = 0 ]
+}
+
+# Returns whether nothing shows that a region has been active with this database.
+is_new_database() {
+    has_new_lineage && [ -n "$own_lineage" ] && { ! is_passive_and_usable || was_never_granted; }
+}
+
 # Activates a new database, of which no other region can have a copy yet.
 begin() {
-    read_ticket
-    [ -z "$replica$ticket_state" ] && [ "$(echo "$own_lineage" | wc -l)" = 1 ] || return 0
+    has_new_lineage || return 0
     await "The new database does not start" is_passive_and_usable
-    # Version 0.3.0 has not recorded each grant in the lineage.
-    [ "$(heartbeat granted)" = 0 ] || return 0
+    if ! was_never_granted; then
+        echo "this region stays passive, because its database may have served before; to make it the active one, run: $0 take-over"
+        return 0
+    fi
     located=$(locate_clients) elsewhere=unknown
     # The record of imported data may still lead to its former server.
     [ -z "$import" ] || located=$(echo "$located" | sed '\|/Z[0-9A-Z]* |d')
