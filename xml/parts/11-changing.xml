@@ -7,8 +7,11 @@
   <set name="nodes_property" value="{name}-setup-nodes"/>
   <set name="epoch_property" value="{name}-setup-epoch"/>
   <set name="recorded_epoch" cib="crm_config/*/nvpair[@name='{epoch_property}']"/>
-  <!-- This property exists from the removal of a service with data until it is set up again. -->
+  <!-- These properties exist from the removal of a service with data until it is set up again. -->
   <set name="left_property" value="{name}-setup-left-data"/>
+  <set name="left_node_property" value="{name}-setup-left-node"/>
+  <set name="data_resource" value="{prefix}drbd" if="data=disk"/>
+  <set name="data_resource" value="db" if="data=replication"/>
   <set name="data_place" value="/dev/disk/by-partlabel/{prefix}drbd" if="data=disk"/>
   <set name="data_place" value="{volume}/postgresql" if="data=replication"/>
   <add name="names_of_nodes" each="n,a in nodes" value="{n}"/>

@@ -12,5 +12,5 @@
     uses="name first_node nodes node_numbers recorded_instances region vpc vpc_networks token quorum_device wanted_options installed_options without"/>
   <step of="cluster" file="configure.sh" rank="88" uses="name has_health ticket_name"
     en="resources, fencing and settings of the cluster, by pcs, crmsh or XML" ja="リソース、フェンシング、クラスター設定の登録 (pcs、crmsh、XML のいずれか)"/>
-  <step of="cluster" file="apply.sh" rank="99" uses="name"/>
+  <step of="cluster" file="apply.sh" rank="99" uses="name anchor"/>
 </part>

@@ -6,10 +6,11 @@
   <!-- agents/import/import explains the values. -->
   <set name="import_links" value="outside"/>
   <step of="node" file="instance-store.sh" rank="6"/>
-  <step of="node" file="left-data.sh" rank="6" uses="name first_node import replica left_property data_place"/>
+  <step of="node" file="left-data.sh" rank="6" uses="name first_node import import_links replica left_property left_node_property data_place"/>
   <step of="node" file="import.sh" rank="6" uses="name anchor first_node import import_links"/>
-  <step of="cluster" file="left-data.sh" rank="11" uses="name first_node import replica left_property data_place"/>
+  <step of="cluster" file="left-data.sh" rank="11" uses="name first_node import import_links replica left_property left_node_property data_place"/>
   <step of="cluster" file="import.sh" rank="11" uses="name anchor first_node import import_links"/>
   <step of="cluster" file="import-begin.sh" rank="85" if="import"/>
+  <step of="cluster" file="left-node.sh" rank="87" uses="name left_node_property data_resource"/>
   <step of="cluster" file="import-end.sh" rank="90" if="import"/>
 </part>

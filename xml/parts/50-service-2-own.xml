@@ -9,11 +9,15 @@
     ja="サービスの監視方法として、--check-port、--check-url、--check のいずれかを指定してください。"/>
   <set name="port" value="{check_url_port}"/>
   <set name="port" value="{check_port}" if="check_port"/>
+  <!-- The check of the resource may have been changed by hand, so the record tells the port of the clients. -->
+  <set name="recorded_port" cib="crm_config/*/nvpair[@name='{port_property}']"/>
+  <set name="open_port" value="{was.port}"/>
+  <set name="open_port" value="{recorded_port}" if="installed recorded_port"/>
   <!-- Another checked port is the usual way to move the service. Any other check may have a port of its own. -->
-  <set name="moves_port" value="yes" if="check_port was.check_port"/>
-  <refuse if="changed.port was.port !typed.port !without.port !moves_port"
-    en="The new check would take the port {was.port} from the clients. Add --port {was.port} to keep it, or --port with their new one."
-    ja="監視方法を変更すると、クライアント用のポート {was.port} が閉じられます。維持する場合は --port {was.port} を、変更する場合は --port で新しいポートを指定してください。"/>
+  <set name="moves_port" value="yes" if="check_port was.check_port={open_port}"/>
+  <refuse if="open_port !port={open_port} !typed.port !without.port !moves_port"
+    en="The new check would take the port {open_port} from the clients. Add --port {open_port} to keep it, or --port with their new one."
+    ja="監視方法を変更すると、クライアント用のポート {open_port} が閉じられます。維持する場合は --port {open_port} を、変更する場合は --port で新しいポートを指定してください。"/>
   <notice if="changed.port port !typed.port"
     en="The port for clients becomes {port}, like that of the check. If they use another one, give --port."
     ja="クライアント用のポートは、監視と同じ {port} になります。別のポートを使う場合は --port を指定してください。"/>

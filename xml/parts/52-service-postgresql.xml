@@ -28,6 +28,10 @@
   <add name="labels" if="data=replication"
     value="postgresql_db_t={volume}/postgresql postgresql_db_t=/srv/postgresql-node postgresql_db_t=/srv/postgresql-state"/>
   <add name="restarted" value="{prefix}postgres" if="data=disk"/>
+  <set name="psql" value="/usr/libexec/ocf-aws/postgresql-query"/>
+  <!-- Version 0.3.0 has named the real psql, which must follow the other programs. -->
+  <set name="present_psql" cib="resources//primitive[@id='{prefix}postgres']/*/nvpair[@name='psql']"/>
+  <set name="psql" value="{programs}/psql" if="present_psql={was.programs}/psql"/>
   <resource id="{prefix}postgres" agent="ocf:heartbeat:pgsql" group="{group}" if="data=disk"
     en="PostgreSQL runs on the active node only, and knows nothing of the replication."
     ja="PostgreSQL は稼働系ノードだけで動作し、レプリケーションを意識しない。">
@@ -38,7 +42,7 @@
     <param name="socketdir" value="{sockets}"/>
     <param name="start_opt" value="-k {sockets}" if="!example"/>
     <param name="logfile" value="/var/log/postgresql/{name}.log"/>
-    <param name="psql" value="/usr/libexec/ocf-aws/postgresql-query"
+    <param name="psql" value="{psql}"
       en="With the real `psql`, the monitor fails when clients have used up all connections."
       ja="本来の `psql` では、クライアントが接続を使い切ると監視が失敗する。"/>
     <param name="pgport" value="{port}" if="!port=5432" en="The port of the database." ja="データベースのポート。"/>

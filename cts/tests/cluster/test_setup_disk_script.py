@@ -236,7 +236,7 @@ def test_database_is_set_up_again_with_other_clients_and_in_another_place(node):
     assert node.sh(f'{psql} "{rules}"') == "10.0.4.0\n"
 
     node.sh(f"{removal}; ocf-aws setup --name shop --data replication --without disk")
-    node.sh(re.search("active node, run: (.*)", node.without_change("node.sh", code=1))[1])
+    node.sh(re.search("To import that data, run: (.*)", node.without_change("node.sh", code=1))[1])
     try:
         node.sh("sh shop/node.sh")
         assert node.sh(f"{psql} 'TABLE t'") == "1000\n"
@@ -250,3 +250,32 @@ def test_another_user_gets_the_disk(node):
     node.setup("--user postgres")
     node.sh(node.sh("sh shop/cluster.sh", code=1).partition("Run:")[2] + "crm_resource --wait")
     assert node.sh("stat -c %U /srv/shop/up") == "postgres\n"
+
+
+def test_directory_above_the_mount_of_another_resource_is_refused(node):
+    node.setup(OWN)
+    node.sh("""pcs resource create archive ocf:heartbeat:Filesystem device=/dev/xvdh \
+        directory=/srv/shop/archive fstype=ext4 --disabled --force meta is-managed=false""")
+    try:
+        assert "on, above or below /srv/shop" in node.sh("sh shop/node.sh --dry-run", code=1)
+    finally:
+        node.sh("""cibadmin --delete --xml-text '<primitive id="archive"/>'""")
+
+
+def test_changed_check_that_fails_is_reported_until_it_is_undone(node):
+    node.setup(OWN)
+    node.sh("sh shop/node.sh; sh shop/cluster.sh xml")
+    node.setup("--check 'sleep 3; false'")
+    for _ in range(2):
+        assert "[new-check-fails]" in node.sh("sh shop/cluster.sh", code=1)
+    node.setup("--check 'sleep 3; test -e /run/up'")
+    node.sh("sh shop/cluster.sh")
+
+
+def test_abandoned_disk_does_not_replace_its_original_in_another_place(node):
+    node.setup(IMPORT)
+    node.sh("sh shop/node.sh; sh shop/cluster.sh xml; sh shop/cluster.sh --remove")
+    node.sh("sh shop/node.sh --remove; echo 1000 >/srv/old/orders")
+    node.sh(f"ocf-aws setup --name shop --ip {VIP} --service postgresql --data replication")
+    said = node.without_change("node.sh", code=1)
+    assert "/srv/old has changed since" in said and "that data, run: mount" in said

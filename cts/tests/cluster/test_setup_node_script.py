@@ -306,3 +306,32 @@ def test_replicated_database_is_changed_removed_and_set_up_again(agents):
         operator.write_files("db")
         operator.run_on_nodes("db", "xml")
         until(lambda: setup.succeeds(lab, read), 120, "the former table", 1)
+
+
+@pytest.mark.long
+def test_removal_on_the_second_node_bars_the_import_but_not_a_new_database(agents):
+    with logged_lab(lab_name("nodenew"), agents=agents, with_cluster=False) as lab:
+        setup.form_all(lab)
+        setup.wait_formed(lab)
+        operator = setup.Operator(lab)
+
+        def await_status(name, status):
+            query = ["attrd_updater", "--query", "--name=db-status", f"--node={name}"]
+            until(lambda: status in lab.exec("n1", *query, check=False).stdout, 180, status, 2)
+
+        operator.write_files("db", *REPLICATION.split(), "--ip", VIP)
+        operator.run_on_nodes("db", "xml")
+        await_status("n2", "HS:sync")
+        operator.run("n1", "/usr/libexec/ocf-aws/postgresql", "switchover")
+        operator.run("n1", "sh", "db/cluster.sh", "--remove")
+        for name in operator.nodes:
+            operator.run(name, "sh", "-ec", "sh db/node.sh --remove; mkdir /srv/new")
+        operator.write_files("db", "--volume", "/srv/new", "--import", "/srv/postgresql")
+        said = operator.attempt("n1", "sh", "db/node.sh").stdout
+        assert "n2 was the last active node" in said
+
+        operator.run("n1", "sh", "-c", re.search("of it, run: (.*)", said)[1])
+        operator.write_files("db", "--without", "import")
+        operator.run_on_nodes("db", "xml")
+        await_status("n1", "PRI")
+        await_status("n2", "HS:sync")

@@ -282,9 +282,28 @@ def test_data_is_neither_moved_nor_replaced_and_its_place_outlives_the_service(e
     for _ in range(2):
         empty.apply(options, "removing=yes")
         assert empty.values(left, "value") == [place]
+    empty.write_second(WEB)
+    assert f"has left its data in {place}" in empty.refusal(WEB)
     empty.write_second(options)
     empty.apply(options)
     assert empty.values(left) == []
+
+
+@pytest.mark.long
+def test_psql_of_version_0_3_0_follows_the_programs(empty):
+    empty.install(f"{DB} {DISK}", release.build(release.FOURTH) / "build/bin/ocf-aws")
+    empty.apply(f"{DB} {DISK}")
+    empty.apply("--name web --programs /opt/new")
+    assert empty.values("resources//nvpair[@name='psql']", "value") == ["/opt/new/psql"]
+
+
+def test_check_that_was_changed_by_hand_does_not_move_the_port_of_the_clients(web):
+    web.apply("--name web --check-port 8081")
+    pair = '<nvpair id="web-service-attributes-check_port" value="9090"/>'
+    web.run("cibadmin", "--modify", "-X", pair)
+    assert "Add --port 8081" in web.refusal("--name web")
+    web.apply("--name web --port 8081")
+    assert web.apply("--name web") == []
 
 
 def test_options_that_change_back_get_a_new_epoch(web):

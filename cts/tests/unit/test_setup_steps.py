@@ -17,7 +17,6 @@ configured=yes import='' must_copy='' replica='' port=2 former_port=2 mounted=tr
 is_disk_mounted() { $mounted; }
 runuser() { shift 3; "$@"; }
 is_changing() { [ "$1" = "${changing-}" ]; }
-read_record() { cat "$1"; }
 plan_filling() { :; }
 plan_adoption() { is_configured || "$1"; }
 """
@@ -69,12 +68,56 @@ def steps(tmp_path):
     return Steps(tmp_path)
 
 
-def test_removed_service_starts_only_with_the_data_that_it_has_left(steps):
-    def start(more, code):
-        facts = "configured='' left_property=left data_place=$PWD/new; has_data() { false; }"
+@pytest.fixture
+def start(steps):
+    """Set a service up again that was removed while the node a was active."""
+
+    def run(more, code):
+        facts = """configured='' left_property=left left_node_property=last data_place=$PWD/new
+            import_links=all; has_data() { false; }"""
         return steps.run(f"{facts}; {more}", "node/left-data", code=code)
 
-    steps.run("mkdir original db db.old; crm_attribute --name left --update $PWD/db")
+    steps.run("crm_attribute -n left -v $PWD/db; crm_attribute -n last -v a")
+    steps.run("mkdir original db db.old")
+    return run
+
+
+@pytest.mark.parametrize(
+    ("record", "said"), [("-v b", "b was the last active"), ("-D", "name the last active node")]
+)
+def test_only_the_last_active_node_imports_the_left_data(start, record, said):
+    assert "--import" not in start(f"crm_attribute -n last {record}", 1)
+    assert said in start("import=db", 1)
+    start("data_place=$PWD/db; has_data() { true; }", 0)
+
+
+def test_original_that_has_changed_is_offered_beside_its_left_copy(steps, start):
+    steps.write("import", (REPOSITORY / "agents/import/import").read_text()).chmod(0o755)
+    steps.run("./import copy all original db >record; mv record db/ocf-aws-import")
+    assert "has changed" not in start("import=original", 1)
+    steps.write("original/orders")
+    said = start("import=original", 1)
+    assert "has changed since" in said and f"--import '{steps.directory}/original'\n" in said
+    assert f"--import {steps.directory}/db\n" in said
+    assert "lacks later writes" in start("import=db", 0)
+
+
+@pytest.mark.parametrize(
+    ("situation", "is_new", "said"),
+    [
+        ("", "yes", "called begin"),
+        ("", "no", "nothing to change"),
+        ("node=b", "yes", "run this on a"),
+        ("configured=''", "no", "postgresql take-over"),
+    ],
+)
+def test_first_region_is_activated_whenever_its_database_is_new(steps, situation, is_new, said):
+    program = f"#!/bin/sh\n[ $1 = is-new ] && echo {is_new} || echo called $1"
+    steps.write("postgresql", program).chmod(0o755)
+    assert said in steps.run(situation, "cluster/remote-database")
+
+
+def test_removed_service_starts_only_with_the_data_that_it_has_left(steps, start):
     for other in ("", "import=original", "import=db.old", "has_data() { true; }"):
         assert f"--import {steps.directory}/db\n" in start(other, 1)
     start("import=db", 0)

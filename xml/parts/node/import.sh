@@ -7,11 +7,6 @@ importer() {
     /usr/libexec/ocf-aws/import "$1" "$import_links" "$import" ${2:+"$2"}
 }
 
-# The user of the service may have put a link or a pipe in the place of the file.
-read_record() {
-    [ ! -e "$1" ] || dd if="$1" iflag=nofollow,nonblock bs=8K count=1 status=none
-}
-
 has_started() {
     shown=$(crm_mon --output-as=xml --inactive --resource="$anchor") || fail "the cluster does not tell whether $name runs"
     echo "$shown" | grep -qE '<resource .* role="(Promoted|Master)"' ||

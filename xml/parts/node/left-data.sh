@@ -1,33 +1,69 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # A service that was removed must not come back empty, or with older data than it has left.
 
-is_import_of_left_data() {
-    [ -d "$import" ] || return 1
+# is_left_data DIRECTORY
+is_left_data() {
+    [ -d "$1" ] || return 1
     if [ -b "$left" ]; then
-        [ "$(findmnt --noheadings --raw --output MAJ:MIN --target "$import" | tail -n 1)" = "$(mountpoint -x "$(realpath "$left")")" ]
-    elif [ -e "$left" ]; then
-        [ "$(realpath "$import")" = "$(realpath "$left")" ]
+        [ "$(findmnt --noheadings --raw --output MAJ:MIN --target "$1" | tail -n 1)" = "$(mountpoint -x "$(realpath "$left")")" ]
     else
-        [ "$(realpath "$import")" = "$(realpath -m "$left.old")" ]
+        [ "$(realpath "$1")" = "$(realpath -m "$left_directory")" ]
     fi
 }
 
-refuse_other_data() {
+left_record() {
     case $left in
-    /dev/*) steps="mount -t ext4 -o ro $left /mnt && ocf-aws setup --name $name --import /mnt/postgresql" ;;
-    *) steps="ocf-aws setup --name $name --import $left$([ -e "$left" ] || echo .old)" ;;
+    /dev/*) [ ! -b "$left" ] || debugfs -c -D -R 'cat /.ocf-aws-import' "$left" 2>/dev/null ;;
+    *) read_record "$left_directory/ocf-aws-import" ;;
     esac
-    remedy="To import that data, if $node was the last active node, run: $steps"
-    case $left:$data_place in /dev/*:/dev/*) remedy='To serve that data, attach its volumes, and name them with --disk.' ;; esac
-    fail "$name has left its current data in $left, but would start ${import:+with a copy of }${import:-without it}.
-  $remedy
+}
+
+# The operator may have gone back to the original of an import. This sets $origin and $doubt.
+has_origin_changed() {
+    record=$(left_record) || fail "$left cannot be read; to go on without its data, run: $how_to_forget"
+    origin=$(printf '%s\n' "$record" | sed -n '1s/^source=//p')
+    [ -d "$origin" ] && ! is_left_data "$origin" &&
+        ! doubt=$(printf '%s\n' "$record" | /usr/libexec/ocf-aws/import compare "$import_links" "$origin" 2>&1)
+}
+
+how_to_keep() {
+    case $left:$data_place:$left_node in
+    /dev/*:/dev/*) echo "To serve that data, attach its volumes, and name them with --disk." ;;
+    *:none)
+        echo "No node was active at the removal. To import that data, first name the last active node by:" \
+            "crm_attribute --name $left_node_property --update NODE"
+        ;;
+    /dev/*:"$node") echo "To import that data, run: mount -t ext4 -o ro $left /mnt && ocf-aws setup --name $name --import /mnt/postgresql" ;;
+    *:"$node") echo "To import that data, run: ocf-aws setup --name $name --import $left_directory" ;;
+    *)
+        echo "$left_node was the last active node, so the data on $node may be older. To import that data, set $name up" \
+            "with its former options and its data in $left, make $node the active node, and remove $name again."
+        ;;
+    esac
+}
+
+refuse_other_data() {
+    # The user of the service can write the record, so its path is quoted.
+    ! has_origin_changed || fail "$name has left a copy of $origin in $left, but $doubt. Choose the one that clients have used last.
+  If that is the original, run: $how_to_forget && ocf-aws setup --name $name --import $(quote "$origin")
+  Otherwise keep the copy. $(how_to_keep)
+  Then run the scripts again."
+    fail "$name has left its data in $left, but would start ${import:+with a copy of $node:}${import:-without it}.
+  $(how_to_keep)
   To go on without that data, or with your own copy of it, run: $how_to_forget
   Then run the scripts again."
+}
+
+require_left_data() {
+    left_node=$(property "$left_node_property")
+    if [ -e "$left" ]; then left_directory=$left; else left_directory=$left.old; fi
+    { [ "$left" = "$data_place" ] && has_data; } || { [ "$left_node" = "$node" ] && is_left_data "$import"; } || refuse_other_data
+    ! has_origin_changed || note "the data from $left lacks later writes to its original: $doubt"
 }
 
 how_to_forget="crm_attribute --name $left_property --delete"
 # A replica gets its data from the other region.
 if ! is_configured && ! is_removing && [ "$node" = "$first_node" ] && [ -z "$replica" ]; then
     left=$(property "$left_property")
-    [ "$left" = none ] || { [ "$left" = "$data_place" ] && has_data; } || is_import_of_left_data || refuse_other_data
+    [ "$left" = none ] || require_left_data
 fi

@@ -25,10 +25,15 @@ is_removing() {
     [ -n "$removing" ]
 }
 
+# quote TEXT: print it as one word for the shell.
+quote() {
+    printf '%s\n' "$1" | sed "s/'/'\\\\''/g; 1s/^/'/; \$s/\$/'/"
+}
+
 # queue COMMAND [ARGUMENT...]: add a command that belongs to the changes around it, such as a wait.
 queue() {
     for plan_word; do
-        plan_commands="$plan_commands $(printf '%s\n' "$plan_word" | sed "s/'/'\\\\''/g; 1s/^/'/; \$s/\$/'/")"
+        plan_commands="$plan_commands $(quote "$plan_word")"
     done
     plan_commands="$plan_commands
 "

@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # cib_has XPATH: whether the configuration of the cluster has an element. No answer ends the script.
 cib_has() {
-    cib_answer=$(cibadmin --query --xpath "/cib/configuration$1" 2>&1) && return 0
+    # A running cluster answers "no such object" to an expression with a line break.
+    cib_answer=$(cibadmin --query --xpath "/cib/configuration$(printf %s "$1" | tr '\n' ' ')" 2>&1) && return 0
     [ $? = 105 ] || fail "the configuration of the cluster cannot be read: $cib_answer"
     return 1
 }
@@ -14,6 +15,11 @@ property() {
 # Whether the cluster had the service when the script began.
 is_configured() {
     [ -n "$configured" ]
+}
+
+# The user of the service may have put a link or a pipe in the place of the file.
+read_record() {
+    [ ! -e "$1" ] || dd if="$1" iflag=nofollow,nonblock bs=8K count=1 status=none
 }
 
 # value_for KEY LIST: print the value of the item KEY=VALUE.
