@@ -15,7 +15,7 @@ import time
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Any
 
-from moto.elbv2.exceptions import TargetGroupNotFoundError
+from moto.elbv2.exceptions import InvalidTargetError, TargetGroupNotFoundError
 from moto.elbv2.models import ELBv2Backend, FakeHealthStatus, FakeLoadBalancer, FakeTargetGroup
 
 from lab.aws.errors import AwsError
@@ -171,7 +171,11 @@ def _register(original: Callable[..., None]) -> Callable[..., None]:
 
 def _deregister(original: Callable[..., None], settled: Callable[[], None]) -> Callable[..., None]:
     def deregister(group: FakeTargetGroup, targets: list[dict[str, Any]]) -> None:
-        """Let a target drain; moto removes it immediately."""
+        """Let a target drain; moto removes it immediately, and ignores its port."""
+        for target in targets:
+            entry = group.targets.get(target["Id"])
+            if entry is None or int(entry["Port"]) != int(target.get("Port", group.port)):
+                raise InvalidTargetError
         original(group, targets)
         delay_s = float(group.attributes["deregistration_delay.timeout_seconds"])
         for target in targets:

@@ -192,12 +192,14 @@ def test_api_refusals(daemon: Aws, elb: Any) -> None:
     """Invalid requests are refused with AWS's error codes."""
     db, web = arn(daemon, "db"), arn(daemon, "web")
     stranger, n2 = ([{"Id": daemon.instance(node)}] for node in ("stranger", "n2"))
+    other_port = {"Id": daemon.instance("n1"), "Port": 1}
     missing = db[:-1] + ("1" if db.endswith("0") else "0")
     for code, call, group, params in (
         ("TargetGroupNotFound", elb.describe_target_health, missing, {}),
         ("InvalidTarget", elb.register_targets, db, {"Targets": [{"Id": "i-00000000000000000"}]}),
         ("InvalidTarget", elb.register_targets, db, {"Targets": stranger}),
         ("InvalidTarget", elb.deregister_targets, web, {"Targets": n2}),
+        ("InvalidTarget", elb.deregister_targets, web, {"Targets": [other_port]}),
         ("ValidationError", elb.modify_target_group, web, {"HealthCheckPath": "no-slash"}),
         ("ValidationError", elb.modify_target_group, web, {"HealthCheckPort": "65536"}),
         ("ValidationError", elb.modify_target_group, web, {"Matcher": {"HttpCode": "200-99999"}}),
