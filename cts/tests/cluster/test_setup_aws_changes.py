@@ -2,6 +2,7 @@
 """aws.sh in the later life of a service: other options, a second service, a new node, an upgrade."""
 
 import json
+import re
 
 import pytest
 from harness import release
@@ -37,6 +38,29 @@ def fail_over(account):
     assert routes_to(account, "n2")
 
 
+def form(account, *options):
+    account.run("--terraform", *options)
+    return account.operator.run(account.operator.desk, "sh", "-c", "cat web/terraform/*.tf")
+
+
+def set_up_by_last_release(account, options, name="web"):
+    """Return the security group."""
+    program = str(release.build(release.FOURTH) / "build/bin/ocf-aws")
+    account.write(options, name=name, program=program)
+    account.operator.run_aws(name)
+    (group,) = [key.split()[1] for key in matching(account, "group sg-", "ocf-aws-vpc-")]
+    return group
+
+
+def allow_outbound_ipv6(account):
+    """The group of the last release stays unless the nodes' own group allows as much."""
+    (key,) = matching(account, "interface-group", Ec2(account.lab).eni("n1"))
+    rule = {"IpProtocol": "-1", "Ipv6Ranges": [{"CidrIpv6": "::/0"}]}
+    account.call(
+        "ec2", "AuthorizeSecurityGroupEgress", GroupId=key.split()[-1], IpPermissions=[rule]
+    )
+
+
 def test_former_options_work_until_they_are_revoked(account):
     first, cloud = account.state(), Ec2(account.lab)
     account.write(f"""--ip {VIP} --transit-gateway {{hub}} --clients 10.2.0.0/16
@@ -56,7 +80,7 @@ def test_former_options_work_until_they_are_revoked(account):
         ChangeBatch={"Changes": [{"Action": "CREATE", "ResourceRecordSet": record}]},
     )
     account.write(f"--ip {VIP} --check-port 8081")
-    assert {line[0] for line in plan_of(account.run())} == {"+"}
+    assert {line[0] for line in plan_of(account.run()) if ":web:options" not in line} == {"+"}
     assert not routes_to(account, "n1")
     assert account.table("billing") in routes_to(account, "n2")
     assert matching(account, "policy ", "shop.corp.example")
@@ -116,9 +140,9 @@ def test_named_group_keeps_its_own_rules(account):
 
 
 def test_service_of_the_last_release_is_changed_and_removed(account):
+    allow_outbound_ipv6(account)
     first, way = account.state(), f"--ip {VIP} --transit-gateway {{hub}} --clients 10.2.0.0/16"
-    account.write(way, program=str(release.build(release.FOURTH) / "build/bin/ocf-aws"))
-    account.operator.run_aws("web")
+    set_up_by_last_release(account, way)
     fail_over(account)
     account.write(f"{way} --check-port 8081")
     said = account.run("--revoke")
@@ -132,11 +156,9 @@ def test_service_of_the_last_release_is_changed_and_removed(account):
 
 
 def test_removal_of_a_service_of_the_last_release_keeps_fencing(account):
-    account.write(f"--ip {VIP}", program=str(release.build(release.FOURTH) / "build/bin/ocf-aws"))
-    account.operator.run_aws("web")
+    old = set_up_by_last_release(account, f"--ip {VIP}")
     account.write(f"--ip {VIP}")
     # The old group is the only way of n1 to the API.
-    (old,) = [key.split()[1] for key in matching(account, "group sg-", "ocf-aws-")]
     (closed,) = [key.split()[1] for key in matching(account, "group sg-", '"billing"')]
     (found,) = account.call("ec2", "DescribeSecurityGroups", GroupIds=[closed])["SecurityGroups"]
     if outbound := found["IpPermissionsEgress"]:
@@ -156,15 +178,103 @@ def test_removal_of_a_service_of_the_last_release_keeps_fencing(account):
 
 
 def test_nothing_of_a_second_service_of_the_last_release_is_offered(account):
-    program = str(release.build(release.FOURTH) / "build/bin/ocf-aws")
+    allow_outbound_ipv6(account)
     for name, address in (("web", VIP), ("shop", "10.1.0.11")):
-        account.write(f"--ip {address}", name=name, program=program)
-        account.operator.run_aws(name)
+        set_up_by_last_release(account, f"--ip {address}", name)
     account.write(f"--ip {VIP}")
     _, ids = offered(account.run("--remove"))
     assert f"{VIP}/32" in ids
     assert "sg" not in ids
     assert "10.1.0.11" not in ids
+
+
+def test_copy_of_a_cluster_is_not_offered_the_objects_of_the_original(account):
+    group = set_up_by_last_release(account, f"--ip {VIP}")
+    profile = {"Name": account.state()[f"group {group}"]["name"]}
+    copies = [account.lab.launch(like="n1", address=f"10.0.2.{host}") for host in (71, 72)]
+    for copy in copies:
+        account.call(
+            "ec2", "AssociateIamInstanceProfile", InstanceId=copy, IamInstanceProfile=profile
+        )
+        (found,) = account.call("ec2", "DescribeInstances", InstanceIds=[copy])["Reservations"]
+        eni = found["Instances"][0]["NetworkInterfaces"][0]["NetworkInterfaceId"]
+        account.call(
+            "ec2", "ModifyNetworkInterfaceAttribute", NetworkInterfaceId=eni, Groups=[group]
+        )
+    account.write(f"""--ip 10.1.0.77 --nodes a=10.0.2.71,b=10.0.2.72
+        --instances a={copies[0]},b={copies[1]}""")
+    assert "is shared with" in account.refusal()
+    assert not plan_of(account.run("--remove", "--adopt", f"{profile['Name']}-web"))
+
+
+def test_old_group_is_listed_beside_the_form_until_another_service_names_it(account):
+    allow_outbound_ipv6(account)
+    group = set_up_by_last_release(account, "--dns-name db.corp.example")
+    account.write("--dns-name db.corp.example")
+    said = account.run("--terraform", "--revoke")
+    assert f"delete-security-group --group-id {group}" in said
+    assert "ignore_tags" in said
+    account.write(f"--dns-name shop.corp.example --security-group {group}", name="shop")
+    account.run(name="shop")
+    assert "sg" not in offered(account.run("--remove"))[1]
+
+
+@pytest.mark.parametrize("is_old", [False, True])
+def test_booth_stays_for_another_service(account, is_old):
+    booth, shop = "--booth-ip 10.1.1.10 --booth-peers 10.1.2.10", "--ticket --ip 10.1.0.11"
+    if is_old:
+        set_up_by_last_release(account, f"--ticket --ip {VIP} --booth-ip 10.1.1.10")
+    account.write(f"--ticket --ip {VIP} {booth}")
+    if not is_old:
+        account.run()
+        account.write(shop, name="shop")
+        account.run(name="shop")
+        assert "may keep a ticket for shop" in account.refusal("--remove")
+    account.write(f"{shop} {booth}", name="shop")
+    account.run(name="shop")
+    account.run("--remove", *(offered(account.run("--remove")) if is_old else []))
+    assert not matching(account, f"{VIP}/32")
+    assert matching(account, "route rtb-", "10.1.1.10/32")
+    assert matching(account, " in udp/9929-9929 10.1.2.10/32")
+
+
+def test_outdated_script_revokes_nothing(account):
+    for address in (VIP, "10.1.0.20"):
+        account.write(f"--ip {address}")
+        account.run()
+    account.write(f"--ip {VIP}")
+    assert "may be outdated" in account.refusal("--revoke")
+
+
+def test_form_has_the_targets_of_the_former_and_the_new_group(account):
+    def write(port):
+        group = {
+            "Name": f"p{port}",
+            "Protocol": "TCP",
+            "Port": port,
+            "VpcId": account.region["vpcs"]["main"]["id"],
+        }
+        (made,) = account.call("elasticloadbalancing", "CreateTargetGroup", **group)["TargetGroups"]
+        account.write(
+            f"--probe-port 3990 --target-group {made['TargetGroupArn']} --check-port {port}"
+        )
+
+    write(8080)
+    assert ", port 8080" in account.run()
+    write(8081)
+    assert len(set(re.findall(r'group_attachment" (\S+)', form(account)))) == 4
+
+
+def test_clients_on_the_former_gateway_are_named(account):
+    account.write(f"--ip {VIP} --transit-gateway {{hub}} --clients 10.2.0.0/16")
+    account.run()
+    new = account.call("ec2", "CreateTransitGateway")["TransitGateway"]["TransitGatewayId"]
+    for name in ("main", "office"):
+        vpc = account.region["vpcs"][name]
+        place = {"VpcId": vpc["id"], "SubnetIds": [next(iter(vpc["subnets"].values()))["id"]]}
+        account.call("ec2", "CreateTransitGatewayVpcAttachment", TransitGatewayId=new, **place)
+    account.write(f"--ip {VIP} --transit-gateway {new} --clients 10.2.0.0/16")
+    assert f"{VIP}/32 --transit-gateway-id {new}" in account.refusal()
 
 
 def test_service_in_use_is_not_cut_off(account):
@@ -229,7 +339,12 @@ def test_standby_site_knows_production_and_leaves_its_routes(agents):
         batch = {"Changes": [{"Action": "CREATE", "ResourceRecordSet": record}]}
         account.call("route53", "ChangeResourceRecordSets", HostedZoneId=zone, ChangeBatch=batch)
         write(regions[1])
-        assert "when the service starts here" in account.run("--dry-run")
+        said = account.run("--dry-run")
+        assert "when the service starts here" in said
+        assert "The other site lacks the permission" in said
+        own = form(account, "--adopt", f"{VIP}/32")
+        assert 'resource "aws_route"' in own
+        assert "import {" not in own
 
         # Version 0.3.0 has left no tags.
         for region in regions:
@@ -246,10 +361,6 @@ def test_standby_site_knows_production_and_leaves_its_routes(agents):
 
 
 def test_form_keeps_former_objects_and_those_of_another_service(account):
-    def form(*options):
-        account.run("--terraform", *options)
-        return account.operator.run(account.operator.desk, "sh", "-c", "cat web/terraform/*.tf")
-
     account.write(f"--ip {VIP} --dns-name shop.corp.example")
     account.run()
     account.write("--ip 10.1.0.11", name="shop")
@@ -258,7 +369,9 @@ def test_form_keeps_former_objects_and_those_of_another_service(account):
     other = "mkdir web/terraform; echo '# of shop' >web/terraform/ocf-aws-x.shop.tf"
     account.operator.run(account.operator.desk, "sh", "-c", other)
     former = [f'"{VIP}/32"', "shop.corp.example", "from_port = 8080"]
-    before, after = form(), form("--revoke")
+    before = form(account)
+    account.run()  # instead of an apply
+    after = form(account, "--revoke")
     assert [text for text in former if text in before and text not in after] == former
     assert "# of shop" in after
 

@@ -51,6 +51,25 @@ def test_things_of_others_are_refused_together(account):
         "--role nobody",
     ):
         assert cause in said
+    assert "(billing), which is no node; allocate another address" in said
+    assert not re.search("(delete|deregister|disassociate) (it|that)", said)
+
+
+def test_targets_on_another_port_are_refused(account):
+    account.write(f"{WAYS['balancer'][1]} --check-port 8400 --more-ports udp/8080")
+    assert "sends clients to tcp port 8080" in account.refusal()
+    account.write(f"{WAYS['balancer'][1]} --check-port 8400 --more-ports 8000-10000")
+    assert plan_of(account.run("--dry-run"))
+
+
+def test_record_of_a_node_and_clients_without_the_zone_are_named(account):
+    account.write("--dns-name db.corp.example --clients 10.9.0.0/16,10.0.2.0/24,172.16.0.0/24")
+    said = account.run("--dry-run", *offered(account.refusal()))
+    assert "db.corp.example exists, and points to 10.0.2.10" in said
+    assert "clients in 10.9.0.0/16 are not served" in said
+    assert "not checked that the clients in 172.16.0.0/24" in said
+    assert "clients in 10.0.2.0/24" not in said
+    assert "opened only for IPv4" in said
 
 
 def test_address_that_the_gateway_leads_elsewhere_is_refused(account, undo):
@@ -152,7 +171,7 @@ def test_udp_group_keeps_its_connections_and_a_foreign_role_gets_a_warning(accou
     account.call("iam", "CreateRole", RoleName="own", AssumeRolePolicyDocument=json.dumps(trust))
     account.call("iam", "CreateInstanceProfile", InstanceProfileName="own")
     account.call("iam", "AddRoleToInstanceProfile", InstanceProfileName="own", RoleName="own")
-    account.write(f"--probe-port 3990 --target-group {arn} --role own")
+    account.write(f"--probe-port 3990 --target-group {arn} --role own --more-ports udp/53")
     for option in ("--dry-run", "--terraform"):
         said = account.run(option)
         assert "cross_zone" in said

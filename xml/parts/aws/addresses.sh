@@ -6,7 +6,7 @@ want_elastic_ip() (
     holder=$(pick 2 elastic)
     [ -n "$holder" ] || { refuse "--elastic-ip $elastic_ip: account $account has no such address in $at; allocate one" && exit 0; }
     [ "$holder" = None ] || has own_interfaces "$holder" || is_former_node "$holder" ||
-        refuse "$elastic_ip is in use by $holder, which is no node; disassociate it, or allocate another address"
+        refuse "$elastic_ip is in use by $(with_owner "$holder"), which is no node; allocate another address. Taking this one would cut its clients off"
     allow 'ec2:DescribeAddresses ec2:DescribeNetworkInterfaces' '*'
     allow 'ec2:AssociateAddress ec2:DisassociateAddress' "$(arn "elastic-ip/$(pick 1 elastic)") $(interface_arns)"
     fetch "VpcEndpoints[?PrivateDnsEnabled && ends_with(ServiceName, '.ec2')].['endpoints', VpcId]" ec2 describe-vpc-endpoints
@@ -26,7 +26,7 @@ want_secondary_ips() (
         is_inside "$address" "$(pick 3 subnets "$subnet")" || refuse "--secondary-ip $address is outside the nodes' subnet $subnet; choose an address in it"
         ! has nodes _ _ _ _ _ _ "$address" || refuse "--secondary-ip $address is a node's own address; choose an unused one"
         for holder in $(pick 1 addresses _ "$address"); do
-            has own_interfaces "$holder" || is_former_node "$holder" || refuse "$address is in use by $holder, which is no node; choose another address"
+            has own_interfaces "$holder" || is_former_node "$holder" || refuse "$address is in use by $(with_owner "$holder"), which is no node; choose another address"
         done
         case $address in
         *:*) allow 'ec2:AssignIpv6Addresses ec2:UnassignIpv6Addresses' "$(interface_arns)" ;;

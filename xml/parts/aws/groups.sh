@@ -58,7 +58,7 @@ find_group() (
     else
         have closure "$2" - - kept
     fi
-    users=$(dependents_of "$1") sharers=$(strangers_in "$1" && services_of "${2#*/}")
+    users=$(dependents_of "$1") sharers=$(strangers_in "$1" && services_of "${2#*/}" && other_users _ "rules:$1")
     [ "$3" != "$1" ] || users="$users $sharers $(vital_rules "$1")"
     users=$(words "$users" | joined ' ')
     [ -z "$users" ] || owner=kept
@@ -74,7 +74,8 @@ find_group() (
         [ "$its" != kept ] || { owner=kept && users=${users:-rules that are not only for $name}; }
     done
     if [ "$3" = "$1" ] && [ "$owner" = kept ]; then
-        note "The security group $1 of version 0.3.0 stays, because of $users. If you know that nothing needs one of its rules, --adopt with its id deletes it: $(rows rules _ "$1" | awk '{ print $1 " (" $3 ")" }' | joined ' ')"
+        if [ "$mode" = terraform ]; then remedy='delete it by hand'; else remedy='--adopt with its id deletes it'; fi
+        note "The security group $1 of version 0.3.0 stays, because of $users. If you know that nothing needs one of its rules, $remedy: $(rows rules _ "$1" | awk '{ print $1 " (" $3 ")" }' | joined ' ')"
     elif [ "$mode $3 $owner" = 'remove ours kept' ]; then
         note "The security group $1 stays, because of $users."
     fi

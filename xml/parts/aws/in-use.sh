@@ -28,10 +28,34 @@ check_healthy_targets() {
     done
 }
 
+# The nodes have the digest of the options of the last run as a mark.
+options_digest() {
+    digest "$routed|$region_ips|$route_tables|$transit_gateway|$transit_gateway_ip|$transit_gateways|$elastic_ip|$secondary_ip" \
+        "$dns_name|$dns_zone|$target_group|$clients|$security_group|$service_rules|$gateway_rules|$role_arn|$transit_gateway_role_arn"
+}
+
+# An outdated script would revoke what the service uses now.
+check_age() {
+    ! has difference additions mark _ options _ _ '~' ||
+        refuse "AWS was last prepared for other options of $name, so this file may be outdated; take the aws.sh that ocf-aws setup --name $name writes now. Apply that without --revoke first, then run cluster.sh"
+}
+
+# cluster.sh keeps booth while any service has a ticket, so another service must have its routes, ports and permissions.
+check_booth() {
+    others=$(other_services)
+    if [ -z "$others" ] || is_adopted booth; then return 0; fi
+    closed=$(for rule in $(pick 5 difference surplus rule | sed -n '/^in,.*,9929,9929,/p'); do has present rule _ _ "$rule" _ kept || echo "$rule"; done)
+    if [ -n "$closed" ] || ! is_shared_booth "$1"; then
+        refuse "booth would lose its routes or ports, and may keep a ticket for $others; run this after their removal, or once one of them is set up with --booth-ip $1 and the --booth-peers of $name. If none needs booth: --adopt booth"
+    fi
+}
+
 check_use() (
     pick 1 surplus | grep -qvx mark || exit 0
     cluster_step='run cluster.sh'
     [ "$mode" != remove ] || cluster_step='run cluster.sh --remove'
+    check_age
+    for address in $(words "$booth_ip $(recall booth)"); do has wanted mark _ "booth:$address" || check_booth "$address"; done
     check_held_addresses
     check_healthy_targets
     for destination in $(pick 5 difference surplus route); do

@@ -69,6 +69,8 @@ find_present() {
 
 list_wanted() {
     if [ "$mode" = terraform ] || is_terraformed; then remember node terraform; else remember node; fi
+    remember options "$(options_digest)"
+    [ -z "$booth_ip" ] || remember "booth:$booth_ip"
     [ -z "$routed$transit_gateway_ip" ] || want_routes
     want_gateways
     [ -z "$elastic_ip" ] || want_elastic_ip
@@ -112,7 +114,7 @@ show_plan() {
         echo "No longer needed, and left until you run this with --revoke, after cluster.sh:"
         each_step surplus list_step ' '
     fi
-    if has untagged; then
+    if has untagged && [ "$mode" != terraform ]; then
         echo "Left, because no tag says that it belongs to $name:"
         each_step untagged list_step ' '
         if [ "$mode" = remove ]; then again=--remove${with_fencing:+ --with-fencing}; else again=--revoke; fi
@@ -151,7 +153,10 @@ main() {
     end_if_refused
 
     if [ "$mode$dry_run" = terraform ]; then write_terraform; else show_plan; fi
+    [ "$mode" != terraform ] || show_leftovers
     end_if_refused
+    ! has new_shared_routes ||
+        note "The other site lacks the permission to move the new routes. Once they exist, run its aws.sh (again), or a failover to it stays incomplete."
     rows notes | sed 's/^/Note: /'
     show_requests
     [ "$mode" != terraform ] || return 0
@@ -165,6 +170,7 @@ main() {
         each_step additions apply_step add
         [ -z "$drops" ] || each_step surplus apply_step drop
         if has requests; then echo "Done in account $account. The owner's part above remains."; else echo "Done."; fi
+        ! has new_shared_routes || echo "Now run aws.sh of the other site, even if it has run before."
     fi
 }
 

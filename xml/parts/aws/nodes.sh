@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # Find the instances of the nodes, and prove that they are the cluster's.
 #   nodes       NAME REGION INSTANCE VPC FIRST-INTERFACE COROSYNC-INTERFACE ADDRESS
-#   instances   ID REGION VPC STATE PROFILE TYPE
+#   instances   ID REGION VPC STATE PROFILE TYPE NAME
 #   interfaces  ID INSTANCE INDEX SUBNET SOURCE-CHECK DESCRIPTION REGION
 #   addresses   INTERFACE ADDRESS
 #   attached    INTERFACE GROUP
@@ -9,7 +9,8 @@
 
 read_instances() {
     once instances "$at" || return 0
-    fetch "Reservations[].Instances[].[['instances', InstanceId, '$at', VpcId, State.Name, IamInstanceProfile.Arn, InstanceType],
+    fetch "Reservations[].Instances[].[['instances', InstanceId, '$at', VpcId, State.Name, IamInstanceProfile.Arn, InstanceType,
+        Tags[?Key=='Name'] | [0].Value],
         NetworkInterfaces[].PrivateIpAddresses[].['hosts', '^', '$at', PrivateIpAddress],
         NetworkInterfaces[].Ipv6Addresses[].['hosts', '^', '$at', Ipv6Address]]" \
         ec2 describe-instances --page-size 1000 --filters Name=instance-state-name,Values=pending,running,stopping,stopped
@@ -116,6 +117,13 @@ find_label() {
     fi
     us=$label:$name
 }
+
+# with_owner ID: print an interface or instance with the name by which its owner knows it.
+with_owner() (
+    instance=$(pick 2 interfaces "$1")
+    title=$({ pick 7 instances "${instance:-$1}" && pick 6 interfaces "$1" && echo "$instance"; } | sed '/^None$/d; s/%20/ /g' | sed -n 1p)
+    printf '%s\n' "$1${title:+ ($title)}"
+)
 
 is_former_node() { has marks "$1" node "$us" && ! has own_interfaces "$1"; }
 

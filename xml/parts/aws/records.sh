@@ -52,26 +52,50 @@ other_site_has() (
     has far_marks "$2"
 )
 
+# The service may change the record already. Version 0.3.0 has allowed it all names.
+may_change() { pick 4 present grant | grep '^route53:ChangeResourceRecordSets|' | grep -Fq -e '|null' -e "\"$1\""; }
+
+# A private zone answers only in its VPCs.
+check_resolution() (
+    associated=$(for zone in $(rows zones); do pick 2 zone_vpcs "$zone"; done)
+    for network in $clients; do
+        ! is_inside "$network" "$(for id in $associated; do pick 2 blocks "$id"; done)" || continue
+        others=$(rows blocks | matching overlapping 2 "$network" | while read -r id _; do among "$id" "$associated" || echo "$id"; done | sort -u | joined ' ')
+        if [ -n "$others" ]; then
+            note "The clients in $network are not served by name in $others, unless their DNS forwards $host: the zone $dns_zone is not associated there. Associate it, or choose another domain if they have their own zone of that name."
+        else
+            note "It was not checked that the clients in $network can resolve $host. Their VPC needs the zone $dns_zone; other networks need an inbound endpoint of Route 53 Resolver."
+        fi
+    done
+    if [ -n "$ports" ] && [ -z "$ip" ] && ! is_inside "$clients" ::/0 && is_inside "$(pick 2 addresses "$(first 5 nodes)")" ::/0; then
+        note "$host also gets the IPv6 address of the node, but the ports are opened only for IPv4. If clients have IPv6, add those networks to --clients."
+    fi
+)
+
 want_record() (
     host=$(lower "$dns_name")
     has zones || refuse "account $account has no private hosted zone $dns_zone for the nodes' VPC; create it for the VPCs of nodes and clients, or give --dns-zone"
+    ! has zones || check_resolution
     for zone in $(rows zones); do
         place=$zone/$host what=record:$(digest "$zone/$host")
         if has marks _ "$what" "$us" || is_adopted "$host" || other_site_has "$zone" "$what"; then is_ours=yes; else is_ours=''; fi
-        [ -z "$(rivals _ "$what")" ] || refuse "$host belongs to $(rivals _ "$what"); choose another name, or remove that service"
+        [ -z "$(rivals _ "$what")" ] || refuse "$host belongs to $(rivals _ "$what"); choose another name"
         [ -n "$is_ours$(for network in $(pick 1 homes); do rows zone_vpcs "$zone" "$network"; done)" ] ||
             refuse "the zone $dns_zone ($zone) is not associated with the nodes' VPC; associate it. If only the clients need it: --adopt $host"
         rows records "$place" | while read -r _ type values _ identifier; do
             if [ "$identifier" != None ]; then
-                refuse "$host has a routing policy, and the cluster needs a simple record; delete it, or choose another name"
+                refuse "$host has a routing policy, and the cluster needs a simple record; choose another name. Deleting the record would cut its clients off"
             elif has present record _ "$place" "$type"; then
                 want record "$place" "$type" "$values"
+                has marks _ "$what" "$us" || note "$host exists, and points to $values. It will follow $name, and that value is not restored."
+                [ -n "$is_ours" ] || may_change "$host" ||
+                    refuse "$host exists, and points to $values; choose another name. To let it follow $name, and be deleted with it: --adopt $host"
             elif ! is_inside "$values" '0.0.0.0/0 ::/0' || [ "$type" = CNAME ]; then
-                refuse "$host is an alias of $values, which the cluster does not replace; delete it, or choose another name"
+                refuse "$host is an alias of $values, which the cluster does not replace; choose another name. Deleting the record would cut its clients off"
             elif [ -n "$is_ours" ] || among "$values" "$remote_nodes"; then
                 note "$host points to $values. The cluster replaces that when the service starts here."
             else
-                refuse "$host points to $values, which is no node; choose another name. To let the cluster take it over${ticket:+, or if that is the other site}: --adopt $host"
+                refuse "$host points to $values, which is no node; choose another name. To take its clients away from there${ticket:+, or if that is the other site}: --adopt $host"
             fi
         done
         if [ -n "$is_ours" ] || ! has records "$place"; then remember "$what" "$place"; fi

@@ -60,8 +60,8 @@ find_role() (
 find_roles() (
     find_role "$label" ours
     [ -n "$with_fencing" ] || exit 0
-    for old in $(old_labels | sort -u); do find_role "$old" "$old"; done
-    others=$({ services_of "$label $(old_labels)" && words "$(other_users _ node)" | sed -n "s/^$label://p"; } | sort -u | joined ' ')
+    for old in $(old_labels); do find_role "$old" "$old"; done
+    others=$(other_services)
     [ -z "$others" ] || refuse "the cluster still needs fencing for $others; leave out --with-fencing"
 )
 

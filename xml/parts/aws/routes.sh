@@ -47,6 +47,9 @@ leads_to_node() {
 # shellcheck disable=SC2046 # a list
 own_destinations() { with_length $(words "$routed $transit_gateway_ip $region_ips" | sed 's/.*=//'); }
 
+# Another service of the cluster has this address as its --booth-ip.
+is_shared_booth() { words "$(other_users _ "booth:${1%/*}")" | grep -q "^$label:"; }
+
 # Declare the routes of our destinations that lead where the cluster or aws.sh may have pointed them.
 find_routes() (
     rows marks _ _ "$us" | while read -r table _ _ _ at; do
@@ -65,7 +68,8 @@ find_routes() (
                 continue
             fi
             if has homes "$holder" && ! among "$table" "${route_tables:-$table} $adopted"; then unmarked=kept; fi
-            if [ "$unmarked" != kept ] && is_for_both_sites "$destination" && ! is_adopted both-sites && { [ -n "$drops" ] || ! is_adopted "$destination"; }; then
+            ! is_shared_booth "$destination" || unmarked=kept
+            if [ "$unmarked" != kept ] && is_for_both_sites "$destination" && ! is_adopted both-sites && { [ "$mode" != add ] || ! is_adopted "$destination"; }; then
                 unmarked=kept
                 [ -z "$drops" ] || has marks "$table" "route:$destination" ||
                     note "The untagged routes for $destination stay, because the other site needs them too. Only when $name is gone from both, add both-sites to --adopt."
@@ -84,12 +88,14 @@ find_forwarding() (
     others=$(for eni in $(rows own_interfaces); do rows routes _ _ "$eni"; done | while read -r table destination _; do
         has present route _ "$table" "$destination" _ ours || echo "$destination"
     done | sort -u)
-    unknown=$(for destination in $others; do among "$destination" "$(own_destinations)" || echo "$destination"; done)
+    unknown=$(for destination in $others; do among "$destination" "$(own_destinations)" && ! is_shared_booth "$destination" || echo "$destination"; done)
     for destination in $unknown; do
-        if [ -z "$drops" ] || has marks _ "route:$destination"; then continue; fi
+        if [ -z "$drops" ] || has marks _ "route:$destination" || is_shared_booth "$destination"; then continue; fi
+        # The check does not concern a service that has never had routes.
+        [ -n "$routed$transit_gateway_ip" ] || pick 4 present grant | grep -q '^ec2:ReplaceRoute|' || continue
         users=$(services_of "$label $(old_labels)" | joined ' ')
         advice="If only $name had that address, this deletes its routes: --adopt $destination"
-        [ -z "$users" ] || advice="They may belong to $users."
+        [ -z "$users" ] || advice="Leave them while another service ($users) may have that address."
         note "Untagged routes lead $destination to the nodes, so the source/destination check stays off. $advice"
     done
     for eni in $(words "$(pick 5 nodes) $(pick 1 marks _ forwarding "$us")"); do
@@ -135,12 +141,18 @@ want_route() (
     place=$1 items=$2 value=$(pick 5 present route _ "$1" "$2") owner=$(first 3 tables "$1")
     users=$(rivals "$1" "route:$2")
     # The services of a cluster share its booth site.
-    [ -z "$users" ] || [ "${2%/*}" = "$booth_ip" ] || refuse "the route for $2 belongs to $users; choose another address, or remove that service"
+    [ -z "$users" ] || [ "${2%/*}" = "$booth_ip" ] || refuse "the route for $2 belongs to $users; choose another address"
     if [ -z "$value" ]; then
         value=$3 taken=$(first 3 routes "$1" "$2" _ _ CreateRoute)$(first 3 routes "$1" "$2" _ _ static)
-        [ -z "$taken" ] || { refuse "$1 leads $2 to $taken, not to a node; choose another address, or delete that route" && exit 0; }
+        if [ -n "$taken" ]; then
+            refuse "$1 leads $2 to $(with_owner "$taken"), not to a node; choose another address or table. Deleting that route would cut its clients off" && exit 0
+        fi
+        ! is_for_both_sites "$2" || put new_shared_routes "$2"
         check_cover "$1" "$2"
         [ "$owner" = "$account" ] || ask "$owner" "$(region='' && add_route)"
+    elif [ "${1%%-*} ${value%%-*} ${4%%-*}" = 'rtb tgw tgw' ] && ! has named_gateways "$value"; then
+        refuse "$1 leads $2 to the former gateway $value, and aws.sh redirects no route. This cuts its clients off until you have run aws.sh again:" \
+            "aws ec2 replace-route --region $at --route-table-id $1 --$(destination_option) $2 --transit-gateway-id $4"
     fi
     put routed_tables "$1" "$2"
     [ "$owner" = "$account" ] || exit 0

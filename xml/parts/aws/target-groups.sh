@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # The target group of a Network Load Balancer, which objects name as NAME/ID.
-#   target_groups  NAME/ID TYPE VPC PROTOCOL BALANCER
-#   targets        NAME/ID TARGET STATE
+#   target_groups  NAME/ID TYPE VPC PROTOCOL BALANCER PORT
+#   targets        NAME/ID TARGET STATE PORT
 # A check is PROTOCOL|PORT|INTERVAL|TIMEOUT|HEALTHY|UNHEALTHY|CODES|PATH|CROSS-ZONE|TERMINATION. Its mark has the first one.
 # shellcheck disable=SC2030,SC2031 # subshells keep variables local
 
@@ -21,17 +21,30 @@ node_targets() {
     done
 }
 
+# target_ports TARGET: a new target gets the port of the group.
+target_ports() { pick 4 targets "$place" "$1" | grep . || pick 6 target_groups "$place"; }
+
+# The health check has its own port, so a target on a wrong port would be healthy and serve nobody.
+check_target_ports() (
+    protocols=$(value_of "$(pick 4 target_groups "$place")" 'TCP=tcp TLS=tcp UDP=udp' 'tcp or udp')
+    for number in $(for target in $(node_targets); do target_ports "$target"; done | sort -u); do
+        for port in $ports; do port_range "$port"; done |
+            awk -F , -v protocols="$protocols" -v n="$number" 'index(protocols, $1) && $2 <= n && n <= $3 { found = 1 } END { exit !found }' ||
+            refuse "--target-group $place sends clients to $protocols port $number, but $name has $ports; give ocf-aws setup a new group with the service's port, and point the listener to it after cluster.sh. If the service listens on $number too, add that to --more-ports"
+    done
+)
+
 # find_target_group NAME/ID
 find_target_group() (
     place=$1
-    fetch_unless TargetGroupNotFound "TargetGroups[].[['target_groups', '$1', TargetType, VpcId, Protocol, LoadBalancerArns[0]],
+    fetch_unless TargetGroupNotFound "TargetGroups[].[['target_groups', '$1', TargetType, VpcId, Protocol, LoadBalancerArns[0], Port],
         ['checks', '^', HealthCheckProtocol, HealthCheckPort, HealthCheckIntervalSeconds, HealthCheckTimeoutSeconds, HealthyThresholdCount,
         UnhealthyThresholdCount, HealthCheckProtocol!='TCP' && Matcher.HttpCode || '', HealthCheckProtocol!='TCP' && HealthCheckPath || '']]" \
         elbv2 describe-target-groups --target-group-arns "$(target_group_arn)"
     has target_groups "$1" || exit 0
     fetch "Attributes[].['attributes', '$1', Key, Value]" elbv2 describe-target-group-attributes --target-group-arn "$(target_group_arn)"
     fetch "TargetHealthDescriptions[?TargetHealth.State!='draining' && TargetHealth.Reason!='Target.NotRegistered'].['targets', '$1', Target.Id,
-        TargetHealth.State]" \
+        TargetHealth.State, Target.Port]" \
         elbv2 describe-target-health --target-group-arn "$(target_group_arn)"
     for target in $(pick 2 targets "$1"); do
         if among "$target" "$(node_targets)"; then unmarked=$target; else unmarked=kept; fi
@@ -63,14 +76,16 @@ want_target_group() (
     *:HTTP* | *:GENEVE | alb:* | lambda:*) refuse "--target-group $place is not for instances behind a Network Load Balancer; create one for TCP or UDP" ;;
     instance:*) [ "$(pick 4 nodes)" = "$network" ] || refuse "--target-group $place takes only instances of $network; create one for the nodes' VPC" ;;
     esac
-    [ -z "$(other_users _ "check:$place")" ] || refuse "--target-group $place belongs to $(other_users _ "check:$place"); create another one"
+    users=$(other_users _ "check:$place")
+    [ -z "$users" ] || { refuse "--target-group $place belongs to $users; create another one" && exit 0; }
+    [ -z "$ports" ] || check_target_ports
     before=$(pick 5 present check _ "$place")
     codes=$(pick 8 checks "$place" | grep '^200' || echo 200-399)
     check="HTTP|$probe_port|5|2|2|2|$codes|/|true|true"
     can_terminate || check=${check%|*}\|${before##*|}
     for target in $(pick 4 present target _ "$place" _ _ kept); do
         is_adopted "$target" || { [ "$check" = "$before" ] && has marks _ "check:$place" "$us"; } ||
-            refuse "--target-group $place has the target $target, which is no node and would fail the new health check; deregister it, or: --adopt $target"
+            refuse "--target-group $place has the target $(with_owner "$target"), which is no node and would fail the new health check; create another group. To cut that target off from its clients: --adopt $target"
     done
     remember "check:$place" "$(first 4 marks _ "check:$place" "$us" | grep . || echo "$before")"
     want check "$place" - "$check"
@@ -123,7 +138,7 @@ add_check() {
 
 drop_check() { set_check "$(first 4 marks _ "check:$place" "$us")"; }
 
-show_target() { for item in $items; do echo "target $item in $place"; done; }
+show_target() { for item in $items; do echo "target $item in $place, port $(target_ports "$item" | joined ,)"; done; }
 
 # An address outside the VPC of the group has no Availability Zone.
 is_far_target() { [ "${1%%-*}" != i ] && ! is_inside "$1" "$(pick 2 blocks "$(pick 3 target_groups "$place")")"; }
@@ -132,7 +147,7 @@ is_far_target() { [ "${1%%-*}" != i ] && ! is_inside "$1" "$(pick 2 blocks "$(pi
 change_targets() (
     set -- "$1-targets" --target-group-arn "$(target_group_arn)" --targets
     for item in $items; do
-        if ! is_far_target "$item"; then set -- "$@" "Id=$item"; else set -- "$@" "Id=$item,AvailabilityZone=all"; fi
+        for port in $(target_ports "$item"); do set -- "$@" "Id=$item,Port=$port$(! is_far_target "$item" || echo ,AvailabilityZone=all)"; done
     done
     change elbv2 "$@"
 )

@@ -43,6 +43,29 @@ keep_shared_rules() {
     done
 }
 
+# Destroying the form must not delete the routes that another site or service has made.
+leave_out_shared_routes() {
+    rows wanted | while read -r kind at place item value; do
+        if [ "$kind" = route ] && has present route _ "$place" "$item" _ kept && ! has present route _ "$place" "$item" _ ours; then
+            note "The form leaves out the existing routes for $item, which it shares with another site or service. Write the form again if they go."
+        else
+            printf '%s\n' "$kind $at $place $item $value"
+        fi
+    done >"$work/own"
+    mv "$work/own" "$work/wanted"
+}
+
+# Terraform deletes only what it manages.
+show_leftovers() {
+    has untagged || return 0
+    echo "Not in the form, because no tag says that it belongs to $name:"
+    each_step untagged list_step ' '
+    [ -n "$drops" ] || return 0
+    echo "If nothing else needs it, delete it after you have applied the form:"
+    sed '1!G;h;$!d' "$work/untagged" >"$work/leftovers"
+    each_step leftovers apply_step drop
+}
+
 identifier() { echo "$label $*" | sed "s/ $label/ /g; s/[^A-Za-z0-9-]/_/g; s/__/_/; s/_*\$//"; }
 
 heading() { echo '# Written by aws.sh --terraform. To change it, run ocf-aws setup and that command again.'; }
@@ -155,7 +178,8 @@ terraform_check() (
 
 terraform_target() {
     for item in $items; do
-        resource "$name" aws_lb_target_group_attachment "$name $item" '' "target_group_arn = \"$(target_group_arn)\"" "target_id = \"$item\"" \
+        resource "$name" aws_lb_target_group_attachment "$name $item $(digest "$place")" '' "target_group_arn = \"$(target_group_arn)\"" "target_id = \"$item\"" \
+            "$(target_ports "$item" | sed -n '1s/^/port = /p')" \
             "$(! is_far_target "$item" || echo 'availability_zone = "all"')"
     done
 }
@@ -171,7 +195,9 @@ terraform_route() {
         set -- "route_table_id = \"$place\"" "$(destination_option | tr - _) = \"$items\"" "$(target_option | tr - _) = \"$value\""
         ;;
     esac
-    # An existing route may be in another configuration, such as that of the other region's cluster.
+    ! is_for_both_sites "$items" ||
+        note "The other site needs the form's routes for $items too. Before you remove only this site, take them out of the state by terraform state rm."
+    # An existing route may be in another configuration.
     if has present route _ "$place" "$items" && ! has present route _ "$place" "$items" _ ours; then
         refuse "routes for $items exist already. Destroying this form would delete them. To import them: --adopt $items"
     fi
@@ -184,7 +210,9 @@ write_terraform() {
     heading >"$work/terraform/$label.cluster-rules.tf"
     [ -n "$drops" ] || keep_former_objects
     keep_shared_rules
+    leave_out_shared_routes
     remember_form_routes
+    by_hand 'provider "aws", if it manages the interfaces of the nodes: ignore_tags { key_prefixes = ["ocf-aws-"] }'
     # The resources of the profile and the group include the first two kinds, and the agent writes the record.
     rows wanted | sed '/^membership /d; /^closure /d; /^record /d' | as_steps >"$work/form"
     each_step form apply_step terraform
@@ -205,5 +233,6 @@ provider "aws" {
 }
 END
     echo "Wrote $PWD/terraform. Nothing at AWS was changed."
-    ! has by_hand || { echo 'The service also needs these arguments in your own resources:' && rows by_hand | sed 's/^/  /'; }
+    echo 'The service also needs these arguments in your own resources:'
+    rows by_hand | sed 's/^/  /'
 }

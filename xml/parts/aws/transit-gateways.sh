@@ -170,7 +170,7 @@ want_in_own_gateway() (
     [ -n "$(moved_tables "$gateway" "$destination")" ] || note "$gateway gets no route, because none of --clients $served is behind it."
     for network in $clients; do
         is_inside "$network" "$(pick 2 blocks "$active")" || [ -n "$(client_attachments "$returning" "$network")" ] ||
-            note "The clients in $network are not served: $gateway has no route from the nodes to them. Add it, and run this again."
+            note "The clients in $network are not served: $gateway has no route from the nodes to them. If they are behind it, add that, and run this again. Clients behind VPC peering need --dns-name without --ip."
     done
 )
 
