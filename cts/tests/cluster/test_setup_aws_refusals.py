@@ -64,7 +64,7 @@ def test_targets_on_another_port_are_refused(account):
 
 def test_record_of_a_node_and_clients_without_the_zone_are_named(account):
     account.write("--dns-name db.corp.example --clients 10.9.0.0/16,10.0.2.0/24,172.16.0.0/24")
-    said = account.run("--dry-run", *offered(account.refusal()))
+    said = account.run("--dry-run")
     assert "db.corp.example exists, and points to 10.0.2.10" in said
     assert "clients in 10.9.0.0/16 are not served" in said
     assert "not checked that the clients in 172.16.0.0/24" in said

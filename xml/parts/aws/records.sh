@@ -52,9 +52,6 @@ other_site_has() (
     has far_marks "$2"
 )
 
-# The service may change the record already. Version 0.3.0 has allowed it all names.
-may_change() { pick 4 present grant | grep '^route53:ChangeResourceRecordSets|' | grep -Fq -e '|null' -e "\"$1\""; }
-
 # A private zone answers only in its VPCs.
 check_resolution() (
     associated=$(for zone in $(rows zones); do pick 2 zone_vpcs "$zone"; done)
@@ -88,8 +85,6 @@ want_record() (
             elif has present record _ "$place" "$type"; then
                 want record "$place" "$type" "$values"
                 has marks _ "$what" "$us" || note "$host exists, and points to $values. It will follow $name, and that value is not restored."
-                [ -n "$is_ours" ] || may_change "$host" ||
-                    refuse "$host exists, and points to $values; choose another name. To let it follow $name, and be deleted with it: --adopt $host"
             elif ! is_inside "$values" '0.0.0.0/0 ::/0' || [ "$type" = CNAME ]; then
                 refuse "$host is an alias of $values, which the cluster does not replace; choose another name. Deleting the record would cut its clients off"
             elif [ -n "$is_ours" ] || among "$values" "$remote_nodes"; then
