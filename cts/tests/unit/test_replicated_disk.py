@@ -368,3 +368,16 @@ def test_port_on_the_disk_changes_only_while_the_server_is_stopped(node):
     node.run("sh", "-euc", script, "false")
     assert file.read_text() == "port = 3307\n"
     assert node.run("sh", "-euc", script, "true") == "nothing to change\n"
+
+
+def test_new_disk_with_only_the_signature_of_drbd_has_no_data(node):
+    metadata = bytearray(4096)
+    metadata[60:64] = bytes.fromhex("8374026b")
+    (node.root / "volume").write_bytes(bytes(8 << 20) + metadata)
+    assert "drbd" in node.run("wipefs", "--no-act", "volume")
+    script = f"""{steps("node/disk-facts", name="db", minor=0, prefix="", directory="srv")}
+        partition=$PWD/volume; import_record; has_data || echo empty"""
+    assert node.run("sh", "-euc", script) == "empty\n"
+    node.write("files/orders", "")
+    node.run("mkfs.ext4", "-qF", "-d", "files", "volume", "4M")
+    assert node.run("sh", "-euc", script) == ""

@@ -31,6 +31,8 @@ require_free_directory() {
 # DRBD does not let a secondary be opened, so this reads the partition below it. That may show too little, so
 # cluster.sh looks again when it has mounted the disk.
 peek() {
+    # Without a file system, debugfs prints which other signature it has found.
+    debugfs -c -D -R features "$partition" 2>/dev/null | grep -q '^Filesystem features:' || return 0
     debugfs -c -D -R "$1" "$partition" 2>/dev/null
 }
 
