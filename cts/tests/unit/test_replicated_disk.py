@@ -371,6 +371,7 @@ def test_port_on_the_disk_changes_only_while_the_server_is_stopped(node):
 
 
 def test_new_disk_with_only_the_signature_of_drbd_has_no_data(node):
+    (node.root / "bin/debugfs").unlink()
     metadata = bytearray(4096)
     metadata[60:64] = bytes.fromhex("8374026b")
     (node.root / "volume").write_bytes(bytes(8 << 20) + metadata)
