@@ -53,18 +53,22 @@ has_random_delay(const struct xml_node *device, const char *node)
            fence_device_delay_ms(device, node);
 }
 
-/* priority-fencing-delay has an effect only if a resource has a priority. */
+/*
+ * priority-fencing-delay has an effect only if a resource has a priority. Without a service, it
+ * waits for the next one: a fixed delay that is added now would cancel it then.
+ */
 static bool
 has_priority_delay(const struct cib *c)
 {
     OCF_FREE const struct xml_node **all = resource_primitives(c->resources);
+    bool counts =
+        xml_select(c->resources,
+                   ".//primitive[not(@class='stonith' or @type='instance-health')]") == NULL;
 
     for (size_t i = 0; all[i] != NULL; i++) {
-        if (cib_score(resource_meta(c, all[i], "priority")) > 0) {
-            return cib_duration_ms(cib_property(c, "priority-fencing-delay", NULL)) > 0;
-        }
+        counts = counts || cib_score(resource_meta(c, all[i], "priority")) > 0;
     }
-    return false;
+    return counts && cib_duration_ms(cib_property(c, "priority-fencing-delay", NULL)) > 0;
 }
 
 /* Unless their delays differ, two nodes that lose contact may fence each other at the same time. */

@@ -54,7 +54,8 @@ simulation_run(const struct cib *c, struct deadline d, struct simulation *ret, s
     TRY(cib_parse_output(argv[0], &output, &ret->document, e));
     ret->before = xml_find(xml_root(ret->document, NULL), "cluster_status");
     ret->after = xml_find(xml_root(ret->document, NULL), "revised_cluster_status");
-    if (xml_find(ret->after, "resources") == NULL) {
+    if (xml_find(ret->after, "resources") == NULL &&
+        xml_select(c->resources, ".//primitive") != NULL) {
         return err_set(e, ERR_MALFORMED, "crm_simulate shows no resources");
     }
     return 0;

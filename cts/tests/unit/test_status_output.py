@@ -330,3 +330,16 @@ def test_advice_to_remove_the_lock_file_is_replaced() -> None:
     add(f"{node}/transient_attributes/*", count)(root)
     shown = status(ET.tostring(root, encoding="unicode"), "--json").stdout
     assert ("PGSQL.lock" in shown, "postgresql rejoin" in shown) == (False, True)
+
+
+@pytest.mark.parametrize("kept", [(), ("fence_ec2_instance", "instance-health")])
+def test_cluster_without_a_service_gets_no_wrong_advice(kept) -> None:
+    root = snapshot("commits-wait-2")
+    resources = root.find(".//configuration/resources")
+    resources[:] = [one for one in resources if next(one.iter("primitive")).get("type") in kept]
+    for emptied in [root.find(".//constraints"), *root.iter("lrm_resources")]:
+        emptied.clear()
+    assert root.find(".//nvpair[@name='priority-fencing-delay']") is not None
+    answer = json.loads(status(ET.tostring(root, "unicode"), "--json").stdout)
+    assert answer["services"] == []
+    assert not {"fencing-delay-missing", "scheduler-not-asked"} & set(problems(answer))
