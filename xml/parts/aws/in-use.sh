@@ -46,7 +46,7 @@ check_booth() {
     if [ -z "$others" ] || is_adopted booth; then return 0; fi
     closed=$(for rule in $(pick 5 difference surplus rule | sed -n '/^in,.*,9929,9929,/p'); do has present rule _ _ "$rule" _ kept || echo "$rule"; done)
     if [ -n "$closed" ] || ! is_shared_booth "$1"; then
-        refuse "booth would lose its routes or ports, and may keep a ticket for $others; run this after their removal, or once one of them is set up with --booth-ip $1 and the --booth-peers of $name. If none needs booth: --adopt booth"
+        refuse "booth would lose its routes or ports, and may keep a ticket for $others; run this after their removal. If one of them has --booth-ip $1 already, it is enough to give it the --booth-peers of $name, and to run its scripts. If none needs booth: --adopt booth"
     fi
 }
 
