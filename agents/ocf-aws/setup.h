@@ -67,11 +67,12 @@ struct setup {
     const struct variable *facts;
     const struct variable *typed;   /* the command line */
     const struct variable *written; /* those of the files of an earlier run */
+    const struct variable *former; /* those that this earlier run found installed, but unrecorded */
     const struct variable *earlier; /* the values that omitted options keep */
     const struct variable *options; /* the result */
 };
 
-/*! \brief Read `written` from the sheet in the directory of the service, if there is one. */
+/*! \brief Read `written` and `former` from the sheet of the service, if there is one. */
 const char *setup_read_sheet(struct setup *s);
 
 /*! \brief If the cluster has the service, set `earlier`, and `installed` of the parts. */

@@ -4,15 +4,17 @@
  *
  *   1. the parameters of the resources (<recall>), which an operator may have changed by hand;
  *   2. the command line that cluster.sh has recorded in the cluster;
- *   3. without such a record, as with version 0.3.0, the command line in sheet.md.
+ *   3. without such a record, as with version 0.3.0, the command line in sheet.md. A new sheet
+ *      has the wanted options there, so it keeps the installed ones in a second line.
  */
 #include "plan.h"
 #include "setup.h"
 
 #include <errno.h>
 
-#define A(n, name) cib_attribute((n), (name))
-#define SHEET_LINE "\n    ocf-aws setup "
+#define A(n, name)  cib_attribute((n), (name))
+#define SHEET_LINE  "\n    ocf-aws setup "
+#define FORMER_LINE "\n    # before this change: "
 
 /* Give the parts the facts and these options, and nothing else. */
 static void
@@ -53,7 +55,13 @@ read_sheet(struct setup *s, const char *directory)
         return NULL;
     }
     line += strlen(SHEET_LINE);
-    return read_line(s, path, pool_copy(line, strcspn(line, "\r\n")), &s->written);
+    PASS_PROBLEM(read_line(s, path, pool_copy(line, strcspn(line, "\r\n")), &s->written));
+    line = strstr(line, FORMER_LINE);
+    if (line == NULL) {
+        return NULL;
+    }
+    line += strlen(FORMER_LINE);
+    return read_line(s, path, pool_copy(line, strcspn(line, "\r\n")), &s->former);
 }
 
 const char *
@@ -159,7 +167,8 @@ const char *
 setup_recall(struct setup *s)
 {
     struct parts *p = s->p;
-    const struct variable *options = s->written != NULL ? s->written : s->typed;
+    const struct variable *sheet = s->former != NULL ? s->former : s->written;
+    const struct variable *options = sheet != NULL ? sheet : s->typed;
     const char *record = NULL;
     const char *service = NULL;
 

@@ -142,13 +142,13 @@
   <step of="node" file="disk-stop.sh" rank="4" uses="name directory"/>
   <step of="node" file="port-on-disk.sh" rank="6" uses="directory port former_port"/>
   <step of="cluster" file="port-on-disk.sh" rank="10" uses="directory port former_port"/>
-  <step of="node" file="disk-volume.sh" rank="40" uses="prefix disk directory import" en="partitions and DRBD on the volume, only if it is empty" ja="空のボリュームへのパーティションと DRBD の作成"/>
+  <step of="node" file="disk-volume.sh" rank="40" uses="name prefix disk directory import" en="partitions and DRBD on the volume, only if it is empty" ja="空のボリュームへのパーティションと DRBD の作成"/>
   <step of="node" file="drbd-file.sh" rank="41" uses="name nodes minor minors"/>
   <step of="node" file="drbd-secret.sh" rank="42" uses="name"/>
   <step of="node" file="drbd-start.sh" rank="43" uses="name"/>
   <step of="node" file="disk-retry.sh" rank="90" uses="prefix anchor"/>
   <step of="cluster" file="disk-facts.sh" rank="10" uses="name prefix minor directory"/>
   <step of="cluster" file="disk-adoption.sh" rank="30" uses="name directory port"/>
-  <step of="cluster" file="disk.sh" rank="30" uses="name directory import regions" en="the file system, only if the disk has none" ja="ファイルシステムの作成 (未作成の場合のみ)"/>
+  <step of="cluster" file="disk.sh" rank="30" uses="name disk directory import regions" en="the file system, only if the disk has none" ja="ファイルシステムの作成 (未作成の場合のみ)"/>
   <step of="cluster" file="drbd-secret.sh" rank="89" uses="name"/>
 </part>

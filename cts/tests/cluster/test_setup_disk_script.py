@@ -187,7 +187,10 @@ def test_abandoned_copy_is_refused_and_an_incomplete_one_is_made_again(node):
 
 def test_copy_that_the_cluster_could_not_start_has_not_served(node):
     node.setup(IMPORT.replace("touch /run/up", "false"))
-    node.sh("sh shop/node.sh; sh shop/cluster.sh xml || true; echo 1000 >/srv/old/orders")
+    node.sh("sh shop/node.sh")
+    for _ in range(2):
+        assert "shop-service has failed to start" in node.sh("sh shop/cluster.sh xml", code=1)
+    node.sh("echo 1000 >/srv/old/orders")
     assert "has changed since it was copied" in node.sh("sh shop/node.sh", code=1)
 
 
@@ -209,6 +212,28 @@ def test_disk_of_version_0_3_0_is_kept_and_removed(node):
     assert "- /etc/drbd.d/shop.res" in plan(said)
     mount = re.search("to read it, run: (.*)/mnt", said)[1]
     assert node.sh(f"{mount} /srv/shop; cat /srv/shop/orders") == "10\n11\n"
+
+
+def test_change_of_version_0_3_0_survives_another_run_of_setup(node):
+    old = release.build(release.FOURTH) / "build/bin/ocf-aws"
+    node.setup("--service postgresql --clients 10.0.2.0/24", old)
+    node.sh("sh shop/node.sh; sh shop/cluster.sh xml")
+    for _ in range(3):
+        node.setup("--clients 10.0.4.0/24")
+    node.sh("sh shop/node.sh; sh shop/cluster.sh xml")
+    rules = node.sh("cat /srv/shop/postgresql/pg_hba.conf")
+    assert "all 10.0.4.0/24" in rules and "all 10.0.2.0/24" not in rules
+
+
+def test_volume_of_an_installed_service_is_not_offered_for_detaching(node):
+    node.setup(OWN)
+    node.sh("sh shop/node.sh; sh shop/cluster.sh xml")
+    # The volume that --disk names now looks empty.
+    node.tool("wipefs", "")
+    try:
+        assert "keep that volume attached" in node.sh("sh shop/node.sh --dry-run", code=1)
+    finally:
+        node.sh("rm /run/tools/wipefs")
 
 
 def test_database_gets_another_port_and_other_clients(node):

@@ -122,9 +122,46 @@ def test_removed_service_starts_only_with_the_data_that_it_has_left(steps, start
         assert f"--import {steps.directory}/db\n" in start(other, 1)
     start("import=db", 0)
     start("data_place=$PWD/db; has_data() { true; }", 0)
-    start("rmdir db; import=db.old", 0)
+    assert "move it back" in start("rmdir db; import=db.old", 1)
     forget = start("data_place=$PWD/db", 1).partition("of it, run: ")[2].splitlines()[0]
     start(f"{forget}; {forget}", 0)
+
+
+def test_renamed_data_is_told_from_the_source_of_an_earlier_import(steps, start):
+    steps.write("postgresql/PG_VERSION")
+    steps.write("postgresql.old/PG_VERSION")
+    steps.write("etc/postgresql.conf", f"data={steps.directory}/postgresql\n")
+    steps.run(
+        "configured='' removing=yes volume=$PWD; crm_attribute -n left -v $PWD/postgresql\n"
+        + step("node/helpers")
+        + "systemctl() { :; }; plan_deletion() { :; }",
+        "node/replication-facts",
+        "node/replication-remove",
+        after="apply_plan; $how_to_discard",
+    )
+    (renamed,) = steps.directory.glob("postgresql.old-*")
+    assert f"--import {renamed}\n" in start("import=postgresql.old", 1)
+    start(f"import={renamed}", 0)
+    start(f"mv {renamed} elsewhere; import=elsewhere", 0)
+
+
+@pytest.mark.parametrize("server", ["postgresql", "mariadb"])
+def test_active_node_leaves_the_units_of_another_database_enabled(steps, server):
+    facts = f"""service_units=''\n{step("node/units")}
+        need() {{ :; }}; need_user() {{ :; }}; plan_port() {{ :; }}; is_active_here() {{ :; }}
+        systemctl() {{ echo enabled; }}; directory_of() {{ [ $1 = all ] || echo $PWD/$place; }}
+        dry_run=yes units='all one'"""
+    for place in ("other", f"disk/{server}"):
+        steps.write(f"{place}/base/16384")
+        said = steps.run(f"{facts} place={place}", f"node/{server}", "node/stop-units")
+        assert ("~ unit" in said) == (place != "other")
+
+
+def test_changed_disk_must_have_the_partitions(steps):
+    facts = """changing=--disk
+        lsblk() { case $4 in /dev/*Store_vol1) echo shop-check shop-drbd ;; esac; }"""
+    steps.run(f"{facts}; disk='a=vol-1 b=vol-3'", "cluster/disk")
+    assert "lacks the partitions" in steps.run(f"{facts}; disk=a=vol-2", "cluster/disk", code=1)
 
 
 def test_old_files_are_refused_unless_they_have_the_present_options(steps):

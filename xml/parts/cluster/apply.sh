@@ -16,10 +16,23 @@ require_passing_checks() {
   Make the service pass that check. Or go back: give ocf-aws setup the former check, and run the scripts again."
 }
 
+# A service may also be stopped on purpose, or wait for a ticket.
+require_no_failed_start() {
+    shown=$(crm_mon --output-as=xml --inactive --resource="$anchor") || fail "the cluster does not tell whether $name runs"
+    case $shown in *' target_role="Stopped"'*) return 0 ;; esac
+    for id in $(printf '%s\n' "$shown" | sed -n 's/.*<resource id="\([^":]*\).*/\1/p'); do
+        printf '%s\n' "$shown" | grep -q "<resource id=\"${id}[\":].* active=\"true\".* failed=\"false\"" ||
+            ! cib_has "/../status//lrm_resource[@id='$id']/*[@operation='start'][@op-status!=-1][@rc-code!=0]" ||
+            fail "the cluster has $name, but $id has failed to start; see: ocf-aws status
+  Correct the cause, and then run: crm_resource --cleanup --resource $id"
+    done
+}
+
 apply_plan
 if is_removing; then
     echo "the cluster does not have $name any more, and its data stays; now run node.sh --remove on each node, and then aws.sh --remove"
 else
+    require_no_failed_start
     ! is_configured || require_passing_checks
     echo "the cluster has $name; now run: ocf-aws check"
 fi

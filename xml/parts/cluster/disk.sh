@@ -83,6 +83,11 @@ prepare_disk() (
     release_disk
 )
 
+if is_configured && ! is_removing && is_changing --disk; then
+    has_partitions "$(device_in "$disk")" ||
+        fail "$(device_in "$disk") on $node lacks the partitions of $name; correct --disk, or on a replaced node run node.sh first"
+fi
+
 filler=true adopter=true content=''
 if ! is_configured && ! is_removing; then
     { is_own_drbd_file && grep -qF "device $drbd_device;" "$drbd_file"; } ||

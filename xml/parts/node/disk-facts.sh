@@ -4,6 +4,15 @@ drbd_file=/etc/drbd.d/$name.res drbd_device=/dev/drbd$minor partition=/dev/disk/
 incomplete=.ocf-aws-incomplete
 how_to_discard="wipefs --all $partition"
 
+# device_in DISKS: print the volume of this node. The names of NVMe devices change between boots.
+device_in() {
+    value_for "$node" "$1" | sed 's|^vol-|/dev/disk/by-id/nvme-Amazon_Elastic_Block_Store_vol|'
+}
+
+has_partitions() {
+    [ "$(lsblk --noheadings --output PARTLABEL "$1" | xargs)" = "${prefix}check ${prefix}drbd" ]
+}
+
 is_own_drbd_file() {
     grep -qsF "disk $partition;" "$drbd_file"
 }

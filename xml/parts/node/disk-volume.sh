@@ -36,20 +36,21 @@ require_free_directory
 is_configured || ! cib_has "/resources//primitive[@type='Filesystem']//nvpair[@name='directory']
     [starts-with(concat(@value, '/'), '${directory%/}/') or starts-with('$directory/', concat(@value, '/'))]" ||
     fail "another resource of the cluster mounts a volume on, above or below $directory; give another --directory"
-own_volume=$(value_for "$node" "$disk") check_partition=/dev/disk/by-partlabel/${prefix}check is_new_volume=''
-# The names of NVMe devices change between boots.
-case $own_volume in vol-*) own_volume=/dev/disk/by-id/nvme-Amazon_Elastic_Block_Store_vol${own_volume#vol-} ;; esac
+own_volume=$(device_in "$disk") check_partition=/dev/disk/by-partlabel/${prefix}check is_new_volume=''
 [ -b "$own_volume" ] || fail "there is no $own_volume on $node; attach the volume, or correct --disk"
 if is_blank "$own_volume"; then
     number=$(mountpoint -x "$(realpath "$own_volume")")
     require_lasting --disk "$own_volume" "$number"
     [ ! -e "/sys/dev/block/$number/partition" ] || fail "$own_volume is a partition; give --disk a whole volume"
+    [ ! -e "$partition" ] || ! is_configured ||
+        fail "the data of $name is in $partition, on another volume than $own_volume; keep that volume attached, and" \
+            "correct --disk. The scripts do not move data to other volumes"
     [ ! -e "$partition" ] || fail "another volume than $own_volume has the partition $partition; correct --disk, or detach that volume"
     looks_new "$own_volume" || fail "$own_volume has data of an unknown kind, and is unchanged; give a new volume," \
         "or erase this one by: dd if=/dev/zero of=$own_volume bs=1M count=16"
     is_new_volume=yes
     change "+ partitions ${prefix}check and ${prefix}drbd on $own_volume, which is empty" create_partitions
-elif [ "$(lsblk --noheadings --output PARTLABEL "$own_volume" | xargs)" != "${prefix}check ${prefix}drbd" ]; then
+elif ! has_partitions "$own_volume"; then
     fail "$own_volume has data ($(echo "$signatures" | xargs)), and is unchanged; give an empty volume"
 fi
 if [ -n "$is_new_volume" ] || is_check_blank; then

@@ -34,7 +34,13 @@ how_to_keep() {
             "crm_attribute --name $left_node_property --update NODE"
         ;;
     /dev/*:"$node") echo "To import that data, run: mount -t ext4 -o ro $left /mnt && ocf-aws setup --name $name --import /mnt/postgresql" ;;
-    *:"$node") echo "To import that data, run: ocf-aws setup --name $name --import $left_directory" ;;
+    *:"$node")
+        if [ -d "$left_directory" ]; then
+            echo "To import that data, run: ocf-aws setup --name $name --import $left_directory"
+        else
+            echo "That directory is missing. To keep its data, mount its volume, or move it back."
+        fi
+        ;;
     *)
         echo "$left_node was the last active node, so the data on $node may be older. To import that data, set $name up" \
             "with its former options and its data in $left, make $node the active node, and remove $name again."
@@ -54,9 +60,19 @@ refuse_other_data() {
   Then run the scripts again."
 }
 
+# A name proves nothing, because earlier imports leave their sources beside the data.
+find_renamed_data() {
+    for candidate in "$left"?* "$import"; do
+        # The name becomes part of a command for the operator.
+        case ${candidate#"$left"} in *[!A-Za-z0-9/._-]*) continue ;; esac
+        [ ! -d "$candidate" ] || [ "$(identity_of "$candidate" "$left")" != "$(cat "$left_identity")" ] || left_directory=$candidate
+    done
+}
+
 require_left_data() {
     left_node=$(property "$left_node_property")
-    if [ -e "$left" ]; then left_directory=$left; else left_directory=$left.old; fi
+    left_directory=$left
+    [ -e "$left" ] || [ ! -e "$left_identity" ] || find_renamed_data
     { [ "$left" = "$data_place" ] && has_data; } || { [ "$left_node" = "$node" ] && is_left_data "$import"; } || refuse_other_data
     ! has_origin_changed || note "the data from $left lacks later writes to its original: $doubt"
 }

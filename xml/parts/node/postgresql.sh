@@ -6,6 +6,7 @@ stopping=''
 for unit in $units; do
     served=$(directory_of "$unit") || cannot_look "$unit"
     [ -n "$served" ] || continue
+    ! is_active_here || [ "$served" = "$(realpath -m "${pg_data:-${directory-}/postgresql}")" ] || keep_units "$unit" "$served"
     files=$(find "$served/base" -ignore_readdir_race -printf '%f\n') || cannot_look "$unit"
     # The files of a new database have numbers below 16384.
     echo "$files" | awk '$0 + 0 >= 16384 { exit 1 }' || spare "$unit" "$served"

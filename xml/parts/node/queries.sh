@@ -22,6 +22,15 @@ read_record() {
     [ ! -e "$1" ] || dd if="$1" iflag=nofollow,nonblock bs=8K count=1 status=none
 }
 
+# node.sh --remove writes the identity of a replicated database to this file.
+left_identity=/etc/ocf-aws/removed/identity
+
+# identity_of DIRECTORY FORMER_PATH: a renamed directory keeps its inode and its time of birth.
+identity_of() {
+    printf 'data=%s\n' "$2"
+    stat --dereference --format='inode=%i birth=%W' "$1"
+}
+
 # value_for KEY LIST: print the value of the item KEY=VALUE.
 value_for() {
     for item in $2; do

@@ -14,7 +14,7 @@ require_same_database() {
         [ "$(setting_of "$pg_settings" "$key")" = "$(setting_of postgresql.conf "$key")" ] ||
             fail "the database has $key=$(setting_of "$pg_settings" "$key") in $pg_settings, which cannot change to" \
                 "$(setting_of postgresql.conf "$key"). Run ocf-aws setup with the former value; or remove the service," \
-                "move $pg_data to $pg_data.old on all nodes, and set it up again with --import of the last active node's data"
+                "move $pg_data to $pg_aside on all nodes, and set it up again with --import of the last active node's data"
     done
 }
 
@@ -29,7 +29,7 @@ require_former_settings() {
             fail "the database in $pg_data was removed with $key=$former, and is unchanged.
   Set it up with the former value; --clients, and --ip on two nodes, can change once the cluster has it.
   Or, if $first_node was the last active node, import it. Run on each node: $how_to_discard
-  and then: ocf-aws setup --name $name --import $pg_data.old"
+  and then: ocf-aws setup --name $name --import $pg_aside"
     done
 }
 
@@ -66,6 +66,8 @@ plan_file "$pg_password" 600 "$(cat "$password_source")" "the password for the r
 plan_file "$pg_settings" 644 "$new_settings" "the settings of the replication"
 ! grep -qsxF "data=$pg_data" "$pg_kept/postgresql.conf" || plan_deletion "$pg_kept/postgresql.password" "$pg_kept/postgresql.conf"
 plan_lines_of "$lines" /usr/libexec/ocf-aws/postgresql prepare
+# An interrupted import still needs this record.
+! grep -qsxF "data=$pg_data" "$left_identity" || plan_deletion "$left_identity"
 # After a removal the databases are as after a stop of the whole cluster.
 if has_data && ! is_configured && [ ! -e "$pg_settings" ]; then
     change "~ database in $pg_data: examined as at a start of the cluster" /usr/libexec/ocf-aws/postgresql rejoin

@@ -30,6 +30,13 @@ spare() {
         "ocf-aws setup; if nobody needs it, run: systemctl stop $1"
 }
 
+# keep_units UNIT DIRECTORY: the cluster starts its database without a unit, so this one is somebody else's.
+# All units stay, because one may start the others, as postgresql does on Debian.
+keep_units() {
+    note "the unit $1 serves $2, so no unit is disabled; check that none takes the port or the data of the cluster at boot"
+    units=''
+}
+
 # cannot_look UNIT: end the script, because the data of a unit that it would stop cannot be listed.
 cannot_look() {
     ! is_active_here || return 0
