@@ -84,6 +84,7 @@ def test_former_options_work_until_they_are_revoked(account):
     assert not routes_to(account, "n1")
     assert account.table("billing") in routes_to(account, "n2")
     assert matching(account, "policy ", "shop.corp.example")
+    assert '"Action":"DELETE"' in account.run("--terraform", "--revoke")
     account.run("--revoke")
     assert not matching(account, "shop.corp.example")
     assert not [c for c in account.changes(first) if "tgw-" in c or "target" in c or "/8080" in c]
@@ -104,7 +105,9 @@ def test_removal_leaves_what_another_service_uses(account):
     account.run("--remove")
     assert not matching(account, ":web:")
     assert "Nothing to do" in account.run("--revoke", name="shop")
-    account.run(*EVERYTHING, name="shop")
+    said = account.run(*EVERYTHING, name="shop")
+    assert "cannot fence" in said
+    assert "turns the check on" in said
     assert account.state() == first
 
 
@@ -115,9 +118,10 @@ def test_new_first_node_gets_the_same_role_and_group(account):
     account.run()
     fail_over(account)
     new = lab.launch(like="n1", address="10.0.2.7")
-    account.call("ec2", "StopInstances", InstanceIds=[old.instance])
     account.write(f"""--ip {VIP} --nodes n1=10.0.2.7,n2={other.enis[0].ip}
         --instances n1={new},n2={other.instance}""")
+    account.call("ec2", "StopInstances", InstanceIds=[old.instance])
+    until(lambda: matching(account, f"instance {old.instance}", '"stopped"'), 120, "n1 to stop", 1)
     before = account.state()
     account.run("--revoke", *offered(account.refusal("--revoke")))
     assert not {change.split()[1] for change in account.changes(before)} & {
@@ -244,6 +248,48 @@ def test_outdated_script_revokes_nothing(account):
         account.run()
     account.write(f"--ip {VIP}")
     assert "may be outdated" in account.refusal("--revoke")
+
+
+def test_script_with_former_remote_nodes_revokes_nothing(account):
+    way = "--ticket --dns-name db.corp.example --remote-nodes 10.9.0.11"
+    service = "--service postgresql --clients 10.0.0.0/16"
+    account.write(f"{way},10.9.0.20", service=service)
+    account.run()
+    account.write(f"{way},10.9.0.10", service=service)
+    assert "may be outdated" in account.refusal("--revoke")
+
+
+def test_routes_stay_while_the_link_of_their_clients_is_down(account):
+    account.write(f"--ip {VIP} --transit-gateway {{hub}} --clients 10.2.0.0/16")
+    account.run()
+    for table in account.region["transit_gateways"]["hub"]["route_tables"].values():
+        route = {"TransitGatewayRouteTableId": table["id"], "DestinationCidrBlock": "10.2.0.0/16"}
+        account.call("ec2", "CreateTransitGatewayRoute", Blackhole=True, **route)
+    said = account.refusal("--revoke")
+    assert "if a link is down" in said
+    assert "- route tgw-rtb-" in account.run("--revoke", "--dry-run", *offered(said))
+
+
+def test_first_form_names_surplus_routes_and_spares_rules_of_the_cluster(account):
+    allow_outbound_ipv6(account)
+    way = f"--ticket --ip {VIP} --booth-ip 10.1.1.10 --clients 10.0.2.0/24"
+    group = set_up_by_last_release(account, way)
+    rules = [
+        {"IpProtocol": "udp", "FromPort": low, "ToPort": high, "IpRanges": [{"CidrIp": peer}]}
+        for low, high, peer in ((9929, 9929, "10.9.0.0/16"), (5000, 6000, "10.0.0.0/16"))
+    ]
+    made = [
+        account.call("ec2", "AuthorizeSecurityGroupIngress", GroupId=group, IpPermissions=[rule])
+        for rule in rules
+    ]
+    account.write(way)
+    said = account.run("--terraform", "--revoke", "--adopt", f"{VIP}/32,10.1.1.10/32")
+    deletion = f"delete-route --route-table-id {account.table('billing')}"
+    assert said.index(deletion) < said.index("delete-role-policy")
+    (vital,) = re.findall(r"stays, because of ([^.]*)", said)
+    assert set(vital.split()) == {
+        one["SecurityGroupRules"][0]["SecurityGroupRuleId"] for one in made
+    }
 
 
 def test_form_has_the_targets_of_the_former_and_the_new_group(account):

@@ -84,6 +84,16 @@ def test_address_that_the_gateway_leads_elsewhere_is_refused(account, undo):
     assert "not to a node" in account.refusal()
 
 
+def test_foreign_route_in_a_table_without_clients_is_refused(account, undo):
+    route = {"RouteTableId": account.table("billing"), "DestinationCidrBlock": f"{VIP}/32"}
+    account.call("ec2", "CreateRoute", NetworkInterfaceId=Ec2(account.lab).eni("billing"), **route)
+    undo(account.call, "ec2", "DeleteRoute", **route)
+    account.write(f"--ip {VIP} --clients 10.0.2.0/24")
+    assert "would take that route too" in account.refusal()
+    account.write(f"--ip {VIP} --route-tables {account.table('private-a')}")
+    assert plan_of(account.run("--dry-run"))
+
+
 def test_second_account_with_the_same_addresses_is_refused(account):
     account.write(f"--ip {VIP}")
     assert "none of the nodes" in account.refusal(env=neighbours.second_account(account.lab))

@@ -36,10 +36,20 @@ dependents_of() {
     for eni in $(pick 1 attached _ "$1"); do [ "$(pick 2 attached "$eni")" != "$1" ] || echo "$eni"; done
 }
 
+# rules_for GROUP PROTOCOL-PATTERN FROM TO: print ID PEER of the rules that open one of these ports.
+rules_for() {
+    rows rules _ "$1" | awk -v protocol="$2" -v from="$3" -v to="$4" '{ split($3, part, ",") }
+        part[2] ~ protocol && part[3] + 0 <= to + 0 && part[4] + 0 >= from + 0 { print $1, part[5] }'
+}
+
 # Print the rules of a group of version 0.3.0 on which the cluster itself may depend: those that somebody has added
-# for Corosync, and outbound ones, unless a group that stays allows everything. Corosync and the API need those.
+# for Corosync or booth, and outbound ones, unless a group that stays allows everything. Corosync and the API need those.
 vital_rules() {
-    rows rules _ "$1" | awk '$3 ~ /,sg-|,udp,540|^in,-1/ { print $1 }'
+    rows rules _ "$1" | awk '$3 ~ /,sg-|^in,-1/ { print $1 }'
+    rules_for "$1" udp 5400 5412 | cut -d ' ' -f 1
+    [ -z "$ticket$booth_ip" ] || rules_for "$1" 'tcp|udp' 9929 9929 | while read -r id peer; do
+        is_inside "$peer" "$(words "$(pick 7 nodes) $remote_nodes $(value_of in:9929,udp/9929 "$service_rules")")" || echo "$id"
+    done
     for eni in $(pick 1 attached _ "$1"); do
         open=$(for group in $(pick 2 attached "$eni"); do among "$(pick 3 groups "$group")" "$old" || pick 2 exits "$group"; done)
         rows rules _ "$1" | while read -r id _ rule _; do

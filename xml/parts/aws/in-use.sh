@@ -31,7 +31,8 @@ check_healthy_targets() {
 # The nodes have the digest of the options of the last run as a mark.
 options_digest() {
     digest "$routed|$region_ips|$route_tables|$transit_gateway|$transit_gateway_ip|$transit_gateways|$elastic_ip|$secondary_ip" \
-        "$dns_name|$dns_zone|$target_group|$clients|$security_group|$service_rules|$gateway_rules|$role_arn|$transit_gateway_role_arn"
+        "$dns_name|$dns_zone|$target_group|$clients|$security_group|$service_rules|$gateway_rules|$role_arn|$transit_gateway_role_arn" \
+        "$remote_nodes|${node_rules%%=*}"
 }
 
 # An outdated script would revoke what the service uses now.
@@ -50,6 +51,15 @@ check_booth() {
     fi
 }
 
+# The routes of clients whose link is down only seem needless.
+check_links() {
+    is_adopted unreachable || for destination in $(pick 1 unreachable); do
+        losing=$(rows difference surplus route _ _ "$destination" | awk '$6 ~ /^tgw-/ { print $4 }' | joined ' ')
+        [ -z "$losing" ] ||
+            refuse "$losing would lose the route for $destination while the Transit Gateway has no specific route from the nodes to $(pick 2 unreachable "$destination" | joined ' '); if a link is down, run this when it is back. If no client needs those routes, add: --adopt unreachable"
+    done
+}
+
 check_use() (
     pick 1 surplus | grep -qvx mark || exit 0
     cluster_step='run cluster.sh'
@@ -58,6 +68,7 @@ check_use() (
     for address in $(words "$booth_ip $(recall booth)"); do has wanted mark _ "booth:$address" || check_booth "$address"; done
     check_held_addresses
     check_healthy_targets
+    check_links
     for destination in $(pick 5 difference surplus route); do
         holders=$(far_holders "$destination" | joined ' ')
         if [ -n "$holders" ] && is_for_both_sites "$destination" && ! is_adopted both-sites; then
@@ -65,7 +76,9 @@ check_use() (
         fi
     done
     for eni in $(pick 5 nodes); do
-        ! is_running "$eni" ||
-            note "AWS cannot show whether $name still uses a route, port or record. Unless you have $cluster_step, this cuts its clients off. To undo it, run aws.sh with the former options of setup, and restart the service."
+        is_running "$eni" || continue
+        [ -z "$with_fencing" ] ||
+            note "A node is still running. After --with-fencing, its cluster cannot fence through AWS, which blocks a failover. To undo it, run aws.sh without options."
+        note "AWS cannot show whether $name still uses a route, port or record. Unless you have $cluster_step, this cuts its clients off. To undo it, run aws.sh with the former options of setup, and restart the service."
     done
 )

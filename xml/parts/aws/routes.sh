@@ -187,6 +187,14 @@ choose_home_tables() {
         $(for eni in $(pick 5 nodes _ _ _ "$1"); do pick 4 interfaces "$eni"; done)")")
 }
 
+# check_other_tables VPC DESTINATION: without --route-tables, the agent also moves the routes outside $chosen.
+check_other_tables() {
+    [ -n "$route_tables" ] || rows routes _ "$2" _ _ CreateRoute | while read -r table _ taken _; do
+        if ! has tables "$table" "$1" || among "$table" "$chosen" || has present route _ "$table" "$2" || has named_gateways "$taken"; then continue; fi
+        refuse "$table leads $2 to $(with_owner "$taken"), not to a node, and the cluster would take that route too; choose another address"
+    done
+}
+
 # current_target VPC|GATEWAY DESTINATION: print where most of its routes lead, which is towards the active node.
 current_target() {
     rows present route _ _ "$2" | while read -r _ _ table _ target _; do
@@ -237,6 +245,7 @@ want_home_routes() (
     if [ "$destination" = "$2" ]; then job=gateways served=0.0.0.0/0; fi
     choose_home_tables "$1" "$served"
     [ -n "$chosen" ] || refuse "no route table of $1 is visible; its owner, account $(pick 2 vpcs "$1"), must associate one with each shared subnet"
+    check_other_tables "$1" "$destination"
     target=$(current_target "$1" "$destination")
     for table in $chosen; do want_route "$table" "$destination" "${target:-$(any_node "$1" $job)}" node; done
     [ -n "$route_tables" ] || chosen=$(moved_tables "$1" "$destination")
@@ -294,6 +303,6 @@ drop_route() {
         note "The monitor of $items reports a deleted route until you run on the active node: crm_resource --resource RESOURCE --force-start"
 }
 
-show_forwarding() { echo "no source/destination check on $place"; }
+show_forwarding() { echo "no source/destination check on $place$([ "$sign" != - ] || echo ' (taking this away turns the check on)')"; }
 add_forwarding() { change ec2 modify-network-interface-attribute --network-interface-id "$place" --no-source-dest-check; }
 drop_forwarding() { change ec2 modify-network-interface-attribute --network-interface-id "$place" --source-dest-check; }

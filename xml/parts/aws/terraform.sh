@@ -17,6 +17,7 @@ find_form_routes() {
     for number in $(recall routes); do pick 4 marks _ "routes:$number" "$us"; done | tr + ' ' | while read -r at destination listed; do
         read_network
         for table in $listed; do
+            put form_routes "$table" "$destination"
             case $table in tgw-*) read_gateway_table "$table" None ;; esac
             for target in $(first 3 routes "$table" "$destination"); do have route "$table" "$destination" "$target" ours; done
         done
@@ -55,8 +56,25 @@ leave_out_shared_routes() {
     mv "$work/own" "$work/wanted"
 }
 
+# The new form lacks the permission to move these routes, and the mark of the record, so they must go first.
+show_unmanaged_surplus() {
+    rows surplus | while read -r kind at place value sign items; do
+        case $kind in
+        route) ! has form_routes "$place" "$items" || continue ;;
+        rule | target) ! is_terraformed || continue ;;
+        record) ;;
+        *) continue ;;
+        esac
+        put unmanaged "$kind" "$at" "$place" "$value" "$sign" "$items"
+    done
+    has unmanaged || return 0
+    echo "No longer needed, and unknown to Terraform. Delete it before you apply the form; a route that stays can make a failover fail:"
+    each_step unmanaged plan_step drop
+}
+
 # Terraform deletes only what it manages.
 show_leftovers() {
+    [ -z "$drops" ] || show_unmanaged_surplus
     has untagged || return 0
     echo "Not in the form, because no tag says that it belongs to $name:"
     each_step untagged list_step ' '

@@ -4,6 +4,7 @@
 #   gateways        ID OWNER
 #   attachments     ID GATEWAY TYPE RESOURCE OWNER TABLE
 #   entrances       ATTACHMENT GATEWAY VPC SUBNET,...
+#   unreachable     DESTINATION NETWORK
 # shellcheck disable=SC2030,SC2031 # subshells keep variables local
 
 # read_gateway_table TABLE GATEWAY
@@ -112,6 +113,7 @@ want_client_routes() (
         [ "$motion" = moving ] || exit 0
         [ -n "$target" ] || [ "$1" != "$active" ] || target=$(any_node "$1" service)
         choose_home_tables "$1" "$served"
+        ! has homes "$1" || check_other_tables "$1" "$destination"
         for table in $chosen; do want_route "$table" "$destination" "${target:-$gateway}" "$gateway"; done
         exit 0
     fi
@@ -141,6 +143,16 @@ want_behind() {
     done
 }
 
+# find_unreachable 'TABLE ...': list the clients for which these tables have at most a default route, as while a link is down.
+find_unreachable() (
+    near=$(for id in $(pick 1 homes); do pick 2 blocks "$id"; done)
+    far=$(for id in $(pick 4 attachments _ "$gateway" vpc); do pick 2 blocks "$id"; done | matching inside 1 "$served")
+    known=$(for table in $1; do pick 2 routes "$table" _ _ active; done | sed '/\/0$/d')
+    for network in $clients $remote_nodes $far; do
+        [ -n "$(words "$known" | matching overlapping 1 "$network")" ] || is_inside "$network" "$near" || put unreachable "$destination" "$network"
+    done
+)
+
 want_in_own_gateway() (
     # These attachments lead to nodes.
     inner=$(rows attachments _ "$gateway" | while read -r id _ _ resource _; do
@@ -154,6 +166,7 @@ want_in_own_gateway() (
             $(client_attachments "$(pick 1 tables _ "$gateway")" "$(first 2 blocks "$active")"); do ! among "$id" "$inner" || echo "$id"; done
     } | sed -n 1p)
     [ -n "$target" ] || { refuse "$gateway has no attachment that leads to $active; attach the VPC, or peer the gateways" && exit 0; }
+    [ -z "$drops" ] || find_unreachable "$returning"
     outer=$(client_attachments "$returning" "$served $remote_nodes") mark=$target
     if [ "$motion" = moving ]; then outer=$(words "$inner $outer") mark=any; fi
     for id in $outer; do
