@@ -11,7 +11,7 @@ pytestmark = pytest.mark.own_lab
 @pytest.fixture
 def account(way, agents):
     scenario, options = WAYS[way]
-    with opened("awsway", scenario, agents) as found:
+    with opened(f"aws{way[:4]}", scenario, agents) as found:
         found.write(options)
         yield found
 
