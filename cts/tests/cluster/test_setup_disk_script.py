@@ -14,7 +14,7 @@ from harness.clusters import logged_lab
 from harness.lab_names import lab_name
 from lab.topology import VIP
 
-pytestmark = [pytest.mark.long, pytest.mark.setup]
+pytestmark = pytest.mark.long
 
 OWN = "--service scripts --start 'touch /run/up' --stop 'rm -f /run/up' --check 'test -e /run/up'"
 IMPORT = f"{OWN} --import /srv/link"
