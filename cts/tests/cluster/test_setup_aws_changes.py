@@ -15,8 +15,8 @@ pytestmark = [pytest.mark.long, pytest.mark.own_lab]
 
 
 @pytest.fixture
-def account(agents):
-    with opened("awslife", "neighbourhood", agents) as found:
+def account(agents, worker_id):
+    with opened(f"awslife_{worker_id}", "neighbourhood", agents) as found:
         yield found
 
 

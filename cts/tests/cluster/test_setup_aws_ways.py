@@ -9,9 +9,9 @@ pytestmark = pytest.mark.own_lab
 
 
 @pytest.fixture
-def account(way, agents):
+def account(way, agents, worker_id):
     scenario, options = WAYS[way]
-    with opened(f"aws{way[:4]}", scenario, agents) as found:
+    with opened(f"awsway_{worker_id}", scenario, agents) as found:
         found.write(options)
         yield found
 

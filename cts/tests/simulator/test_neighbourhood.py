@@ -13,8 +13,6 @@ from harness.setup import Operator
 from lab.aws.seed import trusting
 from lab.topology import REGION
 
-pytestmark = pytest.mark.own_lab
-
 DEFAULTS = [f"AWS_DEFAULT_REGION={REGION}", "AWS_DEFAULT_OUTPUT=text"]
 
 

@@ -13,8 +13,6 @@ from harness.lab_names import lab_name
 from lab.state import until
 from lab.topology import PUBLIC_IP, REGION, SCENARIOS, VIP, VIP6, WEB_PORT
 
-pytestmark = pytest.mark.own_lab
-
 N1, N2, CLIENT = "10.0.2.10", "10.0.4.10", "10.0.2.100"
 # Both ends of a connection of UDP. The client prints what it receives.
 ASK = f"""import socket
