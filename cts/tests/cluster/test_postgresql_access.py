@@ -248,9 +248,10 @@ def fill_disk(node, service):
     """Run the steps of cluster.sh between the mount and the unmount of the replicated disk."""
     node.sh(f"""mkdir -p /srv/disk
         name=db directory=/srv/disk import={OLD} import_links=outside user=nobody service_user=postgres
-        programs=${{PATH%%:*}} clients=10.0.0.0/16 port=5432 sockets=/run/postgresql
+        programs=${{PATH%%:*}} clients=10.0.0.0/16 port=5432 sockets=/run/postgresql clients_mark='#'
         is_configured() {{ true; }}
         require_port() {{ true; }}
+        is_changing() {{ false; }}
         {steps("node/plan", "node/disk-facts", "node/import", "cluster/disk", f"cluster/{service}")}
         is_disk_mounted() {{ true; }}
         must_copy=yes; fill_disk""")
