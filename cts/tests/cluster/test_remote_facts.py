@@ -293,4 +293,4 @@ def test_advice_about_a_foreign_database_leads_to_a_copy(pair):
 def test_begin_leaves_data_alone_that_has_served_under_0_3_0(pair):
     active, copy = pair
     wait_heartbeat(active, copy)
-    assert copy.sh(inside(f"{NO_TICKET}; begin")) == ""
+    assert copy.sh(inside(f"{NO_TICKET}; begin")).startswith("this region stays passive")
