@@ -34,6 +34,13 @@ def test_run_follows_its_plan_and_removal_restores_the_first_state(account):
     assert account.state() == first
 
 
+@pytest.mark.long
+@pytest.mark.parametrize("way", ["regions"])  # test_setup_aws_refusals.py has the others
+def test_refusal_changes_nothing(account, way):
+    account.write(f"{WAYS[way][1]} --role nobody")
+    assert "--role nobody" in account.refusal()
+
+
 def calls_of(account, action, *options):
     earlier = len(inventory.writes(account.lab))
     action(*options)
