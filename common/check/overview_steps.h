@@ -24,6 +24,10 @@ void tunnels_check(struct overview *o, const struct service *s);
 /*! \brief Add the findings of the nodes' reports that still apply. */
 void reported_take(struct overview *o);
 
+/*! \brief Whether a finding in the part of \p node about a database still applies. */
+bool database_finding_applies(const struct overview *o, const char *node,
+                              const struct report_part *p, const struct finding *f);
+
 /*! \brief Report how complete the copies of data between regions are. */
 void remote_copy_check(struct overview *o);
 

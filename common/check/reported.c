@@ -10,9 +10,6 @@
 #define INTERVAL_S 600
 #define LATE_S     180
 
-/* Standbys connect within this time after a promotion. Until then, commits wait. */
-#define CONNECT_S 20
-
 static bool
 is_current(const struct overview *o, const struct report_part *p)
 {
@@ -23,27 +20,6 @@ is_current(const struct overview *o, const struct report_part *p)
     }
     report_digest(o->cib, p->kind, p->resource, digest);
     return o->snapshot->is_masked || p->kind == PART_HISTORY || strcmp(digest, p->digest) == 0;
-}
-
-/* What a database has said counts while it is the active one, and only of standbys that run. */
-static bool
-applies_to_database(const struct overview *o, const char *node, const struct report_part *p,
-                    const struct finding *f)
-{
-    const struct service *s = services_containing(o->cib, &o->services, p->resource);
-    const char *standby = finding_get(f, "node");
-    bool is_active = simulation_instance(o->plan.before, p->resource, true, node) != NULL;
-
-    /* This is the only thing that a standby says of itself. */
-    if (finding_is(f, "database-restored")) {
-        return !is_active && s != NULL && s->state == SERVICE_RUNNING;
-    }
-    if (s == NULL || s->state != SERVICE_RUNNING || !is_active) {
-        return false;
-    }
-    return (o->snapshot->at_s >= s->changed_s + OVERVIEW_SETTLE_S ||
-            p->at_s >= s->changed_s + CONNECT_S) &&
-           (standby[0] == '\0' || placement_is_on(o, p->resource, standby));
 }
 
 /* While Pacemaker shows a failure, cluster_state_check() reports it. */
@@ -66,7 +42,7 @@ take_part(struct overview *o, const char *node, const struct report_part *p)
         struct finding *copy = NULL;
 
         /* A node that cannot be fenced is reported by those that would have to fence it. */
-        if ((p->kind == PART_DATABASE && !applies_to_database(o, node, p, f)) ||
+        if ((p->kind == PART_DATABASE && !database_finding_applies(o, node, p, f)) ||
             (p->kind == PART_HISTORY && is_shown(o, node, f)) ||
             (finding_get(f, "own")[0] != '\0' && f->kind->severity != SEVERITY_WARNING &&
              o->snapshot->n_reports > 1)) {

@@ -185,26 +185,4 @@
     <crmsh>crm configure colocation {resource}-with-{other} inf: {resource} {other}</crmsh>
     <page>set-up/cluster.md#groups</page>
   </finding>
-  <finding id="commits-wait" scope="resource" severity="error" clients="lost">
-    <cause>commits wait for a standby that does not confirm them</cause>
-    <cause-ja>待機系からの応答がなく、コミットが完了しません</cause-ja>
-    <remedy>bring a standby back: check that TCP {port} is open between the nodes, and read the log of PostgreSQL on the standby</remedy>
-    <remedy-ja>待機系を復旧する。ノード間で TCP {port} が通るかと、待機系の PostgreSQL のログを確認する</remedy-ja>
-    <details>Clients can still connect and read. Do not turn synchronous replication off by hand: a failover would then lose commits.</details>
-    <details-ja>接続と参照は可能です。同期レプリケーションを手動で無効にしないでください。フェイルオーバーでコミットが失われます。</details-ja>
-    <page>operate/postgresql.md#a-fenced-node-comes-back</page>
-  </finding>
-  <finding id="database-not-asked" scope="resource" severity="unknown" clients="unknown">
-    <cause>it is not known whether commits wait: {error}</cause>
-    <cause-ja>コミットが待たされているかどうかを確認できません: {error}</cause-ja>
-    <remedy>the user of the resource must be able to run psql on the active node without a password</remedy>
-    <remedy-ja>リソースのユーザーが、稼働系でパスワードなしに psql を実行できるようにする</remedy-ja>
-  </finding>
-  <finding id="database-waits" scope="node" severity="warning">
-    <cause>the database of {node} is not promoted or not started: {text}</cause>
-    <cause-ja>{node} のデータベースは昇格または起動されません: {text}</cause-ja>
-    <remedy>do what the text says; the manual explains each case</remedy>
-    <remedy-ja>表示された内容に従う。各ケースの説明はマニュアルにある</remedy-ja>
-    <page>operate/postgresql.md#no-database-is-promoted</page>
-  </finding>
 </findings>

@@ -14,13 +14,6 @@
     <command>pcs constraint --full</command>
     <crmsh>crm configure show type:location</crmsh>
   </finding>
-  <finding id="standby-not-replicating" scope="resource" severity="warning" failover="impossible">
-    <cause>the database of {node} runs, but does not replicate</cause>
-    <cause-ja>{node} のデータベースは稼働していますが、レプリケーションしていません</cause-ja>
-    <remedy>check that TCP {port} is open between the nodes, and read the log of PostgreSQL on {node}; a standby that has missed too much needs a new copy</remedy>
-    <remedy-ja>ノード間で TCP {port} が通るかと、{node} の PostgreSQL のログを確認する。遅れすぎた待機系は再同期する</remedy-ja>
-    <page>operate/postgresql.md#a-fenced-node-comes-back</page>
-  </finding>
   <finding id="standby-tunnel-down" scope="resource" severity="warning" failover="impossible">
     <cause>the tunnel {connection} is down on {node}, so it could not serve clients</cause>
     <cause-ja>{node} はトンネル {connection} が切断されているため、引き継いでも通信できません</cause-ja>

@@ -157,44 +157,6 @@
     <command>systemctl disable --now {unit}</command>
     <page>set-up/install.md#services-that-the-cluster-starts</page>
   </finding>
-  <finding id="database-restored" scope="resource" severity="warning" failover="impossible">
-    <cause>{resource} on {node} has a restored volume, and cannot be promoted</cause>
-    <cause-ja>{node} の {resource} はボリュームがリストアされているため、昇格できません</cause-ja>
-    <remedy>let it catch up as a standby; if only the volume of a tablespace was restored, copy the database again</remedy>
-    <remedy-ja>待機系として追い付くのを待つ。テーブル空間のボリュームだけをリストアした場合は、データベースを再同期する</remedy-ja>
-    <page>operate/postgresql.md#a-restored-volume</page>
-  </finding>
-  <finding id="replication-role-broken" scope="resource" severity="error" failover="impossible">
-    <cause>{resource} on {node} could not connect again, because the role replicator does not work: {error}</cause>
-    <cause-ja>ロール replicator を使えないため、{node} の {resource} は再接続できません: {error}</cause-ja>
-    <remedy>a restored dump can cause this; run this command on the active node</remedy>
-    <remedy-ja>ダンプのリストアが原因のことがある。稼働系ノードで次のコマンドを実行する</remedy-ja>
-    <command>/usr/libexec/ocf-aws/postgresql repair-role</command>
-    <page>operate/postgresql.md#backups</page>
-  </finding>
-  <finding id="replication-open" scope="resource" severity="note">
-    <cause>{resource} admits the role replicator, which can read all data, from the networks of the clients</cause>
-    <cause-ja>{resource} は、全データを読めるロール replicator の接続をクライアントのネットワークからも許可しています</cause-ja>
-    <remedy>admit only the nodes, with this command on each of them; the database goes on running</remedy>
-    <remedy-ja>各ノードで次のコマンドを実行し、ノードだけを許可する。データベースは停止しない</remedy-ja>
-    <command>/usr/libexec/ocf-aws/postgresql secure</command>
-    <page>operate/postgresql.md#restrict-access</page>
-  </finding>
-  <finding id="replication-unencrypted" scope="resource" severity="note">
-    <cause>{resource} does not require TLS for the replication between the regions</cause>
-    <cause-ja>{resource} は、リージョン間のレプリケーションに TLS を要求していません</cause-ja>
-    <remedy>run this command on all four nodes, and then once more on each; the database goes on running</remedy>
-    <remedy-ja>4 ノードすべてで次のコマンドを実行し、その後もう一度ずつ実行する。データベースは停止しない</remedy-ja>
-    <command>/usr/libexec/ocf-aws/postgresql secure</command>
-    <page>operate/postgresql.md#restrict-access</page>
-  </finding>
-  <finding id="socket-unprotected" scope="resource" severity="note">
-    <cause>while {resource} is stopped, any local user can take {file}, and so prevent its start</cause>
-    <cause-ja>{resource} の停止中は、任意のローカルユーザーが {file} を作成して起動を妨げることができます</cause-ja>
-    <remedy>if the node has users that you do not trust, move the socket, which needs a restart of the database</remedy>
-    <remedy-ja>信頼できないユーザーがノードにいる場合は、ソケットを移す。データベースの再起動が必要になる</remedy-ja>
-    <page>operate/postgresql.md#protect-the-socket</page>
-  </finding>
   <finding id="scripts-copied" scope="resource" severity="warning">
     <cause>{resource} depends on the copy {file}, which no upgrade mends; the copies of 0.2.0 can lose commits</cause>
     <cause-ja>{resource} はコピーした {file} に依存しており、アップグレードでは修正されません。0.2.0 のコピーはコミットを失うことがあります</cause-ja>
