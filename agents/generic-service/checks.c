@@ -20,8 +20,10 @@ static int
 run_command(const struct ocf_ctx *ctx, struct deadline d, struct err *e)
 {
     const struct params *p = ctx->params;
+    /* A validation may run beside a monitor, whose processes it must not kill. */
+    const char *name = ctx->operation == OCF_OP_VALIDATE ? "trial" : "check";
     OCF_COMMAND struct command check = {
-        .resource = ctx->instance, .name = "check", .line = p->check, .user = p->user};
+        .resource = ctx->instance, .name = name, .line = p->check, .user = p->user};
     int rc = command_run(&check, d, e);
 
     command_kill(&check, deadline_cap(ctx->deadline, KILL_MS));

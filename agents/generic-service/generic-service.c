@@ -7,6 +7,7 @@
 #include "ocf/active_marker.h"
 #include "origin.h"
 #include "params.h"
+#include "standby.h"
 #include "stop.h"
 #include "unit.h"
 
@@ -332,6 +333,7 @@ main(int argc, char **argv)
         .probe = probe,
         .acquire = acquire,
         .release_local = stop_service,
+        .preflight = standby_check,
         .check_cluster = check_resource_alone};
 
     if (argc == 1 && strcmp(argv[0], KEEPER_NAME) == 0) {

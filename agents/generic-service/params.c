@@ -71,14 +71,25 @@ static const struct param rows[] = {
                   "proxy is used, and the certificate is not checked.",
                   "このノードが 2xx または 3xx で応答することを確認する http または https の URL。"
                   "プロキシは使わず、証明書は検証しません。"}},
+    {.name = "ready",
+     .type = PARAM_STRING,
+     .flags = PARAM_RELOADABLE,
+     .max = COMMAND_MAX,
+     .offset = offsetof(struct params, ready),
+     .shortdesc = {"Command that checks a standby", "待機系の確認コマンド"},
+     .longdesc = {"Shell command line that exits with 0 within 5 seconds if this node could start "
+                  "the service. It runs on standbys for ocf-aws status, and never moves anything.",
+                  "このノードでサービスを起動できる場合に、5 秒以内に 0 で終了するシェルのコマンド"
+                  "ライン。ocf-aws status のために待機系で実行され、サービスを移動させることは"
+                  "ありません。"}},
     {.name = "user",
      .type = PARAM_STRING,
      .default_text = "root",
      .max = 256,
      .offset = offsetof(struct params, user),
      .shortdesc = {"User of the commands", "コマンドの実行ユーザー"},
-     .longdesc = {"User who runs start, stop and check.",
-                  "start、stop、check を実行するユーザー。"}},
+     .longdesc = {"User who runs start, stop, check and ready.",
+                  "start、stop、check、ready を実行するユーザー。"}},
     {.name = "check_timeout",
      .type = PARAM_DURATION,
      .flags = PARAM_RELOADABLE | PARAM_TUNING,

@@ -13,6 +13,7 @@ struct params {
     const char *check;
     const char *check_port;
     const char *check_url;
+    const char *ready;
     const char *user;
     uint64_t check_timeout_ms;
     bool kill_leftovers;
