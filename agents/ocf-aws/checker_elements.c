@@ -18,6 +18,7 @@ static const struct element {
     {"option", "part", "name kind en", "argument keys once fact ja"},
     {"recall", "part", "name from", "type param value suffix if"},
     {"require", "part", "name", "if each en ja"},
+    {"offer", "part", "name en", "if ja"},
     {"set", "part", "name", "if each " SOURCES},
     {"add", "part", "name", "if each join " SOURCES},
     {"refuse", "part", "en", "if each ja"},
@@ -151,7 +152,7 @@ checker_check_elements(struct checker *c)
     forbid(c, ".//*[count(@en | @ja) = 1][not(self::header)]", "needs both \"en\" and \"ja\"");
     forbid(c, "part/resource[@like][not(@like = /*/part/template/@name)]", "names no <template>");
     forbid(c, "part/option[@name = preceding::option/@name]", "has the name of an earlier option");
-    forbid(c, "(part/require | part/recall)[not(@name = /*/part/option/@name)]", "names no option");
+    forbid(c, "(part/require | part/offer | part/recall)[not(@name = /*/part/option/@name)]", "names no option");
     forbid(c, "part[@option][not(@value and @option = ../part/option[@kind='choice']/@name)]",
            "needs an option of the kind \"choice\", and a value");
     for (const struct xml_node **n = SELECT(c->root, "part/step"); *n != NULL; n++) {

@@ -146,6 +146,17 @@ recall_from_cluster(struct setup *s)
                               &s->earlier);
 }
 
+/* Ask for the missing options that meet the condition, and note whether there was one. */
+static const char *
+complete(struct setup *s, const char *condition, const struct variable **options)
+{
+    const struct variable *before = *options;
+
+    PASS_PROBLEM(setup_complete_options(s->t, s->p, condition, options));
+    s->has_asked = s->has_asked || *options != before;
+    return NULL;
+}
+
 const char *
 setup_run(struct terminal *t, struct parts *p, const char *const *arguments)
 {
@@ -158,13 +169,17 @@ setup_run(struct terminal *t, struct parts *p, const char *const *arguments)
     }
     PASS_PROBLEM(setup_read_options(t, p, arguments, &s.typed));
     setup_give_options(p, s.typed, OPTIONS_ALL);
-    PASS_PROBLEM(setup_complete_options(t, p, "@name='name'", &s.typed));
+    PASS_PROBLEM(complete(&s, "@name='name'", &s.typed));
     PASS_PROBLEM(setup_read_sheet(&s));
     is_offline = variables_get(s.typed, "nodes") != NULL ||
                  (variables_get(s.written, "nodes") != NULL && !setup_cluster_answers());
     PASS_PROBLEM(is_offline ? recall_from_directory(&s) : recall_from_cluster(&s));
     PASS_PROBLEM(setup_keep_omitted(&s));
-    PASS_PROBLEM(setup_complete_options(t, p, OPTIONS_ALL, &s.options));
+    PASS_PROBLEM(complete(&s, OPTIONS_ALL, &s.options));
+    /* A complete command line never waits for an answer. */
+    if (s.has_asked) {
+        setup_offer_options(t, p, &s.options);
+    }
     PASS_PROBLEM(setup_check_options(t, p));
     PASS_PROBLEM(setup_pin_defaults(&s));
     setup_give_difference(&s);

@@ -53,6 +53,10 @@ const char *setup_command_line(const struct parts *p, const struct variable *opt
 const char *setup_complete_options(const struct terminal *t, struct parts *p, const char *condition,
                                    const struct variable **options);
 
+/*! \brief Ask on the terminal for the option of each <offer> that has no value. */
+void setup_offer_options(const struct terminal *t, struct parts *p,
+                         const struct variable **options);
+
 /*! \brief Check that each given option belongs to a chosen part. */
 const char *setup_check_options(const struct terminal *t, struct parts *p);
 
@@ -70,6 +74,7 @@ struct setup {
     const struct variable *former; /* those that this earlier run found installed, but unrecorded */
     const struct variable *earlier; /* the values that omitted options keep */
     const struct variable *options; /* the result */
+    bool has_asked;                 /* the terminal has given an option */
 };
 
 /*! \brief Read `written` and `former` from the sheet of the service, if there is one. */

@@ -174,23 +174,37 @@ first_unmet(struct parts *p, const char *condition)
     return unmet;
 }
 
-/* Ask until the answer is valid. Returns false at the end of the input. */
+static const struct xml_node *
+option_of(const struct parts *p, const struct xml_node *request)
+{
+    return xml_select(p->root, "part/option[@name='%s']", cib_attribute(request, "name"));
+}
+
+/* Ask for the option of a <require> or <offer> until the answer is valid. Returns false without an
+ * answer: at the end of the input, or for an offer that is declined. */
 static bool
-ask(const struct terminal *t, struct parts *p, const struct xml_node *option, const char *question,
+ask(const struct terminal *t, struct parts *p, const struct xml_node *request, const char *question,
     const struct variable **options)
 {
+    const struct xml_node *option = option_of(p, request);
     OCF_FREE char *line = NULL;
     size_t size = 0;
     const char *problem = question;
 
     while (problem != NULL) {
+        const char *answer = NULL;
+
         (void)fprintf(stderr, "%s\n%s %s: ", problem, setup_spelling(option),
                       cib_attribute(option, "argument"));
         if (getline(&line, &size, stdin) < 0) {
             (void)fputs("\n", stderr);
             return false;
         }
-        problem = setup_add_option(t, p, option, pool_format("%s", text_trim(line)), options);
+        answer = pool_format("%s", text_trim(line));
+        if (answer[0] == '\0' && strcmp(xml_name(request), "offer") == 0) {
+            return false;
+        }
+        problem = setup_add_option(t, p, option, answer, options);
     }
     setup_give_options(p, *options, OPTIONS_ALL);
     return true;
@@ -204,19 +218,34 @@ setup_complete_options(const struct terminal *t, struct parts *p, const char *co
 
     while ((unmet = first_unmet(p, condition)) != NULL) {
         const char *name = cib_attribute(unmet, "name");
-        const struct xml_node *option = xml_select(p->root, "part/option[@name='%s']", name);
+        const struct xml_node *option = option_of(p, unmet);
         const char *question =
             parts_text(xml_attribute(unmet, "en") != NULL ? unmet : option, t->language);
 
         if (cib_is(option, "kind", "choice")) {
             question = pool_format("%s (%s)", question, setup_choices(p, name));
         }
-        if (!isatty(STDIN_FILENO) || !ask(t, p, option, question, options)) {
+        if (!isatty(STDIN_FILENO) || !ask(t, p, unmet, question, options)) {
             return PROBLEM(t, "%s %s is missing. %s", "%s %s の指定が必要です。%s",
                            setup_spelling(option), cib_attribute(option, "argument"), question);
         }
     }
     return NULL;
+}
+
+void
+setup_offer_options(const struct terminal *t, struct parts *p, const struct variable **options)
+{
+    for (const struct xml_node **n = SELECT(p->root, "part/offer"); *n != NULL; n++) {
+        const struct xml_node *unmet = NULL;
+
+        if (parts_is_chosen(p, xml_parent(*n))) {
+            parts_repeat(p, *n, take_first, &unmet);
+        }
+        if (unmet != NULL) {
+            (void)ask(t, p, unmet, parts_text(unmet, t->language), options); /* it is optional */
+        }
+    }
 }
 
 const char *

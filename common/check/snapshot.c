@@ -164,7 +164,8 @@ snapshot_is_secret(const char *name, const char *value)
                                         "auth", "community", "external_id", "conninfo"};
     /* The command line of a program may have a password after any option. */
     static const char *const free_text[] = {"opt", "arg", "param", "cmd", "command"};
-    static const char *const commands[] = {"start", "stop", "check"}; /* of generic-service */
+    static const char *const commands[] = {"start", "stop", "check",
+                                           "ready"}; /* of generic-service */
     const char *host = strstr(value, "://");
 
     for (size_t i = 0; i < ARRAY_LEN(words); i++) {

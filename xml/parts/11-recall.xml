@@ -40,6 +40,7 @@
   <recall name="check" from="{prefix}service" param="check" if="service=systemd|scripts"/>
   <recall name="check_port" from="{prefix}service" param="check_port" if="service=systemd|scripts"/>
   <recall name="check_url" from="{prefix}service" param="check_url" if="service=systemd|scripts"/>
+  <recall name="ready" from="{prefix}service" param="ready" if="service=systemd|scripts"/>
   <recall name="user" from="{prefix}service" param="user" if="service=systemd|scripts"/>
   <recall name="nginx_config" from="{prefix}service" param="configfile"/>
   <recall name="port" from="{prefix}postgres" param="pgport" if="service=postgresql data=disk"/>

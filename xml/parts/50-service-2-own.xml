@@ -3,10 +3,17 @@
   <option name="check_port" kind="port" argument="PORT" en="The service works if this TCP port of its node accepts a connection," ja="監視方法: ノードのこの TCP ポートに接続できること。"/>
   <option name="check_url" kind="url" argument="URL" en="if this URL answers, such as http://localhost:8080/health," ja="監視方法: この URL が応答すること (http://localhost:8080/health など)。"/>
   <option name="check" kind="text" argument="COMMAND" en="and if this command succeeds. It must fail on the standby." ja="監視方法: このコマンドが成功すること。待機系では失敗する必要がある。"/>
+  <option name="ready" kind="text" argument="COMMAND" en="Succeeds on a standby that could start the service. It must not start it." ja="待機系でサービスを起動できる状態なら成功するコマンド。起動はしないこと。"/>
   <option name="user" kind="word" argument="USER" en="Who runs the commands, and owns the disk. Default: root" ja="コマンドを実行し、ディスクを所有するユーザー。既定値は root。"/>
   <require name="check_port" if="!check !check_url"
     en="The cluster must be able to tell whether the service works: --check-port, --check-url or --check."
     ja="サービスの監視方法として、--check-port、--check-url、--check のいずれかを指定してください。"/>
+  <offer name="ready"
+    en="Which command tells whether a standby could start the service, such as a test of its configuration? Press Enter for none."
+    ja="待機系でサービスを起動できるかを確認するコマンド (設定ファイルのテストなど) を入力してください。なければ Enter を押します。"/>
+  <notice if="!ready !without.ready !example"
+    en="With --ready COMMAND, ocf-aws check also runs your own test of whether a standby could start the service."
+    ja="--ready COMMAND を指定すると、待機系でサービスを起動できるかどうかを、ocf-aws check がそのコマンドでも確認します。"/>
   <set name="port" value="{check_url_port}"/>
   <set name="port" value="{check_port}" if="check_port"/>
   <!-- The check of the resource may have been changed by hand, so the record tells the port of the clients. -->
@@ -26,6 +33,7 @@
     <param name="check_port" value="{check_port}" if="check_port" en="This port of the node must accept a connection." ja="ノードのこのポートに接続できることを確認する。"/>
     <param name="check_url" value="{check_url}" if="check_url" en="The node must answer this URL." ja="ノードがこの URL に応答することを確認する。"/>
     <param name="check" value="{check}" if="check" en="This command must succeed. If it hangs, it has failed." ja="このコマンドの成功を確認する。応答がなければ故障とみなす。"/>
+    <param name="ready" value="{ready}" if="ready" en="If this command fails on a standby, the checks report that it cannot take over." ja="待機系でこのコマンドが失敗すると、引き継げない状態として報告される。"/>
     <param name="user" value="{user}" if="user" en="This user runs the commands." ja="コマンドを実行するユーザー。"/>
   </resource>
   <template name="generic-service">

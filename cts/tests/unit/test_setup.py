@@ -7,6 +7,7 @@ import pty
 import re
 import subprocess
 import xml.etree.ElementTree as ET
+from pathlib import Path
 
 import pytest
 from harness import release
@@ -390,18 +391,36 @@ def test_directory_that_cannot_be_written_is_named(tmp_path):
     assert "No such file or directory; choose another directory with --output" in done.stderr
 
 
-def test_terminal_is_asked_until_its_answers_are_valid(tmp_path):
+def on_terminal(directory: Path, options: str, keys: bytes) -> str:
+    """Return the questions of a run that gets these keys."""
     keyboard, terminal = pty.openpty()
-    os.write(keyboard, b"my shop\nshop\nsystemd:shop\n10.1.0.10\n8080\n")
-    command = argv(tmp_path, "--clients 10.0.0.0/16")
+    os.write(keyboard, keys)
+    command = argv(directory, options)
     done = subprocess.run(
-        command, stdin=terminal, env={}, capture_output=True, text=True, check=True
+        command, stdin=terminal, env={}, capture_output=True, text=True, check=True, timeout=60
     )
     os.close(keyboard)
     os.close(terminal)
-    assert '--name "my shop" is not valid' in done.stderr
-    answers = "--name shop --service systemd:shop .* --ip 10.1.0.10 --check-port 8080"
+    return done.stderr
+
+
+@pytest.mark.parametrize(("keys", "ready"), [(b"\n", ""), (b"shop -t\n", " --ready 'shop -t'")])
+def test_terminal_is_asked_until_its_answers_are_valid(
+    keys: bytes, ready: str, tmp_path: Path
+) -> None:
+    needed = b"my shop\nshop\nsystemd:shop\n10.1.0.10\n8080\n"
+    asked = on_terminal(tmp_path, "--clients 10.0.0.0/16", needed + keys)
+    assert '--name "my shop" is not valid' in asked
+    assert asked.count("--ready COMMAND: ") == 1
+    answers = f"--name shop --service systemd:shop .* --ip 10.1.0.10 --check-port 8080{ready}\n"
     assert re.search(answers, (tmp_path / "sheet.md").read_text())
+
+
+def test_complete_command_line_asks_nothing_and_names_ready(tmp_path: Path) -> None:
+    options = "--name a --service systemd:a --check-port 80 --ip 10.1.0.10 --clients 10.0.0.0/16"
+    assert on_terminal(tmp_path, options, b"") == ""
+    assert "Note: With --ready COMMAND" in setup(tmp_path, options).stdout
+    assert "Note: With --ready" not in setup(tmp_path, options, "--ready", "true").stdout
 
 
 def test_ticket_has_a_name_that_pcs_accepts(tmp_path):

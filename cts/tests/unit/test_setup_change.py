@@ -174,6 +174,18 @@ def test_change_shows_restarts_and_keeps_what_an_operator_has_set(web):
     assert {"443", "run 'a b'", "shop"} <= set(shlex.split(record))
 
 
+def test_ready_command_is_set_recalled_and_cleared(web: Cluster) -> None:
+    ready = "resources//*[@id='web-service']/*/nvpair[@name='ready']"
+    assert "~ resource web-service: ready '' -> 'shop -t'" in web.apply(
+        "--name web --ready 'shop -t'"
+    )
+    web.run("cibadmin", "--modify", "-X", f'<nvpair id="{web.values(ready)[0]}" value="by hand"/>')
+    web.settle()
+    assert "~ --ready 'by hand' -> true" in web.apply("--name web --ready true")
+    assert "- --ready true" in web.apply("--name web", "without=ready")
+    assert web.values(ready) == []
+
+
 def test_new_member_gets_its_place_in_the_group(web):
     web.apply("--name web --secondary-ip 10.0.2.50")
     assert web.values("resources/group/primitive") == ["web-vip", "web-sip", "web-service"]
