@@ -697,6 +697,19 @@ chaos-postgresql: deps
 	    $(if $(STORIES),--stories $(STORIES)) $(if $(SEED),--seed $(SEED)) $(if $(LABS),--labs $(LABS)) \
 	    $(if $(NAMES),--names $(NAMES)) $(if $(AGENTS_OF),--release $(AGENTS_OF))
 
+.PHONY: truth false-alarms
+truth: deps
+	$(SUBMAKE) all
+	set -f; OCF_AWS_BUILD=$(abspath $(B)) $(PYTHON_RUN) -m truth $(if $(DRAWS),--draws $(DRAWS)) \
+	    $(if $(SEED),--seed $(SEED)) $(if $(LABS),--labs $(LABS)) $(if $(FAULT),--fault $(FAULT)) \
+	    $(if $(KIND),--kind $(KIND))
+
+false-alarms: MINUTES ?= 60
+false-alarms: deps
+	$(SUBMAKE) all
+	OCF_AWS_BUILD=$(abspath $(B)) $(PYTHON_RUN) -m truth.false_alarms --minutes $(MINUTES) \
+	    $(if $(WORK),--work $(WORK)) $(if $(KIND),--kind $(KIND))
+
 bench: deps
 	$(SUBMAKE) all
 	$(PYTHON_RUN) -m tools.bench

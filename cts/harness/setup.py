@@ -71,9 +71,9 @@ def draw(nodes: int = 2) -> Drawn:
     return drawn
 
 
-def join(lab: Lab, cluster: str, node: str) -> None:
-    """Start the cluster on a node that has no configuration."""
-    settings = corosync_conf(lab.topology, cluster)
+def join(lab: Lab, cluster: str, node: str, only: tuple[str, ...] = ()) -> None:
+    """Start the cluster on a node that has no configuration. `only` names its nodes, if not all."""
+    settings = corosync_conf(lab.topology, cluster, only)
     lab.exec(node, "sh", "-ec", _FORM, "sh", settings, timeout_s=machines.SETTLE_S)
 
 

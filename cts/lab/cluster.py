@@ -22,9 +22,12 @@ FENCE_AGENTS = ("fence_ec2_instance", "fence_aws")
 NO_FENCE_AGENT = "none"
 
 
-def corosync_conf(topology: Topology, name: str) -> str:
-    """Return the corosync.conf of a cluster: knet over the primary interfaces, no encryption."""
-    nodes = topology.clusters[name]
+def corosync_conf(topology: Topology, name: str, only: tuple[str, ...] = ()) -> str:
+    """Return the corosync.conf of a cluster: knet over the primary interfaces, no encryption.
+
+    With `only` the other nodes are left out, to be added later.
+    """
+    nodes = {node: topology.member(node) for node in only} or topology.clusters[name]
     members = "".join(
         f"""    node {{
         name: {member.name}

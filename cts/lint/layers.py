@@ -21,6 +21,7 @@ IMPORTS = {
     "harness": ("lab",),
     "faults": ("harness", "lab"),
     "chaos": ("harness", "lab"),
+    "truth": ("harness", "lab"),
 }
 
 # Pacemaker's headers with constants, and the files that may include them. From Pacemaker 3.0 on,

@@ -1,0 +1,76 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""The ordinary work of an operator, as the manual describes it. Each ends with its last command."""
+
+from harness import pcsd
+
+from truth.services import POSTGRESQL, Service
+from truth.site import FIRST_NODES, HEALTHY_S, Site
+
+NEW_NODE = "n3"
+
+
+def switch_over(site: Site, service: Service) -> None:
+    active = site.require_active(service)
+    (standby,) = set(FIRST_NODES) - {active}
+    if service is POSTGRESQL:
+        site.operator.run(active, "/usr/libexec/ocf-aws/postgresql", "switchover", standby)
+    else:
+        site.operator.run(active, "pcs", "resource", "move", service.name, standby)
+
+
+def patch(site: Site, node: str) -> None:
+    """docs/operate/operations.md, with a reboot. The cluster starts at boot."""
+    run = site.operator.run
+    run(node, "pcs", "node", "standby", node, "--wait")
+    run(node, "pcs", "cluster", "stop")
+    with site.power:
+        site.lab.kill(node)
+        site.lab.repair()
+    run(node, "timeout", str(HEALTHY_S), "systemctl", "is-system-running", "--wait")
+    run(node, "pcs", "cluster", "start", "--wait")
+    run(node, "pcs", "node", "unstandby", node)
+
+
+def prepare_node(site: Site, services: list[Service]) -> None:
+    """Give the new instance the role, the security groups and the files that the others have."""
+    old, new = (site.lab.topology.member(node) for node in (FIRST_NODES[0], NEW_NODE))
+    found = site.ec2("DescribeInstances", InstanceIds=[old.instance])
+    instance = found["Reservations"][0]["Instances"][0]
+    profile = {"Arn": instance["IamInstanceProfile"]["Arn"]}
+    site.ec2("AssociateIamInstanceProfile", InstanceId=new.instance, IamInstanceProfile=profile)
+    groups = [one["GroupId"] for one in instance["NetworkInterfaces"][0]["Groups"]]
+    site.ec2("ModifyNetworkInterfaceAttribute", NetworkInterfaceId=new.enis[0].id, Groups=groups)
+    for service in services:
+        site.install(service, NEW_NODE)
+    pcsd.start(site.lab, *FIRST_NODES, NEW_NODE)
+    pcsd.authenticate(site.lab, FIRST_NODES[0], *FIRST_NODES, NEW_NODE)
+
+
+def _renew(site: Site, services: list[Service]) -> None:
+    for service in services:
+        site.run_scripts(service)
+
+
+def add_node(site: Site, services: list[Service]) -> None:
+    address = site.lab.topology.member(NEW_NODE).enis[0].ip
+    add = ["pcs", "cluster", "node", "add", NEW_NODE, f"addr={address}"]
+    site.operator.run(FIRST_NODES[0], *add, "--enable", "--start", "--wait")
+    site.operator.members = (*FIRST_NODES, NEW_NODE)
+    _renew(site, services)
+
+
+def remove_node(site: Site, services: list[Service]) -> None:
+    site.operator.run(FIRST_NODES[0], "pcs", "node", "standby", NEW_NODE, "--wait")
+    site.operator.members = FIRST_NODES
+    site.operator.run(FIRST_NODES[0], "pcs", "cluster", "node", "remove", NEW_NODE)
+    _renew(site, services)
+
+
+def remove_service(site: Site, service: Service) -> None:
+    """docs/operate/changing.md."""
+    operator = site.operator
+    operator.write_files(service.name)
+    operator.run(FIRST_NODES[0], "sh", f"{service.name}/cluster.sh", "--remove")
+    for node in operator.nodes:
+        operator.run(node, "sh", f"{service.name}/node.sh", "--remove")
+    operator.run_aws(service.name, "--remove")
