@@ -26,7 +26,7 @@ restart() { crm_resource --restart --resource $name-service --timeout 60s; }
 _TIDY = """
 nft 'add table inet own; delete table inet own'
 touch /run/strays /run/covered
-for pid in $(cat /run/strays); do pkill -KILL -s $pid || true; done
+[ ! -s /run/strays ] || pkill -KILL -s $(paste -sd, /run/strays) || true
 xargs -r umount --lazy </run/covered
 rm /run/strays /run/covered
 listeners | xargs -r kill -CONT || true

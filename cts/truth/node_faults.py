@@ -76,7 +76,10 @@ FAULTS = (
         DATABASE,
         """
         login="host=$address user=shop password=secret"
-        stray sh -c 'for _ in $(seq 100); do sleep 3600 | psql "$0" & done; wait' "$login"
+        [ -e /run/silence ] || mkfifo /run/silence
+        for _ in $(seq 100); do
+            stray sh -c 'until psql "$0" <>/run/silence; do sleep 1; done' "$login"
+        done
         timeout 60 sh -c 'while psql "$0" -c ""; do sleep 1; done' "$login"
         """,
     ),
@@ -176,6 +179,6 @@ FAULTS = (
     _standby(
         "pg-ctl-uninstalled",
         DATABASE,
-        'cover --bind /dev/null "$(dirname "$(readlink /proc/$(listeners)/exe)")/pg_ctl"',
+        "for file in /usr/lib/postgresql/*/bin/pg_ctl; do cover --bind /dev/null $file; done",
     ),
 )

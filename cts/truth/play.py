@@ -172,6 +172,8 @@ class Player:
         site, node = self._site, self._site.running[0]
         scene.run(node, "crm_resource --cleanup; stonith_admin --cleanup --history '*'")
         within(REACTION_S, site.is_idle)
+        if "start-failed" in site.read(node, "status").ids:
+            site.operator.attempt(node, "ocf-aws", "check", "--repaired")
         is_started = any(site.has_started(self._service, one) for one in site.running)
         # It may have started with the files of the fault.
         if self._service is not POSTGRESQL and is_started and site.unserved(self._service, 0):

@@ -99,7 +99,8 @@ class Site:
         argv = ["env", *assignments, "sh", "-ec", _FUNCTIONS + text]
         done = self.lab.exec(node, *argv, check=False, timeout_s=COMMAND_S)
         if done.returncode != 0:
-            raise LabError(f"{node}: {text.strip()}: ended with {done.returncode}: {done.stderr}")
+            self.note(f"{node}: this script has failed:\n{text}")
+            raise LabError(f"{node}: a script ended with {done.returncode}: {done.stderr.strip()}")
         return done.stdout
 
     def aws(self, service: str, operation: str, **parameters: Any) -> Any:
