@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* The output of `ocf-aws report`. `ocf-aws status --from FILE` reads its snapshot again. */
 #include "base/program.h"
-#include "base/text.h"
 #include "base/version.h"
+#include "masking.h"
 #include "views.h"
 
 #include <errno.h>
@@ -48,19 +48,12 @@ static void
 add_corosync(struct terminal *t)
 {
     OCF_BUF struct buf text = BUF_INIT_SECRET(LOG_TAIL);
-    char *rest = NULL;
 
     read_tail(t, "/etc/corosync/corosync.conf", LOG_SHOWN, &text);
-    for (rest = text.data; rest != NULL;) {
-        const char *line = strsep(&rest, "\n");
-        /* The settings of Corosync's token are no secrets. */
-        bool is_timing = text_begins_with(line + strspn(line, " \t"), "token");
-
-        BUF_CAT(&t->text, !is_timing && snapshot_is_secret("", line) ? "****" : line, "\n");
-    }
+    buf_adds(&t->text, buf_str(&text));
 }
 
-/* The agents of ocf-aws log no secret. Pacemaker and other agents may. */
+/* Pacemaker and other agents may log secrets in forms that no masking knows. */
 static bool
 is_of_own_agent(const char *line)
 {
@@ -82,7 +75,7 @@ static void
 add_log(struct terminal *t)
 {
     OCF_BUF struct buf text = BUF_INIT_SECRET(2 * LOG_TAIL);
-    OCF_BUF struct buf own = BUF_INIT(2 * LOG_TAIL);
+    OCF_BUF struct buf own = BUF_INIT_SECRET(2 * LOG_TAIL);
     const char *tail = NULL;
     char *rest = NULL;
 
@@ -91,19 +84,15 @@ add_log(struct terminal *t)
         const char *line = strsep(&rest, "\n");
 
         if (is_of_own_agent(line)) {
-            /* generic-service quotes the output of the user's scripts. */
-            bool is_secret =
-                strstr(line, " generic-service(") != NULL && snapshot_is_secret("", line);
-
-            BUF_CAT(&own, is_secret ? "****" : line, "\n");
+            BUF_CAT(&own, line, "\n");
         }
     }
     tail = own.len <= LOG_SHOWN ? buf_str(&own) : strchrnul(own.data + own.len - LOG_SHOWN, '\n');
     buf_adds(&t->text, tail);
 }
 
-void
-view_support(struct terminal *t, const struct overview *o)
+static void
+add_sections(struct terminal *t, const struct overview *o)
 {
     BUF_CAT(&t->text, "ocf-aws ", version_text, "\n");
     add_title(t, "ocf-aws status");
@@ -119,4 +108,16 @@ view_support(struct terminal *t, const struct overview *o)
         add_title(t, "snapshot");
         snapshot_write(o->snapshot, &t->text);
     }
+}
+
+void
+view_support(struct terminal *t, const struct overview *o)
+{
+    struct terminal unmasked = *t;
+
+    unmasked.text = BUF_INIT_SECRET(t->text.max);
+    add_sections(&unmasked, o);
+    masking_add(o->cib, buf_str(&unmasked.text), &t->text);
+    t->text.overflowed = t->text.overflowed || unmasked.text.overflowed;
+    buf_done(&unmasked.text);
 }

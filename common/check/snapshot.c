@@ -3,7 +3,6 @@
 #include "check/snapshot.h"
 
 #include "base/array.h"
-#include "base/text.h"
 #include "check/faults.h"
 #include "cluster/node_attribute.h"
 
@@ -157,86 +156,10 @@ snapshot_done(struct snapshot *s)
 
 /* --- saving --- */
 
-bool
-snapshot_is_secret(const char *name, const char *value)
-{
-    static const char *const words[] = {"pass", "pwd",       "secret",      "token",   "key",
-                                        "auth", "community", "external_id", "conninfo"};
-    /* The command line of a program may have a password after any option. */
-    static const char *const free_text[] = {"opt", "arg", "param", "cmd", "command"};
-    static const char *const commands[] = {"start", "stop", "check",
-                                           "ready"}; /* of generic-service */
-    const char *host = strstr(value, "://");
-
-    for (size_t i = 0; i < ARRAY_LEN(words); i++) {
-        if (strcasestr(name, words[i]) != NULL || strcasestr(value, words[i]) != NULL) {
-            return true;
-        }
-    }
-    for (size_t i = 0; i < ARRAY_LEN(free_text); i++) {
-        if (strcasestr(name, free_text[i]) != NULL && strpbrk(value, " /") != NULL) {
-            return true;
-        }
-    }
-    for (size_t i = 0; i < ARRAY_LEN(commands); i++) {
-        if (strcmp(name, commands[i]) == 0 && strchr(value, ' ') != NULL) {
-            return true;
-        }
-    }
-    return host != NULL && strpbrk(host, "@?") != NULL;
-}
-
-static void
-mask(const struct cib *copy)
-{
-    static const char *const digests[] = {"op-digest", "op-restart-digest", "op-secure-digest"};
-    OCF_FREE const struct xml_node **pairs = xml_select_all(
-        copy->root, ".//nvpair | .//recipient | ../status//nvpair[starts-with(@name, '#digests')]");
-    OCF_FREE const struct xml_node **operations = xml_select_all(copy->status, ".//lrm_rsc_op");
-
-    for (size_t i = 0; pairs[i] != NULL; i++) {
-        const char *name = cib_attribute(pairs[i], "name");
-
-        /* The address of a web hook is its password. */
-        if (name[0] == '\0' || text_begins_with(name, "#digests") ||
-            snapshot_is_secret(name, cib_attribute(pairs[i], "value"))) {
-            xml_set_attribute(pairs[i], "value", "****");
-        }
-    }
-    for (size_t i = 0; operations[i] != NULL; i++) {
-        for (size_t k = 0; k < ARRAY_LEN(digests); k++) {
-            xml_set_attribute(xml_attribute(operations[i], digests[k]) == NULL ? NULL
-                                                                               : operations[i],
-                              digests[k], "****");
-        }
-    }
-}
-
-/* A short password can be guessed from a digest of the parameters. */
-static void
-write_masked_report(const struct report *r, struct buf *ret)
-{
-    OCF_BUF struct buf text = BUF_INIT(CIB_OUTPUT_MAX);
-    OCF_XML struct xml_document *x = NULL;
-    OCF_FREE const struct xml_node **all = NULL;
-
-    report_write(r, &text);
-    if (xml_parse(buf_str(&text), text.len, &x, NULL) < 0) {
-        return;
-    }
-    all = xml_select_all(xml_root(x, NULL), ".//*[@digest]");
-    for (size_t i = 0; all[i] != NULL; i++) {
-        xml_set_attribute(all[i], "digest", "");
-    }
-    (void)xml_write(xml_root(x, NULL), ret);
-    buf_adds(ret, "\n");
-}
-
 void
 snapshot_write(const struct snapshot *s, struct buf *ret)
 {
     const struct quorum *q = &s->quorum;
-    OCF_CIB struct cib copy = {0};
 
     BUF_CAT(ret, BEGIN "at=\"", NUMBER(s->at_s), "\">\n");
     buf_addf(ret,
@@ -249,11 +172,10 @@ snapshot_write(const struct snapshot *s, struct buf *ret)
         buf_adds(ret, "\n");
     }
     for (size_t i = 0; i < s->n_reports; i++) {
-        write_masked_report(&s->reports[i], ret);
+        report_write(&s->reports[i], ret);
+        buf_adds(ret, "\n");
     }
-    cib_copy(&s->cib, &copy);
-    mask(&copy);
-    (void)xml_write(xml_parent(copy.root), ret);
+    (void)xml_write(xml_parent(s->cib.root), ret);
     buf_adds(ret, "\n" END "\n");
 }
 

@@ -44,14 +44,11 @@ const struct finding *snapshot_unread(const struct snapshot *s, const char *attr
 /*! \brief Take over \p r as the report of a node, and empty \p r. */
 void snapshot_set_report(struct snapshot *s, const char *node, struct report *r);
 
-/*! \brief Append the element <snapshot>. Secrets, and digests of them, are left out. */
+/*! \brief Append the element <snapshot>. It has the secrets of the CIB. */
 void snapshot_write(const struct snapshot *s, struct buf *ret);
 
 /*! \brief Read that element from a text, which may have more around it. Frees as snapshot_take().
  */
 int snapshot_parse(const char *text, struct snapshot *ret, struct err *e) OCF_MUST_CHECK;
-
-/*! \brief Whether a setting, or a line of a file with the name "", may have a secret. */
-bool snapshot_is_secret(const char *name, const char *value);
 
 #endif
