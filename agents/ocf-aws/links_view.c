@@ -3,6 +3,7 @@
  */
 #include "cluster/cluster_nodes.h"
 #include "cluster/resources.h"
+#include "translation.h"
 #include "views.h"
 
 static void
@@ -29,7 +30,9 @@ add_links(struct terminal *t, const struct overview *o, const struct service *s,
         add_word(t, finding_get(f, "address"));
         target = target[0] == '\0' ? node : target;
         if (strcmp(node, s->active) == 0 && fault[0] != '\0') {
-            BUF_CAT(&t->text, "(", fault, ")\n");
+            buf_adds(&t->text, "(");
+            translation_add(t->language, fault, &t->text);
+            buf_adds(&t->text, ")\n");
         } else if (strcmp(node, s->active) == 0) {
             SAY(t, "leads to %s\n", "-> %s\n", target);
         } else {

@@ -5,6 +5,8 @@
  *   request.c   asks all nodes to check themselves
  *   *_view.c    show the overview that common/check has made
  *   terminal.c  language and colour
+ *   translation.c  shows the English messages of the agents in Japanese, by ja.po
+ *   masking.c   removes the secrets (secrets.c) from a report
  *   setup*.c    `ocf-aws setup`, which combines the parts (parts.c) to a plan (plan*.c)
  *   change*.c   what cluster.sh changes in the CIB
  */
@@ -12,6 +14,7 @@
 #include "base/version.h"
 #include "request.h"
 #include "setup.h"
+#include "translation.h"
 #include "views.h"
 
 #include <errno.h>
@@ -245,9 +248,12 @@ look(struct terminal *t, const struct options *options)
     struct err e = {0};
 
     if (options->from != NULL && read_report(options->from, &s, &e) < 0) {
+        OCF_BUF struct buf why = BUF_INIT(FINDING_TEXT_MAX);
+
+        translation_add(t->language, e.text, &why);
         return refuse(terminal_say(t, "--from=\"%s\": %s; allowed is the output of ocf-aws report",
                                    "--from=\"%s\": %s。ocf-aws report の出力を指定してください"),
-                      options->from, e.text);
+                      options->from, buf_str(&why));
     }
     if (is_check && isatty(STDERR_FILENO)) {
         (void)fputs(terminal_say(t, "Asking all nodes...\n", "すべてのノードで確認しています...\n"),
@@ -325,6 +331,7 @@ main(int argc, char **argv)
     no_memory_exits_with(STATUS_UNKNOWN);
     process_protect_secrets();
     extend_path();
+    finding_set_translator(translation_add);
     status = run(&t, argc, argv);
     if (!terminal_flush(&t)) {
         status =

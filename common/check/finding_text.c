@@ -17,6 +17,27 @@
 enum place { IN_TEXT, IN_COMMAND, IN_QUOTES };
 
 static int64_t today_s; /* 0 for now */
+static finding_translator *translator;
+
+void
+finding_set_translator(finding_translator *add)
+{
+    translator = add;
+}
+
+/* Whether a value is a message of ocf-aws, rather than a name or a number. */
+static bool
+is_message(const char *name)
+{
+    static const char *const names[] = {"error", "advice", "text", "reason", "what"};
+
+    for (size_t i = 0; i < ARRAY_LEN(names); i++) {
+        if (strcmp(name, names[i]) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
 
 void
 finding_set_today(int64_t at_s)
@@ -96,7 +117,11 @@ finding_text(const struct finding *f, const char *element, enum language languag
         if (len > 0 && *end == '}') {
             OCF_FREE char *name = must_have(strndup(text + 1, len));
 
-            add_value(f, name, is_time, place, ret);
+            if (translator != NULL && f->n_values > 0 && place == IN_TEXT && is_message(name)) {
+                translator(language, finding_get(f, name), ret);
+            } else {
+                add_value(f, name, is_time, place, ret);
+            }
             text = end + 1;
             continue;
         }

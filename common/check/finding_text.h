@@ -23,6 +23,11 @@ void finding_line(const struct finding *f, struct buf *ret);
 /*! \brief Write the longest form of that line that Pacemaker keeps as an exit reason. */
 void finding_reason(const struct finding *f, char ret[EXIT_REASON_MAX + 1]);
 
+typedef void finding_translator(enum language language, const char *message, struct buf *ret);
+
+/*! \brief Choose what appends the messages among the values. By default they stay English. */
+void finding_set_translator(finding_translator *add);
+
 /*! \brief Choose the day that counts as today, as for a saved cluster. The default is now. */
 void finding_set_today(int64_t at_s);
 
