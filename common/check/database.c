@@ -3,17 +3,18 @@
  * Ask a replicated PostgreSQL about its commits. The monitors of its agents only read, so they
  * succeed while each commit waits for a standby. Both agents name a standby after its node.
  */
+#include "check/database.h"
+
 #include "base/message.h"
 #include "base/program.h"
 #include "check/node_checks.h"
 #include "cluster/resources.h"
 
+#include <errno.h>
 #include <limits.h>
 #include <stdio.h>
 #include <sys/stat.h>
 
-#define LIMIT_MS 5000
-#define PROGRAM  "/usr/libexec/ocf-aws/postgresql"
 #define PASSIVE  "/srv/postgresql-state/passive"
 #define SETTINGS "/etc/ocf-aws/postgresql.conf"
 
@@ -41,80 +42,10 @@
 bool
 database_is_known(const struct cib *c, const struct xml_node *resource)
 {
-    return resource_is_promotable(resource) &&
-           (resource_has_type(c, resource, "pgsql") || resource_has_type(c, resource, "pgsqlms"));
-}
-
-/*
- * Use the psql beside the server's programs. The parameter `psql` of the agent pgsql may name a
- * wrapper that takes each query for one of the agent, and changes the state of the replication.
- */
-static void
-find_psql(const struct cib *c, const struct xml_node *r, char ret[PATH_MAX])
-{
-    const char *pgctl = resource_parameter(c, r, "pgctl", "/usr/bin/pg_ctl");
-    const char *directory = resource_parameter(c, r, "bindir", pgctl);
-    const char *end = directory == pgctl ? strrchr(pgctl, '/') : strchr(directory, '\0');
-
-    (void)snprintf(ret, PATH_MAX, "%.*s/psql", end == NULL ? 0 : (int)(end - directory), directory);
-    if (access(ret, X_OK) != 0) {
-        (void)snprintf(ret, PATH_MAX, "psql");
+    if (!resource_is_promotable(resource)) {
+        return !resource_is_cloned(resource) && resource_has_type(c, resource, "pgsql");
     }
-}
-
-static const char *
-host_of(const struct cib *c, const struct xml_node *r)
-{
-    const char *usual = resource_has_type(c, r, "pgsqlms") ? "/tmp" : "";
-
-    return resource_parameter(c, r, "pghost", resource_parameter(c, r, "socketdir", usual));
-}
-
-/*
- * Run psql with the parameters and the defaults of the resource's agent. Trust neither the
- * search_path, which the owner of a database can set, nor a socket of another user.
- */
-static int
-ask(const struct cib *c, const struct xml_node *r, const char *query, struct deadline d,
-    struct buf *ret, struct err *e)
-{
-    bool is_paf = resource_has_type(c, r, "pgsqlms");
-    const char *user = resource_parameter(c, r, is_paf ? "system_user" : "pgdba", "postgres");
-    char peer[sizeof("PGREQUIREPEER=") + LOGIN_NAME_MAX];
-    char psql[PATH_MAX];
-    char beside[sizeof("OCF_RESKEY_pgctl=") + PATH_MAX];
-    const char *const argv[] = {"runuser",
-                                "-u",
-                                user,
-                                "--",
-                                "env",
-                                "--chdir=/",
-                                "PGOPTIONS=-c search_path=pg_catalog,pg_temp",
-                                peer,
-                                beside,
-                                psql,
-                                "-XAtqw",
-                                "--host",
-                                host_of(c, r),
-                                "--port",
-                                resource_parameter(c, r, "pgport", "5432"),
-                                "--dbname",
-                                resource_parameter(c, r, "pgdb", "template1"),
-                                "--command",
-                                query,
-                                NULL};
-    int rc = 0;
-
-    (void)snprintf(peer, sizeof(peer), "PGREQUIREPEER=%s", user);
-    find_psql(c, r, psql);
-    (void)snprintf(beside, sizeof(beside), "OCF_RESKEY_pgctl=%s", psql);
-    /* This wrapper also reaches a database that has no free connection. pgsqlms has it in bindir.
-     */
-    if (!is_paf && psql[0] == '/' && access(PROGRAM "-query", X_OK) == 0) {
-        (void)snprintf(psql, sizeof(psql), PROGRAM "-query");
-    }
-    rc = program_run(argv, NULL, cib_deadline(deadline_cap(d, LIMIT_MS)), ret, e);
-    return rc > 0 ? err_set(e, ERR_SYSTEM, "psql returned %d: %.200s", rc, buf_str(ret)) : rc;
+    return resource_has_type(c, resource, "pgsql") || resource_has_type(c, resource, "pgsqlms");
 }
 
 void
@@ -124,7 +55,7 @@ database_socket_check(const struct cib *c, const struct xml_node *resource, stru
     struct stat status;
 
     if ((!resource_has_type(c, resource, "pgsql") && !resource_has_type(c, resource, "pgsqlms")) ||
-        strcmp(host_of(c, resource), "/tmp") != 0) {
+        strcmp(database_host(c, resource), "/tmp") != 0) {
         return;
     }
     (void)snprintf(path, sizeof(path), "/tmp/.s.PGSQL.%s",
@@ -145,10 +76,10 @@ has_program(const char *id)
 static void
 ask_program(const char *command, struct deadline d, char line[MESSAGE_MAX], struct findings *ret)
 {
-    const char *const argv[] = {PROGRAM, command, NULL};
+    const char *const argv[] = {DATABASE_PROGRAM, command, NULL};
     OCF_BUF struct buf answer = BUF_INIT(CIB_OUTPUT_MAX);
     struct err e = {0};
-    int rc = program_run(argv, NULL, cib_deadline(deadline_cap(d, LIMIT_MS)), &answer, &e);
+    int rc = program_run(argv, NULL, cib_deadline(deadline_cap(d, DATABASE_LIMIT_MS)), &answer, &e);
     const char *text = buf_str(&answer);
 
     (void)snprintf(line, MESSAGE_MAX, "%.*s", (int)strcspn(text, "\n"), text);
@@ -197,7 +128,7 @@ check_access(const struct cib *c, const struct xml_node *resource, struct deadli
     OCF_BUF struct buf answer = BUF_INIT(CIB_OUTPUT_MAX);
     struct err e = {0};
 
-    if (ask(c, resource, ACCESS_QUERY, d, &answer, &e) < 0) {
+    if (database_query(c, resource, ACCESS_QUERY, d, &answer, &e) < 0) {
         FINDING(ret, "database-not-asked", "resource", id, "error", e.text);
         return;
     }
@@ -209,9 +140,9 @@ check_access(const struct cib *c, const struct xml_node *resource, struct deadli
     }
 }
 
-void
-database_check(const struct cib *c, const struct xml_node *resource, const char *node,
-               struct deadline d, struct findings *ret)
+static void
+check_replication(const struct cib *c, const struct xml_node *resource, const char *node,
+                  struct deadline d, struct findings *ret)
 {
     const char *id = resource_id(resource);
     const char *port = resource_parameter(c, resource, "pgport", "5432");
@@ -222,7 +153,7 @@ database_check(const struct cib *c, const struct xml_node *resource, const char 
     if (has_program(id) && access(PASSIVE, F_OK) != 0) {
         check_volumes(c, resource, node, d, ret);
     }
-    if (ask(c, resource, QUERY, d, &answer, &e) < 0) {
+    if (database_query(c, resource, QUERY, d, &answer, &e) < 0) {
         FINDING(ret, "database-not-asked", "resource", id, "error", e.text);
         return;
     }
@@ -247,5 +178,32 @@ database_check(const struct cib *c, const struct xml_node *resource, const char 
             FINDING(ret, "standby-not-replicating", "resource", id, "node",
                     cib_attribute(n, "uname"), "port", port);
         }
+    }
+}
+
+/* The data directory of a database that moves with its disk is on the active node only. */
+static bool
+may_run_here(const struct cib *c, const struct xml_node *resource)
+{
+    char path[PATH_MAX];
+
+    (void)snprintf(path, sizeof(path), "%s/postmaster.pid",
+                   resource_parameter(c, resource, "pgdata", "/var/lib/pgsql/data"));
+    return access(path, F_OK) == 0 || errno != ENOENT;
+}
+
+void
+database_check(const struct cib *c, const struct xml_node *resource, const char *node,
+               const struct findings *before, struct deadline d, struct findings *ret)
+{
+    const struct database db = {.cib = c, .resource = resource, .node = node, .deadline = d};
+
+    if (resource_is_promotable(resource)) {
+        check_replication(c, resource, node, d, ret);
+    } else if (!may_run_here(c, resource)) {
+        return;
+    }
+    if (database_state_check(&db, before, ret)) {
+        database_facts_list(&db, ret);
     }
 }

@@ -1,27 +1,305 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* Judge what the nodes have reported of their databases. */
+#include "base/text.h"
+#include "check/database.h"
+#include "check/node_checks.h"
 #include "check/overview_steps.h"
+#include "cluster/resources.h"
+
+#include <sys/param.h>
 
 /* Standbys connect within this time after a promotion. Until then, commits wait. */
 #define CONNECT_S 20
 
-/* What a database has said counts while it is the active one, and only of standbys that run. */
+/* An interruption of the replication that has a known reason is no fault for this long. */
+#define PASSING_S 120
+
+/* A node has noticed a change of its database, and published it, after this time. */
+#define NOTICE_S 90
+
+static bool
+is_any(const struct finding *f, const char *const *ids)
+{
+    while (*ids != NULL && !finding_is(f, *ids)) {
+        ids++;
+    }
+    return *ids != NULL;
+}
+
+#define IS_ANY(f, ...) is_any((f), (const char *const[]){__VA_ARGS__, NULL})
+
+/* Whether a result may be from before the last start or promotion had its effect. */
+static bool
+is_early(const struct overview *o, const struct service *s, uint64_t at_s)
+{
+    return o->snapshot->at_s < s->changed_s + OVERVIEW_SETTLE_S && at_s < s->changed_s + CONNECT_S;
+}
+
+/* What a database has said counts while it runs in the same role. */
 bool
 database_finding_applies(const struct overview *o, const char *node, const struct report_part *p,
                          const struct finding *f)
 {
     const struct service *s = services_containing(o->cib, &o->services, p->resource);
+    const struct finding *role = database_fact(&p->findings, "database-role", NULL);
     const char *standby = finding_get(f, "node");
-    bool is_active = simulation_instance(o->plan.before, p->resource, true, node) != NULL;
+    bool is_replicated = resource_is_promotable(resource_find(o->cib, p->resource));
+    bool is_active = simulation_instance(o->plan.before, p->resource, is_replicated, node) != NULL;
 
-    /* This is the only thing that a standby says of itself. */
-    if (finding_is(f, "database-restored")) {
-        return !is_active && s != NULL && s->state == SERVICE_RUNNING;
-    }
-    if (s == NULL || s->state != SERVICE_RUNNING || !is_active) {
+    if (s == NULL || s->state != SERVICE_RUNNING) {
         return false;
     }
-    return (o->snapshot->at_s >= s->changed_s + OVERVIEW_SETTLE_S ||
-            p->at_s >= s->changed_s + CONNECT_S) &&
-           (standby[0] == '\0' || placement_is_on(o, p->resource, standby));
+    if (finding_is(f, "database-restored")) {
+        return !is_active;
+    }
+    if (!placement_is_on(o, p->resource, node) ||
+        (standby[0] != '\0' && !placement_is_on(o, p->resource, standby)) ||
+        (is_replicated && role != NULL &&
+         is_active != (strcmp(finding_get(role, "value"), "active") == 0))) {
+        return false;
+    }
+    if (IS_ANY(f, "database-not-checked", "database-files-unread")) {
+        return !is_early(o, s, p->at_s);
+    }
+    if (IS_ANY(f, "database-not-asked", "replication-role-broken", "replication-open",
+               "replication-unencrypted")) {
+        return is_active && !is_early(o, s, p->at_s);
+    }
+    return is_active || role != NULL;
+}
+
+static void
+drop(struct overview *o, bool (*is_unwanted)(const struct finding *, const void *),
+     const void *context)
+{
+    struct findings kept = {0};
+
+    for (size_t i = 0; i < o->findings.n; i++) {
+        if (!is_unwanted(&o->findings.items[i], context)) {
+            (void)findings_add_copy(&kept, &o->findings.items[i]);
+        }
+    }
+    findings_done(&o->findings);
+    o->findings = kept;
+}
+
+/* --- passing states --- */
+
+/* Whether an operator or Pacemaker is taking a standby out of the cluster, or bringing it back. */
+static bool
+is_standby_on_its_way(const struct overview *o, const struct service *s, const char *resource)
+{
+    return xml_select(o->plan.before,
+                      "nodes/node[@name != '%s'][@online='true'][@unclean='false']"
+                      "[@standby='true' or @shutdown='true' or @pending='true']",
+                      s->active) != NULL ||
+           xml_select(o->plan.before,
+                      "resources//resource[@id='%s'][@failed='false']"
+                      "[@role='Starting' or @role='Stopping']",
+                      resource) != NULL;
+}
+
+static bool
+is_passing(const struct overview *o, const struct finding *f)
+{
+    const char *resource = finding_get(f, "resource");
+    const struct service *s = services_containing(o->cib, &o->services, resource);
+    uint64_t since_s = finding_get_number(f, "since");
+
+    if (s == NULL) {
+        return false;
+    }
+    return is_early(o, s, finding_get_number(f, "checked")) ||
+           (o->snapshot->at_s < since_s + PASSING_S &&
+            (since_s < s->changed_s + CONNECT_S ||
+             (finding_is(f, "commits-wait") && is_standby_on_its_way(o, s, resource))));
+}
+
+/* Whether all databases of a resource have just begun, as standbys. The agents then choose one. */
+static bool
+is_starting(const struct overview *o, const char *id)
+{
+    const struct xml_node *resource = resource_find(o->cib, id);
+
+    return resource_is_promotable(resource) && database_is_known(o->cib, resource) &&
+           simulation_instance(o->plan.after, id, false, NULL) != NULL &&
+           xml_select(o->plan.before, "nodes/node[@online='false' or @unclean='true']") == NULL &&
+           xml_select(o->cib->status, "*/lrm/*/*[@id='%s']/*", id) != NULL &&
+           xml_select(o->cib->status,
+                      "*/lrm/*/*[@id='%s']/*[@operation='promote' or @operation='demote' or "
+                      "@last-rc-change + %d <= %s or " HISTORY_IS_FAILURE "]",
+                      id, PASSING_S, NUMBER(o->snapshot->at_s)) == NULL;
+}
+
+/* The agents say this at each start, with advice for the case that it lasts. */
+static bool
+is_usual_wait(const struct finding *f, const void *unused)
+{
+    (void)unused;
+    return finding_is(f, "database-waits") &&
+           text_begins_with(finding_get(f, "text"), "no database is promoted;");
+}
+
+static void
+mark_passing(struct overview *o)
+{
+    bool starts = false;
+
+    for (size_t i = 0; i < o->findings.n; i++) {
+        struct finding *f = &o->findings.items[i];
+
+        if (finding_is(f, "commits-wait") && is_passing(o, f)) {
+            f->kind = catalogue_find("commits-resuming");
+        } else if (finding_is(f, "standby-not-replicating") && is_passing(o, f)) {
+            f->kind = catalogue_find("standby-connecting");
+        } else if (IS_ANY(f, "none-promoted", "service-down") &&
+                   is_starting(o, finding_get(f, "resource"))) {
+            f->kind = catalogue_find("database-starting");
+            starts = true;
+        }
+    }
+    if (starts) {
+        drop(o, is_usual_wait, NULL);
+    }
+}
+
+/* --- comparisons --- */
+
+static bool
+is_from(const struct finding *f, const char *resource, const char *node)
+{
+    return strcmp(finding_get(f, "resource"), resource) == 0 &&
+           strcmp(finding_get(f, "on"), node) == 0;
+}
+
+static void
+select_facts(const struct findings *all, const char *resource, const char *node,
+             struct findings *ret)
+{
+    for (size_t i = 0; i < all->n; i++) {
+        if (is_from(&all->items[i], resource, node)) {
+            (void)findings_add_copy(ret, &all->items[i]);
+        }
+    }
+}
+
+/* Whether both lists are complete, and neither can be from before an edit of all nodes. */
+static bool
+are_comparable(const struct overview *o, const struct database_pair *p)
+{
+    const struct finding *one = database_fact(p->of_active, "database-times", NULL);
+    const struct finding *other = database_fact(p->of_standby, "database-times", NULL);
+    uint64_t changed_s = 0;
+
+    if (one == NULL || other == NULL) {
+        return false;
+    }
+    changed_s = MAX(finding_get_number(one, "value"), finding_get_number(other, "value"));
+    return o->snapshot->at_s >= changed_s + NOTICE_S ||
+           MIN(finding_get_number(one, "checked"), finding_get_number(other, "checked")) >=
+               changed_s;
+}
+
+static bool
+is_pause(const struct finding *f, const void *pair)
+{
+    const struct database_pair *p = pair;
+
+    return finding_is(f, "standby-replay-paused") && is_from(f, p->resource, p->standby);
+}
+
+static void
+compare(struct overview *o, const struct database_pair *p)
+{
+    /* A low limit pauses the replay, and the standby would shut down if that were resumed. */
+    if (database_limits_compare(p, &o->findings)) {
+        drop(o, is_pause, p);
+    }
+    if (are_comparable(o, p)) {
+        database_settings_compare(p, &o->findings);
+        database_rules_compare(p, &o->findings);
+    }
+}
+
+/* `role` is the fact of that name, and stands for the database of one node. */
+static void
+judge(struct overview *o, const struct findings *facts, const struct finding *role)
+{
+    const char *resource = finding_get(role, "resource");
+    const char *node = finding_get(role, "on");
+    const struct service *s = services_containing(o->cib, &o->services, resource);
+    OCF_BUF struct buf addresses = BUF_INIT(CIB_OUTPUT_MAX);
+    OCF_FINDINGS struct findings own = {0};
+    OCF_FINDINGS struct findings active = {0};
+    const char *closing = NULL;
+
+    if (s == NULL) {
+        return;
+    }
+    service_addresses(o->cib, s, &addresses);
+    select_facts(facts, resource, node, &own);
+    closing = database_closing_setting(&own, buf_str(&addresses));
+    if (closing != NULL) {
+        FINDING(&o->findings, "database-would-close", "resource", resource, "database", node,
+                "name", closing);
+    }
+    if (strcmp(node, s->active) != 0) {
+        select_facts(facts, resource, s->active, &active);
+        compare(o, &(struct database_pair){.resource = resource,
+                                           .active = s->active,
+                                           .standby = node,
+                                           .of_active = &active,
+                                           .of_standby = &own,
+                                           .of_all = facts,
+                                           .addresses = buf_str(&addresses)});
+    }
+}
+
+/* A database that moves with its disk starts from the same files on each standby. */
+static void
+extend_to_standbys(struct overview *o)
+{
+    for (size_t i = 0; i < o->findings.n; i++) {
+        struct finding *f = &o->findings.items[i];
+
+        if (!IS_ANY(f, "database-file-wrong", "database-would-close", "database-files-unread") ||
+            resource_is_promotable(resource_find(o->cib, finding_get(f, "resource")))) {
+            continue;
+        }
+        finding_set(f, "on", "");
+        if (finding_is(f, "database-would-close")) {
+            finding_set(f, "place", finding_get(f, "name"));
+        }
+        if (!finding_is(f, "database-files-unread")) {
+            f->kind = catalogue_find("database-cannot-move");
+        }
+    }
+}
+
+static bool
+is_database_fact(const struct finding *f, const void *unused)
+{
+    (void)unused;
+    return finding_is(f, "fact") && text_begins_with(finding_get(f, "kind"), "database-");
+}
+
+void
+databases_check(struct overview *o)
+{
+    OCF_FINDINGS struct findings facts = {0};
+
+    for (size_t i = 0; i < o->findings.n; i++) {
+        if (is_database_fact(&o->findings.items[i], NULL)) {
+            (void)findings_add_copy(&facts, &o->findings.items[i]);
+        }
+    }
+    /* differences_check() would compare them too. */
+    drop(o, is_database_fact, NULL);
+    for (size_t i = 0; i < facts.n; i++) {
+        if (database_is_fact(&facts.items[i], "database-role")) {
+            judge(o, &facts, &facts.items[i]);
+        }
+    }
+    extend_to_standbys(o);
+    mark_passing(o);
 }

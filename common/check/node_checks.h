@@ -39,9 +39,13 @@ bool database_is_known(const struct cib *c, const struct xml_node *resource);
 void database_socket_check(const struct cib *c, const struct xml_node *resource,
                            struct findings *ret);
 
-/*! \brief Ask the database of this node whether commits wait, and which standbys replicate. */
+/*!
+ * \brief Ask the database of this node about its replication, its state and its configuration
+ *
+ * \param[in] before  the result of the previous call
+ */
 void database_check(const struct cib *c, const struct xml_node *resource, const char *node,
-                    struct deadline d, struct findings *ret);
+                    const struct findings *before, struct deadline d, struct findings *ret);
 
 /*
  * XPath condition for the <lrm_rsc_op> of the last failure of a resource. Pacemaker also keeps a

@@ -107,6 +107,7 @@ overview_make(const struct snapshot *s, struct deadline d, struct overview *ret)
         tunnels_check(ret, &ret->services.items[i]);
     }
     reported_take(ret);
+    databases_check(ret);
     remote_copy_check(ret);
     replicated_disk_check(ret);
     check_settings(ret);

@@ -28,6 +28,9 @@ void reported_take(struct overview *o);
 bool database_finding_applies(const struct overview *o, const char *node,
                               const struct report_part *p, const struct finding *f);
 
+/*! \brief Compare the databases of the nodes, and tell passing states from faults. */
+void databases_check(struct overview *o);
+
 /*! \brief Report how complete the copies of data between regions are. */
 void remote_copy_check(struct overview *o);
 

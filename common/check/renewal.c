@@ -131,7 +131,8 @@ check(const struct renewal *n, const struct report_part *p, bool is_repaired, st
         node_check(n->cib, n->deadline, ret);
         break;
     case PART_DATABASE:
-        database_check(n->cib, resource_find(n->cib, p->resource), n->node, n->deadline, ret);
+        database_check(n->cib, resource_find(n->cib, p->resource), n->node, &p->findings,
+                       n->deadline, ret);
         break;
     case PART_RESOURCE:
         validation_run(n->cib, resource_find(n->cib, p->resource), n->node, n->deadline, ret);

@@ -67,4 +67,163 @@
     <remedy-ja>信頼できないユーザーがノードにいる場合は、ソケットを移す。データベースの再起動が必要になる</remedy-ja>
     <page>operate/postgresql.md#protect-the-socket</page>
   </finding>
+  <finding id="database-starting" scope="resource" severity="warning" clients="lost">
+    <cause>the databases of {resource} are starting, and one of them is about to be promoted</cause>
+    <cause-ja>{resource} のデータベースが起動中です。まもなく 1 つが昇格されます</cause-ja>
+    <remedy>this takes about a minute; after two minutes, it is reported as an error</remedy>
+    <remedy-ja>1 分ほどかかる。2 分を過ぎるとエラーとして報告される</remedy-ja>
+  </finding>
+  <finding id="commits-resuming" scope="resource" severity="warning" clients="lost">
+    <cause>commits wait while a standby leaves or connects</cause>
+    <cause-ja>待機系の離脱または接続が終わるまで、コミットが待たされています</cause-ja>
+    <remedy>do not stop another node now; after two minutes, this is reported as an error</remedy>
+    <remedy-ja>今は他のノードを停止しない。2 分を過ぎるとエラーとして報告される</remedy-ja>
+    <page>operate/postgresql.md#a-fenced-node-comes-back</page>
+  </finding>
+  <finding id="standby-connecting" scope="resource" severity="warning" failover="suspended">
+    <cause>a standby of {resource} is connecting or catching up after a start or a promotion</cause>
+    <cause-ja>起動または昇格の後で、{resource} の待機系が接続中か同期中です</cause-ja>
+    <remedy>do not stop the active node now; after two minutes, this is reported as a fault</remedy>
+    <remedy-ja>今は稼働系を停止しない。2 分を過ぎると障害として報告される</remedy-ja>
+    <page>operate/postgresql.md#a-fenced-node-comes-back</page>
+  </finding>
+  <finding id="database-connections-full" scope="resource" severity="error" clients="some-lost">
+    <cause>{resource} has no free connection, and refuses new clients</cause>
+    <cause-ja>{resource} に空き接続がなく、新しいクライアントを拒否しています</cause-ja>
+    <remedy>find the clients that hold the connections in pg_stat_activity, and make their pools smaller; or raise max_connections on all nodes</remedy>
+    <remedy-ja>接続を占有しているクライアントを pg_stat_activity で調べ、接続プールを小さくする。または全ノードで max_connections を増やす</remedy-ja>
+    <page>operate/postgresql.md#changing-settings</page>
+  </finding>
+  <finding id="database-read-only" scope="resource" severity="error" clients="some-lost">
+    <cause>{resource} refuses writes, because default_transaction_read_only is on</cause>
+    <cause-ja>default_transaction_read_only が on のため、{resource} は書き込みを拒否しています</cause-ja>
+    <remedy>when the work that needed this is done, turn the setting off on all nodes, and reload</remedy>
+    <remedy-ja>この設定を必要とした作業が終わったら、全ノードで off にしてリロードする</remedy-ja>
+    <page>operate/postgresql.md#changing-settings</page>
+  </finding>
+  <finding id="database-volume-full" scope="resource" severity="error" clients="some-lost">
+    <cause>writes to {resource} fail, because the volume of {directory} is full</cause>
+    <cause-ja>{directory} のボリュームに空きがないため、{resource} への書き込みが失敗します</cause-ja>
+    <remedy>enlarge the volume; never delete files in pg_wal</remedy>
+    <remedy-ja>ボリュームを拡張する。pg_wal のファイルは決して削除しない</remedy-ja>
+  </finding>
+  <finding id="database-volume-low" scope="resource" severity="warning">
+    <cause>{resource} has less than 32 MiB left in {directory}</cause>
+    <cause-ja>{resource} の {directory} の空きが 32 MiB 未満です</cause-ja>
+    <remedy>enlarge the volume; never delete files in pg_wal</remedy>
+    <remedy-ja>ボリュームを拡張する。pg_wal のファイルは決して削除しない</remedy-ja>
+  </finding>
+  <finding id="standby-volume-full" scope="resource" severity="warning" failover="impossible">
+    <cause>{directory} on {node} has too little room for a promotion of {resource}</cause>
+    <cause-ja>{node} の {directory} には、{resource} の昇格に必要な空きがありません</cause-ja>
+    <remedy>enlarge the volume; never delete files in pg_wal</remedy>
+    <remedy-ja>ボリュームを拡張する。pg_wal のファイルは決して削除しない</remedy-ja>
+  </finding>
+  <finding id="standby-replay-paused" scope="resource" severity="warning" failover="impossible">
+    <cause>the replay of {resource} on {node} is paused, so its backlog grows</cause>
+    <cause-ja>{node} の {resource} は WAL の適用が一時停止しており、未適用分が増え続けます</cause-ja>
+    <remedy>when the work that needed the pause is done, run SELECT pg_wal_replay_resume() on {node}</remedy>
+    <remedy-ja>一時停止を必要とした作業が終わったら、{node} で SELECT pg_wal_replay_resume() を実行する</remedy-ja>
+  </finding>
+  <finding id="standby-replay-stuck" scope="resource" severity="warning" failover="impossible">
+    <cause>{resource} on {node} has received WAL, but its replay stands at {position}</cause>
+    <cause-ja>{node} の {resource} は WAL を受信していますが、適用が {position} で止まっています</cause-ja>
+    <remedy>look in pg_stat_activity of {node} for what the startup process waits for, such as a long query, and read the log of PostgreSQL there</remedy>
+    <remedy-ja>{node} の pg_stat_activity で、startup プロセスが何 (長いクエリなど) を待っているかを調べ、PostgreSQL のログを確認する</remedy-ja>
+  </finding>
+  <finding id="standby-replay-delayed" scope="resource" severity="warning">
+    <cause>recovery_min_apply_delay holds back the replay of {resource} on {node}, so a promotion would have to catch up first</cause>
+    <cause-ja>recovery_min_apply_delay により {node} の {resource} は WAL の適用が遅れており、昇格の前に追い付く必要があります</cause-ja>
+    <remedy>remove the setting on {node}, and reload</remedy>
+    <remedy-ja>{node} でこの設定を削除してリロードする</remedy-ja>
+    <page>operate/postgresql.md#changing-settings</page>
+  </finding>
+  <finding id="standby-limit-low" scope="resource" severity="warning" failover="impossible">
+    <cause>{resource} on {node} cannot replay or be promoted: its {name} is {value}, but the active database has {needed}</cause>
+    <cause-ja>{node} の {resource} は WAL の適用も昇格もできません。{name} が {value} ですが、稼働系は {needed} です</cause-ja>
+    <remedy>set {name} = {needed} on {node}, and restart that standby through the cluster</remedy>
+    <remedy-ja>{node} で {name} = {needed} を設定し、その待機系をクラスター経由で再起動する</remedy-ja>
+    <page>operate/postgresql.md#changing-settings</page>
+  </finding>
+  <finding id="standby-limit-pending" scope="resource" severity="warning">
+    <cause>after the next restarts, {resource} on {node} could not replay: its files have {name} = {value}, but it will need {needed}</cause>
+    <cause-ja>次の再起動の後、{node} の {resource} は WAL を適用できなくなります。ファイルでは {name} = {value} ですが、{needed} が必要です</cause-ja>
+    <remedy>set {name} = {needed} on all nodes, and restart the standbys first</remedy>
+    <remedy-ja>全ノードで {name} = {needed} を設定し、待機系から先に再起動する</remedy-ja>
+    <page>operate/postgresql.md#changing-settings</page>
+  </finding>
+  <finding id="standby-setting-refuses" scope="resource" severity="warning" failover="impossible">
+    <cause>{resource} on {node} would refuse clients: its {name} is {value}, but {other} on {active}</cause>
+    <cause-ja>{node} の {resource} はクライアントを拒否します。{name} が {value} ですが、{active} では {other} です</cause-ja>
+    <remedy>give {name} on {node} the value of {active}, and reload; listen_addresses and port need a restart of that standby</remedy>
+    <remedy-ja>{node} の {name} を {active} と同じ値にしてリロードする。listen_addresses と port は待機系の再起動が必要</remedy-ja>
+    <page>operate/postgresql.md#changing-settings</page>
+  </finding>
+  <finding id="standby-setting-differs" scope="resource" severity="warning">
+    <cause>a failover would change {name} of {resource}: it is {other} on {active}, but {value} on {node}</cause>
+    <cause-ja>フェイルオーバーで {resource} の {name} が変わります。{active} では {other} ですが、{node} では {value} です</cause-ja>
+    <remedy>set the same value on all nodes, and reload; never lower a limit such as max_connections</remedy>
+    <remedy-ja>全ノードで同じ値を設定してリロードする。max_connections などの上限は決して下げない</remedy-ja>
+    <page>operate/postgresql.md#changing-settings</page>
+  </finding>
+  <finding id="standby-rule-missing" scope="resource" severity="warning" failover="impossible">
+    <cause>{resource} on {node} would refuse clients: it lacks the rule at {place} of {active}</cause>
+    <cause-ja>{node} の {resource} はクライアントを拒否します。{active} の {place} にあるルールがありません</cause-ja>
+    <remedy>add that rule at the same place on {node}, and run SELECT pg_reload_conf() there</remedy>
+    <remedy-ja>{node} の同じ位置にそのルールを追加し、SELECT pg_reload_conf() を実行する</remedy-ja>
+    <page>operate/postgresql.md#changing-settings</page>
+  </finding>
+  <finding id="standby-rule-refuses" scope="resource" severity="warning" failover="impossible">
+    <cause>{resource} on {node} may refuse clients: its rule at {place} comes before one that admits them on {active}</cause>
+    <cause-ja>{node} の {resource} はクライアントを拒否するおそれがあります。{place} のルールが、{active} で接続を許可しているルールより前にあります</cause-ja>
+    <remedy>give all nodes the same rules in the same order, and run SELECT pg_reload_conf() on each</remedy>
+    <remedy-ja>全ノードのルールとその順序を揃え、各ノードで SELECT pg_reload_conf() を実行する</remedy-ja>
+    <page>operate/postgresql.md#changing-settings</page>
+  </finding>
+  <finding id="standby-rules-differ" scope="resource" severity="warning">
+    <cause>{resource} on {node} may admit other clients than on {active}: only {holder} has the rule at {place}</cause>
+    <cause-ja>{node} の {resource} は、{active} と異なるクライアントを許可するおそれがあります。{place} のルールは {holder} にしかありません</cause-ja>
+    <remedy>give all nodes the same rules in the same order, and run SELECT pg_reload_conf() on each</remedy>
+    <remedy-ja>全ノードのルールとその順序を揃え、各ノードで SELECT pg_reload_conf() を実行する</remedy-ja>
+    <page>operate/postgresql.md#changing-settings</page>
+  </finding>
+  <finding id="standby-rules-not-loaded" scope="resource" severity="warning" failover="impossible">
+    <cause>{resource} on {node} still uses its access rules from before the last edit</cause>
+    <cause-ja>{node} の {resource} は、編集前のアクセスルールを使い続けています</cause-ja>
+    <remedy>run SELECT pg_reload_conf() on {node}</remedy>
+    <remedy-ja>{node} で SELECT pg_reload_conf() を実行する</remedy-ja>
+    <page>operate/postgresql.md#changing-settings</page>
+  </finding>
+  <finding id="database-file-wrong" scope="resource" severity="warning">
+    <cause>{resource} on {database} would not start again, because of an error at {place}</cause>
+    <cause-ja>{place} に誤りがあるため、{database} の {resource} は再起動できません</cause-ja>
+    <remedy>correct it, and reload; the views pg_file_settings and pg_hba_file_rules show the error, unless a file for TLS is missing</remedy>
+    <remedy-ja>修正してリロードする。TLS 用ファイルの欠落以外は、ビュー pg_file_settings と pg_hba_file_rules でエラーを確認できる</remedy-ja>
+    <page>operate/postgresql.md#changing-settings</page>
+  </finding>
+  <finding id="database-would-close" scope="resource" severity="warning">
+    <cause>after its next restart, clients could not reach {resource} on {database}, because {name} has changed in its files</cause>
+    <cause-ja>ファイルの {name} が変更されているため、次の再起動の後は {database} の {resource} に接続できなくなります</cause-ja>
+    <remedy>put the value that the database now uses back into its files</remedy>
+    <remedy-ja>データベースが現在使っている値をファイルに書き戻す</remedy-ja>
+    <page>operate/postgresql.md#changing-settings</page>
+  </finding>
+  <finding id="database-cannot-move" scope="resource" severity="error" failover="impossible">
+    <cause>{resource} would not start or not be reached on another node, because of {place} in its configuration</cause>
+    <cause-ja>設定の {place} が原因で、{resource} は他のノードで起動できないか、接続できなくなります</cause-ja>
+    <remedy>correct that on the active node while the database runs; the views pg_file_settings and pg_hba_file_rules show errors</remedy>
+    <remedy-ja>データベースの稼働中に稼働系で修正する。エラーはビュー pg_file_settings と pg_hba_file_rules で確認できる</remedy-ja>
+  </finding>
+  <finding id="database-files-unread" scope="resource" severity="unknown">
+    <cause>it is not known whether the files of {resource} on {database} are in order: {error}</cause>
+    <cause-ja>{database} の {resource} の設定ファイルが正しいかどうかを確認できません: {error}</cause-ja>
+    <remedy>see that the owner of the database can read its configuration files</remedy>
+    <remedy-ja>データベースの所有者が設定ファイルを読めるようにする</remedy-ja>
+  </finding>
+  <finding id="database-not-checked" scope="resource" severity="note">
+    <cause>settings, connections and free space of {resource} on {database} are not checked: {error}</cause>
+    <cause-ja>{database} の {resource} の設定、接続数、空き容量は検査されていません: {error}</cause-ja>
+    <remedy>the user of the resource must be able to run psql there without a password; a standby also refuses this until it is open for queries</remedy>
+    <remedy-ja>リソースのユーザーが、そのノードでパスワードなしに psql を実行できるようにする。待機系は、参照を受け付けるまでは検査できない</remedy-ja>
+  </finding>
 </findings>

@@ -1,19 +1,32 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """`ocf-aws status` with the ready configurations of PostgreSQL, whose monitors only read."""
 
+import contextlib
 from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from harness import status
+from harness import postgresql_version, status
 from harness.clusters import started_on
 from harness.lab_names import lab_name
-from harness.replicated_postgresql import CLONE, load, prepare, stalled, three_zones, wait_healthy
+from harness.replicated_postgresql import (
+    CLONE,
+    load,
+    prepare,
+    sql,
+    stalled,
+    three_zones,
+    wait_healthy,
+    without_free_connection,
+)
 from harness.status import CRITICAL, OK, SETTLE_S, WARNING
 from lab.handle import Lab
 from lab.state import until
 
 pytestmark = pytest.mark.long
+
+DATA = "/srv/postgresql"
+SECRET = "hunter2"
 
 
 @pytest.fixture(scope="module", params=[2, 3], ids=["two", "three"])
@@ -69,3 +82,148 @@ def test_address_on_a_standby(lab: Lab) -> None:
     lab.exec(active, "sh", "-ec", now.finding("address-not-with-promoted")["command"])
     until(lambda: started_on(lab, "vip") == active, SETTLE_S, "the address to return", 1)
     assert status.wait_for(lab, standby, None).code == OK
+
+
+def check(lab: Lab) -> status.Status:
+    return status.ask(lab, "n1", "check")
+
+
+def takeover(now: status.Status, node: str, service: str = CLONE) -> str:
+    return next(s["takeover"] for s in now.services[service]["standbys"] if s["node"] == node)
+
+
+@contextlib.contextmanager
+def appended(lab: Lab, node: str, path: str, line: str) -> Iterator[None]:
+    """Give a file one more line for the duration of a with statement."""
+    lab.exec(node, "sh", "-c", 'echo "$1" >>"$2"', "sh", line, path)
+    try:
+        yield
+    finally:
+        lab.exec(node, "sed", "-i", "$d", path)
+
+
+@contextlib.contextmanager
+def loaded(lab: Lab, nodes: list[str], file: str, line: str) -> Iterator[None]:
+    """The same for a configuration file on some nodes, whose databases load it."""
+    with contextlib.ExitStack() as stack:
+        for node in nodes:
+            stack.callback(sql, lab, node, "SELECT pg_reload_conf()")
+            stack.enter_context(appended(lab, node, f"{DATA}/{file}", line))
+            sql(lab, node, "SELECT pg_reload_conf()")
+        yield
+
+
+RULE = "host all all 192.0.2.0/24 scram-sha-256"
+LDAP = f"host all all 192.0.2.0/24 ldap ldapserver=a ldapbasedn=b ldapbindpasswd={SECRET}"
+CONF, HBA, IDENT = "postgresql.conf", "pg_hba.conf", "pg_ident.conf"
+# Where a line is added, to which file, and then the finding and the first standby's answer.
+EDITS = [
+    ("active", HBA, RULE, "standby-rule-missing", "no"),
+    ("active", IDENT, "staff alice shop", "standby-rule-missing", "no"),
+    ("standby", HBA, LDAP, "standby-rules-differ", "yes"),
+    ("active", HBA, f"host all all 192.0.2.0/24 ldap {SECRET}", "database-file-wrong", "yes"),
+    ("standby", HBA, "host all", "database-file-wrong", "yes"),
+    ("active", CONF, "work_mem = 9MB", "standby-setting-differs", "yes"),
+    ("active", CONF, f"ssl_passphrase_command = '{SECRET}'", "standby-setting-differs", "yes"),
+    ("active", CONF, "max_connections = 200", "standby-limit-pending", "yes"),
+    ("standby", CONF, "default_transaction_read_only = on", "standby-setting-refuses", "no"),
+    ("standby", CONF, "listen_addresses = localhost", "database-would-close", "yes"),
+    ("standby", CONF, "recovery_min_apply_delay = 1ms", "standby-replay-delayed", "yes"),
+    ("all", CONF, "max_connections = 200", None, "yes"),
+    ("all", HBA, RULE, None, "yes"),
+]
+
+
+def test_edits_of_the_configuration(lab: Lab) -> None:
+    active, standby, *more = roles(lab)
+    places = {"active": [active], "standby": [standby], "all": [active, standby, *more]}
+    wrong = []
+    for place, file, line, finding, answer in EDITS:
+        with loaded(lab, places[place], file, line):
+            now = check(lab)
+            assert SECRET not in lab.exec(active, "ocf-aws", "report").stdout
+        seen = (now.problems - {"no-failover"}, takeover(now, standby))
+        if seen != ({finding} - {None}, answer):
+            wrong.append((place, line, seen))
+    assert wrong == []
+
+
+def test_rule_that_a_standby_has_not_loaded(lab: Lab) -> None:
+    active, standby, *more = roles(lab)
+    with (
+        appended(lab, standby, f"{DATA}/{HBA}", RULE),
+        loaded(lab, [active, *more], HBA, RULE),
+    ):
+        now = check(lab)
+        assert now.finding("standby-rules-not-loaded") and takeover(now, standby) == "no"
+        sql(lab, standby, "SELECT pg_reload_conf()")
+        assert check(lab).code == OK
+    sql(lab, standby, "SELECT pg_reload_conf()")
+
+
+def test_replay_that_does_not_advance(lab: Lab) -> None:
+    """First it is paused, then the process that replays is stopped."""
+    active, standby, *_more = roles(lab)
+    sql(lab, standby, "SELECT pg_wal_replay_pause()")
+    now = check(lab)
+    sql(lab, standby, "SELECT pg_wal_replay_resume()")
+    assert now.finding("standby-replay-paused") and takeover(now, standby) == "no"
+    pid = sql(lab, standby, "SELECT pid FROM pg_stat_activity WHERE backend_type = 'startup'")
+    lab.exec(standby, "kill", "-STOP", pid.strip())
+    try:
+        sql(lab, active, "SELECT txid_current()")
+        assert takeover(status.wait_for(lab, active, "standby-replay-stuck"), standby) == "no"
+    finally:
+        lab.exec(standby, "kill", "-CONT", pid.strip())
+    assert check(lab).code == OK
+
+
+def test_clients_that_are_refused(lab: Lab) -> None:
+    nodes = roles(lab)
+    with without_free_connection(lab, nodes[0]):
+        now = check(lab)
+    assert now.finding("database-connections-full")
+    assert (now.code, now.services[CLONE]["clients"]) == (CRITICAL, "some-lost")
+    with loaded(lab, nodes, CONF, "default_transaction_read_only = on"):
+        assert check(lab).problems == {"database-read-only"}
+
+
+def test_full_volume_of_a_tablespace(lab: Lab) -> None:
+    active, standby, *_more = nodes = roles(lab)
+    mount = "mkdir /srv/space; mount -t tmpfs -o size=40m,mode=700,uid=postgres none /srv/space"
+    for node in nodes:
+        lab.exec(node, "sh", "-ec", mount)
+    sql(lab, active, "CREATE TABLESPACE space LOCATION '/srv/space'")
+    for node, size, finding in [
+        (standby, "20M", "standby-volume-full"),
+        (active, "20M", "database-volume-low"),
+        (active, "40M", "database-volume-full"),
+    ]:
+        lab.exec(node, "fallocate", "--length", size, "/srv/space/filler")
+        now = check(lab)
+        lab.exec(node, "rm", "/srv/space/filler")
+        assert now.problems - {"no-failover"} == {finding}
+    sql(lab, active, "DROP TABLESPACE space")
+
+
+def test_database_that_moves_with_its_files(lab: Lab) -> None:
+    """It runs on n1 only, as on a replicated disk."""
+    programs, data = postgresql_version.programs(), "/srv/moving"
+    lab.exec("n1", "install", "-d", "-o", "postgres", "-m", "700", data)
+    lab.exec("n1", "runuser", "-u", "postgres", "--", f"{programs}/initdb", "--no-sync", data)
+    lab.exec("n1", "sh", "-c", f"echo 'port = 5433' >>{data}/{CONF}")
+    create = (
+        f"pcs resource create moving ocf:heartbeat:pgsql pgctl={programs}/pg_ctl pgdata={data}"
+        " pgport=5433 --disabled; pcs constraint location moving prefers n1=1"
+        "; pcs resource enable moving --wait=100"
+    )
+    lab.exec("n1", "sh", "-ec", create)
+    try:
+        until(lambda: takeover(check(lab), "n2", "moving") == "yes", SETTLE_S, "the checks", 1)
+        for file, line in [(CONF, "shared_buffers = much"), (CONF, "port = 1"), (HBA, "host all")]:
+            with appended(lab, "n1", f"{data}/{file}", line):
+                now = check(lab)
+            assert now.finding("database-cannot-move"), line
+            assert (now.code, now.services["moving"]["failover"]) == (CRITICAL, "no")
+    finally:
+        lab.exec("n1", "pcs", "resource", "delete", "moving")

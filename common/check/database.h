@@ -1,0 +1,88 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#ifndef OCF_AWS_DATABASE_H
+#define OCF_AWS_DATABASE_H
+
+#include "check/finding.h"
+#include "cluster/cib.h"
+
+/*
+ * For the files database*.c only. Each node asks its own PostgreSQL. What must be compared with
+ * other nodes, it reports as findings with the id "fact", which earlier versions pass over:
+ *
+ *   kind              name          value                  other values
+ *   database-role     role          "active" or "standby"
+ *   database-replay   position      where replay stands    seen: since when
+ *   database-times    changed       the last edit or load  edited: of the access rules; loaded
+ *   database-address  an address of the node
+ *   database-setting  the setting   "" for the default     next: in the files, if it needs a
+ * restart database-rule     FILE:LINE     a hash of the rule     type, method; host: if it is for
+ * one
+ */
+
+#define DATABASE_PROGRAM  "/usr/libexec/ocf-aws/postgresql"
+#define DATABASE_LIMIT_MS 5000
+#define DATABASE_COLUMNS  6
+
+/* A standby replays only while none of these is lower than on the active node. */
+#define DATABASE_LIMITS                                                                            \
+    "max_connections|max_worker_processes|max_wal_senders|"                                        \
+    "max_prepared_transactions|max_locks_per_transaction"
+
+/* --- on each node --- */
+
+struct database {
+    const struct cib *cib;
+    const struct xml_node *resource;
+    const char *node;
+    struct deadline deadline;
+};
+
+/*! \brief Return the host or the directory of the socket that the agent of a resource uses. */
+const char *database_host(const struct cib *c, const struct xml_node *r);
+
+/*! \brief Append the rows of a query, with tabs between the columns. Returns 0 or an error. */
+int database_query(const struct cib *c, const struct xml_node *r, const char *query,
+                   struct deadline d, struct buf *ret, struct err *e) OCF_MUST_CHECK;
+
+/*! \brief Cut the next row from such an answer. Missing columns are "". False at the end. */
+bool database_next_row(char **rest, const char *ret[DATABASE_COLUMNS]);
+
+/*! \brief Check connections, replay and free space. Returns false if the database does not say. */
+bool database_state_check(const struct database *db, const struct findings *before,
+                          struct findings *ret);
+
+/*! \brief Report errors in the configuration files, and list settings and access rules. */
+void database_facts_list(const struct database *db, struct findings *ret);
+
+/* --- on the node that shows the status --- */
+
+struct database_pair {
+    const char *resource;
+    const char *active;
+    const char *standby;
+    const struct findings *of_active; /* facts */
+    const struct findings *of_standby;
+    const struct findings *of_all;
+    const char *addresses; /* of the service, with spaces between */
+};
+
+/*! \brief Return the first fact of a kind, with this name unless it is NULL; or NULL. */
+const struct finding *database_fact(const struct findings *facts, const char *kind,
+                                    const char *name);
+
+/*! \brief Whether a finding is a fact of a kind. */
+bool database_is_fact(const struct finding *f, const char *kind);
+
+/*! \brief Report the limits that keep a standby from replaying. Returns whether there is one. */
+bool database_limits_compare(const struct database_pair *p, struct findings *ret);
+
+/*! \brief Report the other settings that differ. */
+void database_settings_compare(const struct database_pair *p, struct findings *ret);
+
+/*! \brief Return the setting that would keep clients out after a restart, or NULL. */
+const char *database_closing_setting(const struct findings *facts, const char *addresses);
+
+/*! \brief Report the first difference in pg_hba.conf or pg_ident.conf, the worse kind first. */
+void database_rules_compare(const struct database_pair *p, struct findings *ret);
+
+#endif

@@ -1,0 +1,207 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * List the configuration of this node's PostgreSQL, as database.h describes. Passwords may be in
+ * commands, in options of pg_hba.conf and in its error messages, so none of these leaves the query.
+ */
+#include "check/database.h"
+#include "cluster/resources.h"
+
+#include <errno.h>
+#include <ifaddrs.h>
+#include <net/if.h>
+#include <netdb.h>
+
+/* The entry of each setting that counts, which is the last. */
+#define FILES                                                                                      \
+    "WITH file AS (SELECT DISTINCT ON (lower(name)) lower(name) AS key, setting AS entry, "        \
+    "sourcefile || ':' || sourceline AS place FROM pg_file_settings "                              \
+    "ORDER BY lower(name), seqno DESC) "
+
+/*
+ * pg_file_settings also has an error for a valid value that needs a restart. Reading that view sets
+ * pending_restart in this session, which tells the two apart.
+ */
+static const char errors_query[] =
+    "SELECT FROM pg_file_settings WHERE seqno < 0; " FILES
+    "SELECT 'error', coalesce(sourcefile || ':' || sourceline, current_setting('config_file')) "
+    "FROM pg_file_settings f WHERE error NOT LIKE '%without restarting%' AND NOT EXISTS "
+    "(SELECT FROM pg_settings s WHERE lower(s.name) = lower(f.name) AND pending_restart) "
+    "UNION SELECT 'error', coalesce(to_jsonb(r) ->> 'file_name', current_setting('hba_file')) "
+    "|| ':' || line_number FROM pg_hba_file_rules r WHERE error IS NOT NULL OR type IS NULL "
+    "UNION SELECT 'error', current_setting('hba_file') "
+    "WHERE NOT EXISTS (SELECT FROM pg_hba_file_rules) "
+    "UNION SELECT 'error', coalesce(named.place, tls.place) "
+    "FROM file tls, pg_settings s LEFT JOIN file named ON named.key = s.name "
+    "WHERE tls.key = 'ssl' AND tls.entry ~* '^(on|t|y|1)' "
+    "AND s.name IN ('ssl_cert_file', 'ssl_key_file') "
+    "AND (pg_stat_file(coalesce(named.entry, s.boot_val), true)).size IS NULL "
+    "ORDER BY 2 LIMIT 5 ";
+
+/* These belong to a role or to a node. */
+#define OWN_SETTINGS                                                                               \
+    "primary_.*|recovery_.*|restore_command|archive_cleanup_command|promote_trigger_file|"         \
+    "synchronous_standby_names|synchronized_standby_slots|sync_replication_slots|hot_standby.*|"   \
+    "max_standby_.*|wal_receiver_.*|unix_socket_.*|cluster_name|data_directory|.*_file|"           \
+    "log_directory|log_filename|syslog_ident|stats_temp_directory"
+
+/* Of other strings, a node only reports whether they are set. */
+#define PUBLIC_STRINGS                                                                             \
+    "listen_addresses|.*_preload_libraries|TimeZone|DateStyle|lc_.*|default_.*|temp_tablespaces"
+
+#define ALWAYS_LISTED DATABASE_LIMITS "|listen_addresses|port"
+
+static const char settings_query[] = FILES
+    "SELECT 'setting', name, CASE WHEN name !~ '^(" ALWAYS_LISTED ")$' "
+    "AND setting IS NOT DISTINCT FROM boot_val THEN '' "
+    "WHEN is_public THEN current_setting(name) ELSE '****' END, "
+    "CASE WHEN context <> 'postmaster' OR NOT is_public THEN '' "
+    "WHEN source = 'environment variable' AND entry IS NULL "
+    "OR source = 'command line' THEN setting ELSE coalesce(entry, boot_val) END "
+    "FROM pg_settings LEFT JOIN file ON key = lower(name), "
+    "LATERAL (SELECT vartype <> 'string' OR name ~ '^(" PUBLIC_STRINGS ")$' AS is_public) p "
+    "WHERE name !~ '^(" OWN_SETTINGS ")$' "
+    "AND (key IS NOT NULL OR source = 'configuration file' OR name ~ '^(" ALWAYS_LISTED ")$') "
+    "ORDER BY name";
+
+/*
+ * Rules for replication name the other nodes, or reject the node itself, so it only counts that
+ * there is one. The rules after the hundredth are listed as one, to keep the report short.
+ */
+static const char rules_query[] =
+    "WITH hba AS (SELECT *, row_number() OVER () AS n, "
+    "coalesce(to_jsonb(r) ->> 'file_name', current_setting('hba_file')) AS path, "
+    "database = '{replication}' OR user_name = '{replicator}' AS is_for_nodes "
+    "FROM pg_hba_file_rules r WHERE error IS NULL AND type IS NOT NULL), "
+    "rule AS (SELECT n, path, line_number::bigint AS line, auth_method AS method, "
+    "CASE type WHEN 'local' THEN type ELSE 'host' END AS type, "
+    "CASE WHEN netmask ~ '^(255[.]){3}255$|^(ffff:){7}ffff$' THEN address END AS host, "
+    "concat_ws(' ', type, database, user_name, address, netmask, auth_method, "
+    "ARRAY(SELECT CASE WHEN o ~ '^(map|client[a-z]*|[a-z_]*realm|[a-z]*servers?)=' "
+    "THEN o ELSE split_part(o, '=', 1) END FROM unnest(options) o)) AS words "
+    "FROM hba WHERE NOT is_for_nodes "
+    "UNION ALL (SELECT 0, path, line_number, '', 'replication', NULL, 'replication' FROM hba "
+    "WHERE database @> '{replication}' AND type <> 'local' AND auth_method <> 'reject' "
+    "AND coalesce(address, '') NOT IN ('127.0.0.1', '::1') ORDER BY hba.n LIMIT 1) "
+    "UNION ALL SELECT 1000000 + line, path, line, '', 'map', NULL, words "
+    "FROM current_setting('ident_file') path, regexp_split_to_table(encode( "
+    "pg_read_binary_file(path, 0, 1000000, true), 'escape'), chr(10)) WITH ORDINALITY i(t, line), "
+    "btrim(regexp_replace(t, '#.*|[[:space:]]+', ' ', 'g')) words WHERE words <> '') "
+    "SELECT 'rule', (array_agg(regexp_replace(path, '.*/', '') || ':' || line ORDER BY n))[1], "
+    "to_hex(hashtext(string_agg(words, ',' ORDER BY n))), min(type), min(method), "
+    "CASE count(*) WHEN 1 THEN min(host) END "
+    "FROM (SELECT *, least(row_number() OVER (ORDER BY n), 101) AS entry FROM rule) r "
+    "GROUP BY entry ORDER BY entry ";
+
+static const char times_query[] =
+    "WITH access(path) AS (VALUES (current_setting('hba_file')), (current_setting('ident_file'))), "
+    "file AS (SELECT path, true AS is_access FROM access "
+    "UNION SELECT sourcefile, false FROM pg_file_settings "
+    "UNION VALUES (current_setting('config_file'), false), ('postgresql.auto.conf', false)) "
+    "SELECT 'times', floor(extract(epoch FROM greatest(max(modification), pg_conf_load_time()))), "
+    "floor(extract(epoch FROM max(modification) FILTER (WHERE is_access))), "
+    "floor(extract(epoch FROM pg_conf_load_time())) "
+    "FROM file, pg_stat_file(path, true) WHERE modification <= now() ";
+
+static void
+add_row(const struct database *db, const char *const row[DATABASE_COLUMNS], struct findings *ret)
+{
+    const char *id = resource_id(db->resource);
+
+    if (strcmp(row[0], "error") == 0) {
+        FINDING(ret, "database-file-wrong", "resource", id, "database", db->node, "place", row[1]);
+    } else if (strcmp(row[0], "setting") == 0) {
+        FINDING(ret, "fact", "kind", "database-setting", "name", row[1], "value", row[2],
+                "resource", id, "next", row[3]);
+    } else if (strcmp(row[0], "rule") == 0) {
+        FINDING(ret, "fact", "kind", "database-rule", "name", row[1], "value", row[2], "resource",
+                id, "type", row[3], "method", row[4], "host", row[5]);
+    } else if (strcmp(row[0], "times") == 0) {
+        FINDING(ret, "fact", "kind", "database-times", "name", "changed", "value", row[1],
+                "resource", id, "edited", row[2], "loaded", row[3]);
+    }
+}
+
+static int
+add_rows(const struct database *db, const char *query, struct findings *ret, struct err *e)
+{
+    OCF_BUF struct buf answer = BUF_INIT(CIB_OUTPUT_MAX);
+    const char *row[DATABASE_COLUMNS];
+
+    TRY(database_query(db->cib, db->resource, query, db->deadline, &answer, e));
+    for (char *rest = answer.data; database_next_row(&rest, row);) {
+        add_row(db, row, ret);
+    }
+    return 0;
+}
+
+static int
+add_addresses(const struct database *db, struct findings *ret, struct err *e)
+{
+    struct ifaddrs *all = NULL;
+
+    if (getifaddrs(&all) < 0) {
+        return err_set(e, ERR_SYSTEM, "getifaddrs: %s", strerror(errno));
+    }
+    for (const struct ifaddrs *a = all; a != NULL; a = a->ifa_next) {
+        char text[NI_MAXHOST];
+
+        /* An address with a scope is link-local. */
+        if (a->ifa_addr != NULL && (a->ifa_flags & IFF_LOOPBACK) == 0 &&
+            getnameinfo(a->ifa_addr,
+                        a->ifa_addr->sa_family == AF_INET ? sizeof(struct sockaddr_in)
+                                                          : sizeof(struct sockaddr_in6),
+                        text, sizeof(text), NULL, 0, NI_NUMERICHOST) == 0 &&
+            strchr(text, '%') == NULL) {
+            FINDING(ret, "fact", "kind", "database-address", "name", text, "value", "", "resource",
+                    resource_id(db->resource));
+        }
+    }
+    freeifaddrs(all);
+    return 0;
+}
+
+/* The times come last, so that they are not older than an edit which the other queries have seen.
+ */
+static int
+list(const struct database *db, struct findings *ret, struct err *e)
+{
+    TRY(add_rows(db, errors_query, ret, e));
+    TRY(add_rows(db, settings_query, ret, e));
+    if (!resource_is_promotable(db->resource)) {
+        return 0;
+    }
+    TRY(add_rows(db, rules_query, ret, e));
+    TRY(add_addresses(db, ret, e));
+    return add_rows(db, times_query, ret, e);
+}
+
+void
+database_facts_list(const struct database *db, struct findings *ret)
+{
+    struct err e = {0};
+
+    if (list(db, ret, &e) < 0) {
+        FINDING(ret, "database-files-unread", "resource", resource_id(db->resource), "database",
+                db->node, "error", e.text);
+    }
+}
+
+bool
+database_is_fact(const struct finding *f, const char *kind)
+{
+    return finding_is(f, "fact") && strcmp(finding_get(f, "kind"), kind) == 0;
+}
+
+const struct finding *
+database_fact(const struct findings *facts, const char *kind, const char *name)
+{
+    for (size_t i = 0; i < facts->n; i++) {
+        const struct finding *f = &facts->items[i];
+
+        if (database_is_fact(f, kind) &&
+            (name == NULL || strcmp(finding_get(f, "name"), name) == 0)) {
+            return f;
+        }
+    }
+    return NULL;
+}

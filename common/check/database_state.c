@@ -1,0 +1,153 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Ask the PostgreSQL of this node what would keep it from serving, now or after a promotion. */
+#include "check/database.h"
+#include "cluster/resources.h"
+
+#include <errno.h>
+#include <sys/statvfs.h>
+
+/* Queries on a standby hold up its replay for up to 30 s, unless the operator allows more. */
+#define STALL_S 45
+
+/* A promotion begins a new WAL segment, which usually has 16 MiB. */
+#define LOW_BYTES  (UINT64_C(32) << 20)
+#define FULL_BYTES (UINT64_C(1) << 20)
+
+/* The other queries need a superuser and PostgreSQL 11. */
+static const char access_query[] = "SELECT 'able' WHERE current_setting('is_superuser')::bool "
+                                   "AND current_setting('server_version_num')::int >= 110000 ";
+
+/* The first column says what a row is about. */
+static const char state_query[] =
+    "SELECT 'role', CASE WHEN pg_is_in_recovery() THEN 'standby' ELSE 'active' END "
+    "UNION ALL SELECT 'full', '' WHERE NOT pg_is_in_recovery() "
+    "AND (SELECT count(*) FROM pg_stat_activity "
+    "WHERE backend_type = 'client backend' AND pid <> pg_backend_pid()) "
+    ">= current_setting('max_connections')::int "
+    "- current_setting('superuser_reserved_connections')::int "
+    "- coalesce(current_setting('reserved_connections', true)::int, 0) "
+    "UNION ALL SELECT 'read-only', '' FROM pg_settings WHERE NOT pg_is_in_recovery() "
+    "AND name = 'default_transaction_read_only' AND setting = 'on' "
+    "AND source IN ('configuration file', 'command line', 'global') "
+    "UNION ALL SELECT 'directory', current_setting('data_directory') || below "
+    "FROM unnest(ARRAY['', '/pg_wal']) below "
+    "UNION ALL SELECT 'directory', path FROM pg_tablespace, pg_tablespace_location(oid) path "
+    "WHERE path LIKE '/%' "
+    "UNION ALL SELECT CASE WHEN pg_is_wal_replay_paused() THEN 'paused' "
+    "WHEN current_setting('recovery_min_apply_delay', true) <> '0' THEN 'delayed' "
+    "WHEN received IS NULL OR pg_last_wal_replay_lsn() >= received THEN '' "
+    /* A busy standby is always a little behind. */
+    "WHEN pg_sleep(0.2)::text = '' AND pg_last_wal_replay_lsn() < received THEN 'behind' END, "
+    "pg_last_wal_replay_lsn()::text "
+    "FROM pg_last_wal_receive_lsn() received WHERE pg_is_in_recovery() ";
+
+static void
+check_room(const struct database *db, const char *directory, bool is_standby, struct findings *ret)
+{
+    const char *id = resource_id(db->resource);
+    struct statvfs volume;
+    uint64_t bytes = 0;
+
+    if (statvfs(directory, &volume) < 0) {
+        struct err e = {0};
+
+        (void)err_set(&e, ERR_SYSTEM, "%s: %s", directory, strerror(errno));
+        FINDING(ret, "database-not-checked", "resource", id, "database", db->node, "error", e.text);
+        return;
+    }
+    /* Some file systems do not count their inodes. */
+    if (volume.f_files == 0 || volume.f_favail > 0) {
+        bytes = (uint64_t)volume.f_bavail * volume.f_frsize;
+    }
+    if (bytes >= LOW_BYTES) {
+        return;
+    }
+    if (is_standby) {
+        FINDING(ret, "standby-volume-full", "resource", id, "node", db->node, "directory",
+                directory);
+    } else if (bytes < FULL_BYTES) {
+        FINDING(ret, "database-volume-full", "resource", id, "directory", directory);
+    } else {
+        FINDING(ret, "database-volume-low", "resource", id, "directory", directory);
+    }
+}
+
+/* The standby has WAL that it has not replayed. Only a second look tells whether it is stuck. */
+static void
+check_progress(const struct database *db, const char *position, const struct findings *before,
+               struct findings *ret)
+{
+    const struct finding *last = database_fact(before, "database-replay", NULL);
+    const char *id = resource_id(db->resource);
+    uint64_t now_s = (uint64_t)deadline_wall_s(db->deadline);
+    uint64_t seen_s = now_s;
+
+    if (last != NULL && strcmp(finding_get(last, "value"), position) == 0) {
+        seen_s = finding_get_number(last, "seen");
+    }
+    FINDING(ret, "fact", "kind", "database-replay", "name", "position", "value", position,
+            "resource", id, "seen", NUMBER(seen_s));
+    if (now_s >= seen_s + STALL_S) {
+        FINDING(ret, "standby-replay-stuck", "resource", id, "node", db->node, "position",
+                position);
+    }
+}
+
+static void
+report_rows(const struct database *db, char *rows, const struct findings *before,
+            struct findings *ret)
+{
+    const char *id = resource_id(db->resource);
+    const char *row[DATABASE_COLUMNS];
+    bool is_standby = rows != NULL && strstr(rows, "role\tstandby\n") != NULL;
+
+    while (database_next_row(&rows, row)) {
+        if (strcmp(row[0], "role") == 0) {
+            FINDING(ret, "fact", "kind", "database-role", "name", "role", "value", row[1],
+                    "resource", id);
+        } else if (strcmp(row[0], "full") == 0) {
+            FINDING(ret, "database-connections-full", "resource", id);
+        } else if (strcmp(row[0], "read-only") == 0) {
+            FINDING(ret, "database-read-only", "resource", id);
+        } else if (strcmp(row[0], "directory") == 0) {
+            check_room(db, row[1], is_standby, ret);
+        } else if (strcmp(row[0], "paused") == 0) {
+            FINDING(ret, "standby-replay-paused", "resource", id, "node", db->node);
+        } else if (strcmp(row[0], "delayed") == 0) {
+            FINDING(ret, "standby-replay-delayed", "resource", id, "node", db->node);
+        } else if (strcmp(row[0], "behind") == 0) {
+            check_progress(db, row[1], before, ret);
+        }
+    }
+}
+
+static int
+ask(const struct database *db, struct buf *ret, struct err *e)
+{
+    OCF_BUF struct buf access = BUF_INIT(CIB_OUTPUT_MAX);
+
+    TRY(database_query(db->cib, db->resource, access_query, db->deadline, &access, e));
+    if (strstr(buf_str(&access), "able\n") == NULL) {
+        return err_set(e, ERR_SYSTEM, "this needs a superuser and PostgreSQL 11 or later");
+    }
+    return database_query(db->cib, db->resource, state_query, db->deadline, ret, e);
+}
+
+bool
+database_state_check(const struct database *db, const struct findings *before, struct findings *ret)
+{
+    OCF_BUF struct buf answer = BUF_INIT(CIB_OUTPUT_MAX);
+    const char *id = resource_id(db->resource);
+    struct err e = {0};
+
+    if (ask(db, &answer, &e) == 0) {
+        report_rows(db, answer.data, before, ret);
+        return true;
+    }
+    /* Without postgresql-query, a full database refuses this check too. */
+    if (strstr(e.text, "too many clients") != NULL) {
+        FINDING(ret, "database-connections-full", "resource", id);
+    }
+    FINDING(ret, "database-not-checked", "resource", id, "database", db->node, "error", e.text);
+    return false;
+}
