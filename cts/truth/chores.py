@@ -42,6 +42,8 @@ def prepare_node(site: Site, services: list[Service]) -> None:
     site.ec2("ModifyNetworkInterfaceAttribute", NetworkInterfaceId=new.enis[0].id, Groups=groups)
     for service in services:
         site.install(service, NEW_NODE)
+    # The lab has written these for a cluster of all its instances.
+    site.script(NEW_NODE, "rm -f /etc/corosync/corosync.conf /var/lib/pacemaker/cib/*", {})
     pcsd.start(site.lab, *FIRST_NODES, NEW_NODE)
     pcsd.authenticate(site.lab, FIRST_NODES[0], *FIRST_NODES, NEW_NODE)
 
