@@ -49,8 +49,10 @@ def prepare_node(site: Site, services: list[Service]) -> None:
 
 
 def _renew(site: Site, services: list[Service]) -> None:
+    """As the manual says, a check follows. Until then the nodes report what the scripts have mended."""
     for service in services:
         site.run_scripts(service)
+    site.operator.attempt(FIRST_NODES[0], "ocf-aws", "check")
 
 
 def add_node(site: Site, services: list[Service]) -> None:
