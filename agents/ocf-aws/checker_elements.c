@@ -31,7 +31,7 @@ static const struct element {
     {"group", "part", "id", PLANNED "rank"},
     {"resource", "part", "id", PLANNED "agent suse-agent group clone rank like"},
     {"param", "resource template variant", "name", PLANNED "value"},
-    {"meta", "resource template group", "name", PLANNED "value"},
+    {"meta", "resource template group", "name", PLANNED "value after-crmsh"},
     {"clone-meta", "resource template", "name", PLANNED "value after-crmsh"},
     {"op", "resource template", "name", PLANNED "interval timeout role level on-fail enabled"},
     {"variant", "resource", "id", PLANNED "join"},
@@ -152,7 +152,8 @@ checker_check_elements(struct checker *c)
     forbid(c, ".//*[count(@en | @ja) = 1][not(self::header)]", "needs both \"en\" and \"ja\"");
     forbid(c, "part/resource[@like][not(@like = /*/part/template/@name)]", "names no <template>");
     forbid(c, "part/option[@name = preceding::option/@name]", "has the name of an earlier option");
-    forbid(c, "(part/require | part/offer | part/recall)[not(@name = /*/part/option/@name)]", "names no option");
+    forbid(c, "(part/require | part/offer | part/recall)[not(@name = /*/part/option/@name)]",
+           "names no option");
     forbid(c, "part[@option][not(@value and @option = ../part/option[@kind='choice']/@name)]",
            "needs an option of the kind \"choice\", and a value");
     for (const struct xml_node **n = SELECT(c->root, "part/step"); *n != NULL; n++) {

@@ -42,7 +42,8 @@ static void
 add_children(struct parts *p, const struct xml_node *from, const struct xml_node *to)
 {
     for (const struct xml_node *n = xml_first(from); n != NULL; n = xml_next(n)) {
-        if (!pool_has_word("engine option recall require offer set add template source", xml_name(n))) {
+        if (!pool_has_word("engine option recall require offer set add template source",
+                           xml_name(n))) {
             parts_repeat(p, n, add_element, &to);
         }
     }

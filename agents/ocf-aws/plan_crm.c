@@ -9,6 +9,9 @@
 #define NEXT_LINE  " \\\n   "
 #define PLAIN      "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._-"
 
+/* crmsh warns of meta attributes that it does not know, so cluster.sh sets these afterwards. */
+#define FOR_CRMSH "[not(@after-crmsh) or /plan/@example != '']"
+
 static void
 add_value(struct buf *b, const char *value)
 {
@@ -91,11 +94,10 @@ add_resource(struct buf *b, const struct xml_node *n)
         add_option(b, "enabled", A(*op, "enabled"));
         add_option(b, "OCF_CHECK_LEVEL", A(*op, "level"));
     }
-    add_pairs(b, NEXT_LINE " meta", SELECT(n, "meta"));
+    add_pairs(b, NEXT_LINE " meta", SELECT(n, "meta" FOR_CRMSH));
     if (xml_attribute(n, "clone") != NULL) {
         BUF_CAT(b, "\n\nclone ", id, "-clone ", id);
-        add_pairs(b, NEXT_LINE " meta",
-                  SELECT(n, "clone-meta[not(@after-crmsh) or /plan/@example != '']"));
+        add_pairs(b, NEXT_LINE " meta", SELECT(n, "clone-meta" FOR_CRMSH));
     }
 }
 
@@ -112,7 +114,7 @@ add_top(struct buf *b, const struct xml_node *top)
         for (size_t i = 0; members[i] != NULL; i++) {
             BUF_CAT(b, " ", A(members[i], "id"));
         }
-        add_pairs(b, NEXT_LINE " meta", SELECT(top, "meta"));
+        add_pairs(b, NEXT_LINE " meta", SELECT(top, "meta" FOR_CRMSH));
     }
 }
 

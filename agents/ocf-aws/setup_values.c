@@ -158,6 +158,11 @@ setup_give_value(const struct terminal *t, struct parts *p, const struct xml_nod
     parts_give(p, name, normalize(option, value));
     if (cib_is(option, "kind", "url")) {
         parts_give(p, pool_format("%s_port", name), kind_port_of_url(value));
+    } else if (cib_is(option, "kind", "ports")) {
+        const char *range = normalize(option, value);
+
+        /* The first TCP port, or "" for UDP. */
+        parts_give(p, pool_format("%s_start", name), pool_copy(range, strspn(range, "0123456789")));
     } else if (cib_is(option, "kind", "host")) {
         parts_give(p, pool_format("%s_domain", name), value + strcspn(value, ".") + 1);
     } else if (cib_is(option, "kind", "sap-instance")) {

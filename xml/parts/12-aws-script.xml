@@ -25,12 +25,25 @@
   <add name="node_rules" value="in:{node_port_list}={node_list}" if="node_ports"/>
   <add name="node_rules" value="out:{node_port_list}={node_list}" if="node_ports opens_outbound"/>
   <add name="node_rules" value="out:{node_port_list}={address_list}" if="data=replication node_ports addresses opens_outbound"/>
+  <!-- Each node asks the service at the address of the clients, and tries its port on the other nodes. -->
+  <set name="asked_port" value="{port}" if="port@tcp_ports"/>
+  <set name="asked_port" value="{port_start}" if="port_start"/>
+  <add name="asked_addresses" each="a in addresses" value="{a}" if="!a={ers_ip}"/>
+  <add name="asked_addresses" each="r,a in region_ips" value="{a}"/>
+  <add name="askers" each="n,a in nodes" value="{a}" join=","/>
+  <add name="asked_list" each="a in asked_addresses" value="{a}" join=","/>
+  <add name="asked_list" value="{askers}" join=","/>
+  <add name="asking_rules" value="in:{asked_port}={askers}" if="asked_port"/>
+  <add name="asking_rules" value="out:{asked_port}={asked_list}" if="asked_port opens_outbound"/>
   <aws each="r,peers in service_rules" id="service {r} {peers}" name="{r}" value="{peers}"
     en="Security group rules for clients: direction, ports (TCP unless named) and peers. An outbound rule lets the new node reset open connections."
     ja="クライアント用のセキュリティグループルール (方向、ポート、相手。記載がなければ TCP)。アウトバウンドは、引き継いだノードが既存の接続をリセットするために使う。"/>
   <aws each="r,peers in node_rules" id="node {r} {peers}" name="{r}" value="{peers}"
     en="Security group rules between the nodes, on the interface of Corosync. The cluster's own ports must be open already."
     ja="ノード間のセキュリティグループルール。Corosync のインターフェイスに適用する。クラスター自体のポートは、事前に開放しておく。"/>
+  <aws each="r,peers in asking_rules" id="asking {r} {peers}" name="{r}" value="{peers}"
+    en="Security group rules by which the nodes check that the service answers, unless another rule covers them. If Corosync has an interface of its own, the first interface needs them too, with its addresses."
+    ja="サービスの応答をノードが確認するためのセキュリティグループのルール。他のルールに含まれる場合は作成しない。Corosync に専用のインターフェイスがある場合は、プライマリインターフェイスにも、そのアドレスで同じルールが必要。"/>
   <aws each="r,peers in gateway_rules" id="gateway {r} {peers}" name="{r}" value="{peers}"
     en="Security group rules of the gateways. A port that they forward is also open on the gateways themselves."
     ja="ゲートウェイのセキュリティグループルール。転送するポートは、ゲートウェイ自体に対しても開放される。"/>
@@ -48,7 +61,7 @@
   <step of="aws" file="nodes.sh" rank="5" uses="name cluster_name nodes all_instances regions vpc vpc_networks gateways"/>
   <step of="aws" file="policies.sh" rank="10" uses="stops_instances"/>
   <step of="aws" file="roles.sh" rank="11" uses="node_role permissions_boundary"/>
-  <step of="aws" file="groups.sh" rank="20" uses="ports security_group service_rules node_rules gateway_rules"/>
+  <step of="aws" file="groups.sh" rank="20" uses="ports security_group service_rules node_rules gateway_rules asked_port asked_addresses opens_outbound"/>
   <step of="aws" file="routes.sh" rank="30" uses="clients routed routes route_tables region_ips remote_nodes ticket booth_ip role_arn"/>
   <step of="aws" file="transit-gateways.sh" rank="31" uses="ip transit_gateway transit_gateway_ip transit_gateways transit_gateway_role_arn"/>
   <step of="aws" file="addresses.sh" rank="40" uses="elastic_ip secondary_ip"/>

@@ -10,7 +10,7 @@
   <step of="cluster" file="age.sh" rank="2" uses="name vpc epoch_property recorded_epoch options_property wanted_options"/>
   <step of="cluster" file="compare.sh" rank="3"
     uses="name first_node nodes node_numbers recorded_instances region vpc vpc_networks token quorum_device wanted_options installed_options without"/>
-  <step of="cluster" file="configure.sh" rank="88" uses="name has_health ticket_name"
+  <step of="cluster" file="configure.sh" rank="88" uses="name shown_name has_health ticket_name"
     en="resources, fencing and settings of the cluster, by pcs, crmsh or XML" ja="リソース、フェンシング、クラスター設定の登録 (pcs、crmsh、XML のいずれか)"/>
   <step of="cluster" file="apply.sh" rank="99" uses="name anchor"/>
 </part>

@@ -15,7 +15,7 @@
     ja="レプリケーション構成のデータベースはクラスターに 1 つだけで、既存のリソース db は {name} のものではありません。--data disk を指定してください。"/>
   <set name="volume" value="/srv"/>
   <set name="group" value=""/>
-  <set name="promoted" value="db-clone"/>
+  <set name="promotable" value="db"/>
   <add name="node_ports" value="tcp/5432"/>
   <add name="node_names" each="n,a in nodes" value="{n}"/>
   <add name="node_addresses" each="n,a in nodes" value="{a}" join=","/>

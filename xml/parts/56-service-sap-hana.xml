@@ -12,7 +12,7 @@
   <set name="refuses_disk" value="yes"/>
   <set name="keeps_failures" value="yes"/>
   <set name="group" value=""/>
-  <set name="promoted" value="{prefix}hana-clone"/>
+  <set name="promotable" value="{prefix}hana"/>
   <set name="address_rank" value="70"/>
   <set name="hana_volumes" value="data log"/>
   <property name="priority-fencing-delay" if="priority"

@@ -186,6 +186,21 @@ def test_ready_command_is_set_recalled_and_cleared(web: Cluster) -> None:
     assert web.values(ready) == []
 
 
+NAMED = "resources/*/meta_attributes/nvpair[@name='aws-service-name']"
+
+
+@pytest.mark.parametrize(("commit", "names"), [(None, ["web"]), (release.FOURTH, [])])
+def test_installed_service_keeps_its_name(
+    empty: Cluster, commit: str | None, names: list[str]
+) -> None:
+    options = f"{DB} --data replication"
+    empty.install(options, release.build(commit) / "build/bin/ocf-aws" if commit else PROGRAM)
+    assert empty.apply(options) == []
+    assert empty.apply("--name web --probe-port 3998") != []
+    assert empty.values(NAMED, "value") == names
+    assert empty.values("crm_config//*[@name='web-setup-port']", "value") == ["5432"]
+
+
 def test_new_member_gets_its_place_in_the_group(web):
     web.apply("--name web --secondary-ip 10.0.2.50")
     assert web.values("resources/group/primitive") == ["web-vip", "web-sip", "web-service"]

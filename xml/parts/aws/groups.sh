@@ -137,7 +137,13 @@ networks_of() {
     done
 }
 
-# want_rules VPC/NAME 'in|out:PORT,...=PEER,... ...'
+# is_covered VPC/NAME RULE: another rule of this service allows as much. Those of other services may go at any time.
+is_covered() {
+    [ -n "$(pick 4 wanted rule _ "$1" | awk -F , -v rule="$2" 'BEGIN { split(rule, own, ",") }
+        $1 == own[1] && $2 == own[2] && $3 + 0 <= own[3] + 0 && $4 + 0 >= own[4] + 0 { print $5 }' | matching covering 1 "${2##*,}")" ]
+}
+
+# want_rules VPC/NAME 'in|out:PORT,...=PEER,... ...' [unless-covered]
 want_rules() (
     id=$(group_id "$1")
     for entry in $2; do
@@ -146,6 +152,7 @@ want_rules() (
             for peer in $peers; do
                 rule=${listed%%:*},$(port_range "$port"),$peer
                 case $rule in *,icmp,*:*) rule=${listed%%:*},icmpv6,-1,-1,$peer ;; esac
+                if [ -n "${3-}" ] && is_covered "$1" "$rule"; then continue; fi
                 want rule "$1" "$rule"
                 for existing in $(pick 1 rules _ "$id" "$rule"); do
                     ! needs_mark "$existing" rule rule "$1" "$rule" || want mark rule "$existing"
@@ -155,7 +162,7 @@ want_rules() (
     done
 )
 
-# open_ports INTERFACE VPC NAME RULES: NAME is that of the group, unless the user has named one.
+# open_ports INTERFACE VPC NAME RULES [unless-covered]: NAME is that of the group, unless the user has named one.
 open_ports() (
     [ -n "$4" ] || exit 0
     place=$2/$3
@@ -174,7 +181,36 @@ open_ports() (
         want closure "$place" -
     fi
     want attachment "$1" "$place"
-    ! once rules "$place" "$(digest "$4")" || want_rules "$place" "$4"
+    ! once rules "$place" "$(digest "$4")" || want_rules "$place" "$4" "${5-}"
+)
+
+# Print the addresses from which the nodes reach $asked_addresses: the first of each family on the first interface.
+asking_addresses() {
+    for eni in $(pick 5 nodes); do
+        ! is_inside "$asked_addresses" 0.0.0.0/0 || pick 2 addresses "$eni" | sed /:/d | sed -n 1p
+        ! is_inside "$asked_addresses" ::/0 || pick 2 addresses "$eni" | sed /:/!d | sed -n 1p
+    done
+}
+
+# asking_rules 'SOURCE ...' 'DESTINATION ...'
+asking_rules() {
+    [ -z "$1" ] || echo "in:$asked_port=$(words "$1" | joined ,)"
+    [ -z "$2" ] || [ -z "$opens_outbound" ] || echo "out:$asked_port=$(words "$2" | joined ,)"
+}
+
+# Each node asks the service at the address of the clients, and tries its port at the Corosync addresses of the others.
+want_asking() (
+    askers=$(asking_addresses) members=$(pick 7 nodes) servers=$(nodes_for service | cut -d ' ' -f 7)
+    rows nodes | while read -r node at _ network eni link _; do
+        sources=$askers destinations=$asked_addresses title=$label
+        if [ "$link" = "$eni" ]; then
+            sources=$(words "$sources $members") destinations=$(words "$destinations $servers")
+        else
+            open_ports "$link" "$network" "$label-nodes" "$(asking_rules "$members" "$servers")" unless-covered
+        fi
+        if among "$node" "$gateways"; then sources='' title=$label-gateways; fi
+        open_ports "$eni" "$network" "$title" "$(asking_rules "$sources" "$destinations")" unless-covered
+    done
 )
 
 want_groups() {
@@ -184,6 +220,7 @@ want_groups() {
         if [ "$link" = "$eni" ] && [ -z "$gateways" ]; then title=$label; else title=$label-nodes; fi
         open_ports "$link" "$network" "$title" "$node_rules"
     done
+    [ -z "$asked_port" ] || want_asking
 }
 
 # Count the rules of one direction (in, out) and one family (0 for IPv4, 1 for IPv6), as the quota does.

@@ -24,7 +24,9 @@ add_service() {
     crm) crm configure load update cluster.crm ;;
     xml) cibadmin --modify --allow-create --scope configuration --xml-file cluster.xml ;;
     esac
-    # crmsh before 4.6 does not know this attribute and would warn, so cluster.crm lacks it.
+    # crmsh would warn of attributes that it does not know, so cluster.crm lacks these. Version 4.6 knows the second.
+    [ "$form" != crm ] || [ -z "$shown_name" ] ||
+        crm_resource --resource "$anchor" --meta --set-parameter aws-service-name --parameter-value "$shown_name"
     [ "$form" != crm ] || [ -n "$has_health" ] ||
         crm_resource --resource health-clone --meta --set-parameter allow-unhealthy-nodes --parameter-value true
     settle "the cluster has $name, but is still starting it"
