@@ -107,6 +107,7 @@ give_list(const struct terminal *t, struct parts *p, const struct xml_node *opti
     const char *allowed = terminal_say(t, kind->english, kind->japanese);
     const char **items = pool_split(value, ", ");
     const char *list = "";
+    size_t n = 0;
 
     allowed = pool_format("%s: %s", cib_attribute(option, "argument"), allowed);
     for (size_t i = 0; items[i] != NULL; i++) {
@@ -131,11 +132,13 @@ give_list(const struct terminal *t, struct parts *p, const struct xml_node *opti
             return refuse_repetition(t, option, items[i] + len + 1);
         }
         list = pool_format("%s%s%s", list, i > 0 ? " " : "", items[i]);
+        n++;
     }
-    if (items[0] == NULL) {
+    if (n == 0) {
         return refuse_value(t, option, value, allowed);
     }
     parts_give(p, cib_attribute(option, "name"), list);
+    parts_give(p, pool_format("%s_count", cib_attribute(option, "name")), pool_format("%zu", n));
     return NULL;
 }
 

@@ -5,6 +5,7 @@
  */
 #include "check/check.h"
 #include "route_tables.h"
+#include "vip/client_subnets.h"
 #include "vip/forwarding.h"
 #include "vip/unseen_routes.h"
 
@@ -171,6 +172,14 @@ preflight(struct ocf_ctx *ctx)
     }
     if (rc == 0 && p->route_tables.n == 0) {
         node_interfaces_remember(ctx, p->nic.vpc_id);
+    }
+    if (rc == 0) {
+        client_subnets_preflight(ctx,
+                                 &(struct client_subnets_input){.session = &ctx->client.session,
+                                                                .vpc_id = p->nic.vpc_id,
+                                                                .addresses = &p->vip.addresses,
+                                                                .clients = &p->routes.clients,
+                                                                .tables = &p->tables});
     }
 }
 

@@ -6,6 +6,7 @@
 #include "return_path.h"
 #include "takeover.h"
 #include "vip/attachment_subnets.h"
+#include "vip/client_subnets.h"
 #include "vip/unseen_routes.h"
 
 #include <sys/param.h>
@@ -214,6 +215,12 @@ preflight(struct ocf_ctx *ctx)
     route_preflight_eni(ctx, &t->routes, t->nic.eni_id, vip_preflight_is_here(ctx, &t->vip));
     if (t->regions[0].answered) {
         node_interfaces_remember(ctx, t->nic.vpc_id);
+        client_subnets_preflight(
+            ctx, &(struct client_subnets_input){.session = t->regions[0].session,
+                                                .vpc_id = t->nic.vpc_id,
+                                                .addresses = &t->vip.addresses,
+                                                .clients = &t->routes.clients,
+                                                .tables = &t->regions[0].vpc_tables});
     }
 }
 

@@ -58,6 +58,7 @@ ec2_route_tables_done(struct ec2_route_tables *t)
 {
     for (size_t i = 0; i < t->n; i++) {
         free(t->tables[i].routes);
+        ec2_ids_done(&t->tables[i].subnets);
     }
     free(t->tables);
     *t = (struct ec2_route_tables){0};
@@ -73,6 +74,24 @@ ec2_copy_id(const struct xml_node *item, const char *name, const char *prefix, c
     }
     (void)snprintf(ret, AWS_ID_MAX, "%s", id);
     return true;
+}
+
+const struct ec2_route_table *
+ec2_table_of_subnet(const struct ec2_route_tables *all, const char *subnet_id)
+{
+    const struct ec2_route_table *main_table = NULL;
+
+    for (size_t i = 0; i < all->n; i++) {
+        const struct ec2_route_table *t = &all->tables[i];
+
+        for (size_t k = 0; k < t->subnets.n; k++) {
+            if (strcmp(t->subnets.items[k], subnet_id) == 0) {
+                return t;
+            }
+        }
+        main_table = t->is_main ? t : main_table;
+    }
+    return main_table;
 }
 
 const struct ec2_route *
@@ -239,6 +258,26 @@ read_routes(const struct xml_node *item, const struct ec2_table_query *q, struct
     return 0;
 }
 
+/* EC2 goes on listing an association for a while after it has ended. */
+static void
+read_associations(const struct xml_node *item, struct ec2_route_table *t)
+{
+    for (const struct xml_node *n = xml_first(xml_find(item, "associationSet")); n != NULL;
+         n = xml_next(n)) {
+        char subnet_id[AWS_ID_MAX];
+
+        if (xml_text(n, "associationState/state") != NULL &&
+            !xml_is(n, "associationState/state", "associated") &&
+            !xml_is(n, "associationState/state", "associating")) {
+            continue;
+        }
+        t->is_main |= xml_is(n, "main", "true");
+        if (ec2_copy_id(n, "subnetId", "subnet", subnet_id)) {
+            ec2_ids_add(&t->subnets, subnet_id);
+        }
+    }
+}
+
 /*
  * Parse one route table and add it to `all`. If `all` already has this table, add only the routes.
  * If the query selects none of the routes, add the table only if the query names its id.
@@ -267,6 +306,8 @@ read_table(const struct xml_node *item, const struct ec2_table_query *q,
     }
     if (rc < 0) {
         free(t.routes);
+    } else if (q->with_subnets && t.n_routes > 0) {
+        read_associations(item, &all->tables[all->n - 1]);
     }
     return rc;
 }

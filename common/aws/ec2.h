@@ -78,6 +78,9 @@ struct ec2_route_table {
     char via_tgw[AWS_ID_MAX];
     /* The target of any one route to a VPC peering or a virtual private gateway, or "". */
     char edge_id[AWS_ID_MAX];
+    /* Only a query with with_subnets sets these members. */
+    struct ec2_ids subnets; /* those that are explicitly associated with the table */
+    bool is_main;
 };
 
 struct ec2_route_tables {
@@ -86,6 +89,10 @@ struct ec2_route_tables {
 };
 
 void ec2_route_tables_done(struct ec2_route_tables *t);
+
+/*! \brief Return the table that a subnet uses, or NULL. \p all must be read with_subnets. */
+const struct ec2_route_table *ec2_table_of_subnet(const struct ec2_route_tables *all,
+                                                  const char *subnet_id);
 
 /*! \brief Find the route to exactly this destination; NULL when there is no such route. */
 const struct ec2_route *ec2_find_route(const struct ec2_route_table *t,
@@ -118,8 +125,9 @@ struct ec2_table_query {
      */
     const struct addr *destinations;
     size_t n_destinations;
-    bool every_route; /* select all routes; `destinations` must then be empty */
-    bool local_only;  /* select only the "local" routes; `destinations` must then be empty */
+    bool every_route;  /* select all routes; `destinations` must then be empty */
+    bool local_only;   /* select only the "local" routes; `destinations` must then be empty */
+    bool with_subnets; /* also read the associations */
 };
 
 /*!

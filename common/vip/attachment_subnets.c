@@ -4,6 +4,7 @@
 
 #include "aws/errors.h"
 #include "vip/not_checked.h"
+#include "vip/routes.h"
 
 #define SUBJECT "route tables of Transit Gateway attachments"
 
@@ -39,38 +40,18 @@ passes_on(const struct ec2_route_table *table, const struct addr *a)
                                                     resource_id_is(route->target, "vpce"))));
 }
 
-/* Return the target that the other tables of the VPC have for an address, or NULL. */
-static const char *
-find_target(const struct attachment_subnets_input *in, const struct addr *a)
-{
-    for (size_t i = 0; i < in->tables->n; i++) {
-        const struct ec2_route_table *table = &in->tables->tables[i];
-        const struct ec2_route *route = ec2_find_route(table, a);
-
-        if (route != NULL && strcmp(table->vpc_id, in->vpc_id) == 0 &&
-            (resource_id_is(route->target, "eni") || resource_id_is(route->target, "tgw"))) {
-            return route->target;
-        }
-    }
-    return NULL;
-}
-
 static void
 check_address(const struct ocf_ctx *ctx, const struct attachment_subnets_input *in,
               const struct ec2_route_table *table, const char *subnet_id, const struct addr *a)
 {
-    const char *target = find_target(in, a);
+    const char *target = route_find_target(in->tables, in->vpc_id, a);
     OCF_BUF struct buf command = BUF_INIT(ERR_ADVICE_MAX);
 
     /* If no table of the VPC has the route, the agent has reported that. */
     if (target == NULL || passes_on(table, a)) {
         return;
     }
-    buf_addf(&command,
-             "aws ec2 create-route --region %s --route-table-id %s --destination-%s %s --%s %s",
-             in->session->region, table->id,
-             a->family == AF_INET ? "cidr-block" : "ipv6-cidr-block", CIDR_TEXT(a),
-             resource_id_is(target, "tgw") ? "transit-gateway-id" : "network-interface-id", target);
+    route_write_creation(in->session->region, table->id, a, target, &command);
     if (in->has_clients) {
         OCF_FINDING(ctx, "attachment-cuts-off-clients", "table", table->id, "subnet", subnet_id,
                     "address", CIDR_TEXT(a), "command", buf_str(&command));

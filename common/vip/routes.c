@@ -42,6 +42,18 @@ const struct param route_rows[] = {
           "finds it on. While the check is on, AWS drops packets to the address.",
           "起動時、および監視で有効と判明したときに、ENI の送信元/送信先チェックを無効にします。"
           "チェックが有効な間、このアドレス宛のパケットは AWS により破棄されます。"}},
+    {.name = "clients",
+     .type = PARAM_CIDRS,
+     .flags = PARAM_RELOADABLE | PARAM_TUNING,
+     .offset = offsetof(struct route_params, clients),
+     .shortdesc = {"Networks of the clients", "クライアントのネットワーク"},
+     .longdesc =
+         {"The checks report an error if a machine of the node's VPC is in these networks, and its "
+          "route table lacks the route. For other machines that is a note. No route depends on "
+          "this.",
+          "ノードの VPC 内でこのネットワークに属するマシンのルートテーブルにルートがない場合、"
+          "チェックでエラーを報告します。それ以外のマシンでは参考情報になります。"
+          "ルートの切り替えには影響しません。"}},
     {0},
 };
 
@@ -165,6 +177,31 @@ route_advise_creation(struct err *e, const char *region, const struct link *l)
                       l->container[0] == '\0' ? "RTB" : l->container,
                       l->address.family == AF_INET ? "cidr-block" : "ipv6-cidr-block",
                       CIDR_TEXT(&l->address), l->target);
+}
+
+const char *
+route_find_target(const struct ec2_route_tables *all, const char *vpc_id, const struct addr *a)
+{
+    for (size_t i = 0; i < all->n; i++) {
+        const struct ec2_route_table *table = &all->tables[i];
+        const struct ec2_route *route = ec2_find_route(table, a);
+
+        if (route != NULL && strcmp(table->vpc_id, vpc_id) == 0 &&
+            (resource_id_is(route->target, "eni") || resource_id_is(route->target, "tgw"))) {
+            return route->target;
+        }
+    }
+    return NULL;
+}
+
+void
+route_write_creation(const char *region, const char *table_id, const struct addr *a,
+                     const char *target, struct buf *ret)
+{
+    buf_addf(
+        ret, "aws ec2 create-route --region %s --route-table-id %s --destination-%s %s --%s %s",
+        region, table_id, a->family == AF_INET ? "cidr-block" : "ipv6-cidr-block", CIDR_TEXT(a),
+        resource_id_is(target, "tgw") ? "transit-gateway-id" : "network-interface-id", target);
 }
 
 /* --- the source/destination check ------------------------------------------------------------ */

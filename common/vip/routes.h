@@ -12,13 +12,14 @@
 
 /* Parameters of all agents that change routes. Each agent's struct contains this struct. */
 struct route_params {
+    struct param_addresses clients;
     bool create_routes;
     bool disable_source_dest_check;
     bool check_turned_off; /* set by route_disable_source_dest_check(); this is not a parameter */
 };
 
 /*!
- * \brief The table with the parameter disable_source_dest_check
+ * \brief The table with the parameters disable_source_dest_check and clients
  *
  * To use this table in a struct param_table, set `base` to the offset of struct route_params in the
  * agent's struct.
@@ -71,6 +72,14 @@ void route_settle(struct ocf_ctx *ctx, const struct link *l, enum link_change ch
  * \param[in] region  the value for --region, or "" to omit that option
  */
 int route_advise_creation(struct err *e, const char *region, const struct link *l);
+
+/*! \brief Return the ENI or Transit Gateway to which a table of a VPC leads an address, or NULL. */
+const char *route_find_target(const struct ec2_route_tables *all, const char *vpc_id,
+                              const struct addr *a);
+
+/*! \brief Append the AWS CLI command that creates a route to an ENI or a Transit Gateway. */
+void route_write_creation(const char *region, const char *table_id, const struct addr *a,
+                          const char *target, struct buf *ret);
 
 /*!
  * \brief Turn off the source/destination check of the ENI, if the parameters ask for it

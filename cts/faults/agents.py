@@ -234,6 +234,9 @@ _TURN = ("ReplaceTransitGatewayRoute", "ReplaceTransitGatewayRoute")
 _DRIFTED = ("ReplaceRoute", *_TURN)
 _OWN_TABLES = ("ReplaceRoute", "ReplaceRoute", *_TURN)
 
+# A validation lists all tables of the VPC. One lacks the route, so it lists the interfaces too.
+_SUBNETS = (_FIND_ROUTES, _FIND_HOLDER)
+
 AGENTS = [
     Agent(
         "route-table-vip",
@@ -245,7 +248,7 @@ AGENTS = [
             **dict.fromkeys((PROBE, MONITOR, STANDBY), (_FIND_ROUTES,)),
             RELOAD: (_FIND_ROUTES, _FIND_ROUTES, "ReplaceRoute", _FIND_ROUTES),
             REPAIR: (_FIND_ROUTES, "ReplaceRoute", _FIND_ROUTES),
-            VALIDATE: (_FIND_ROUTES, "ReplaceRoute", "ReplaceRoute", _FIND_HOLDER),
+            VALIDATE: (_FIND_ROUTES, "ReplaceRoute", "ReplaceRoute", _FIND_HOLDER, *_SUBNETS),
             START: (_FIND_ROUTES, "ReplaceRoute", "ReplaceRoute", _FIND_ROUTES),
         },
         stays_at_aws=True,
@@ -335,7 +338,7 @@ AGENTS = [
             # It also reads the return path and the interfaces of the attachments, and tries each write.
             VALIDATE: (
                 *(*_LOOK * 5, _FIND_ROUTES, *_GATEWAYS * 3),
-                *(*_OWN_TABLES * 3, _FIND_HOLDER, _FIND_HOLDER),
+                *(*_OWN_TABLES * 3, _FIND_HOLDER, _FIND_HOLDER, *_SUBNETS),
             ),
             # It writes every route, and at the end it reads its own region again.
             START: (*_LOOK * 4, *_GATEWAYS * 3, *_OWN_TABLES * 3),

@@ -1,7 +1,7 @@
 <!-- SPDX-License-Identifier: GPL-2.0-or-later -->
 <part en="All services" ja="共通">
   <engine gives="node_numbers node_count first_node recorded_instances vpc vpc_networks service_units service_user unit_owners
-    service_argument check_url_port port_start dns_name_domain ascs_sid ers_sid secrets
+    service_argument check_url_port port_start clients_count dns_name_domain ascs_sid ers_sid secrets
     arguments typed changed installed has_no_memory wanted_options installed_options"
     reads="output example other_services own_resources property_set default_set
     recorded_options recorded_nodes names_of_nodes pinned port_property shared_resources"/>

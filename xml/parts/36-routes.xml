@@ -8,4 +8,14 @@
   <resource each="w in route_movers" id="{w}">
     <param name="role_arn" value="{role_arn}" en="Only the owner of a VPC may change its routes." ja="VPC のルートは、所有者だけが変更できる。"/>
   </resource>
+  <!-- aws.sh routes the tables of all clients, unless the user has chosen tables. The agents take up to 32 networks. -->
+  <set name="allowed_counts" value="1-32"/>
+  <set name="routed_clients" value="{clients}" if="!route_tables !example"/>
+  <set name="routed_clients" value="" if="clients_count !clients_count@allowed_counts"/>
+  <set name="address_movers" value="{vip} {global_vip} {prefix}ers-vip" if="routed_clients"/>
+  <resource each="w in address_movers" id="{w}">
+    <param name="clients" value="{routed_clients}"
+      en="The checks report a subnet with such clients whose route table lacks the route."
+      ja="このクライアントのあるサブネットのルートテーブルにルートがなければ、チェックで報告する。"/>
+  </resource>
 </part>

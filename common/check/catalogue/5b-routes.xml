@@ -20,6 +20,42 @@
     <details-ja>このテーブルを使うサブネットからは、サービスに到達できません。</details-ja>
     <page>reference/route-table-vip.md#removing-a-route-table</page>
   </finding>
+  <finding id="clients-lack-route" scope="resource" severity="error" clients="some-lost">
+    <cause>clients in {subnets} do not reach {address}, because their route table {table} has no route to it</cause>
+    <cause-ja>ルートテーブル {table} に {address} へのルートがないため、{subnets} のクライアントは接続できません</cause-ja>
+    <remedy>run the service's aws.sh again. Without one, let the IAM policy of the nodes change {table}, add it to route_tables if that is set, and then run: {creation}</remedy>
+    <remedy-ja>サービスの aws.sh を再実行する。aws.sh がない場合は、ノードの IAM ポリシーで {table} の変更を許可し、route_tables を設定していればそこにも追加してから、次を実行する: {creation}</remedy-ja>
+    <details>These subnets have machines in the networks of the parameter clients. If none of them is a client, narrow that parameter, or --clients of setup. Create the route last: a failover fails if the nodes may not change a table that has it.</details>
+    <details-ja>これらのサブネットには、パラメーター clients のネットワークに属するマシンがあります。いずれもクライアントでない場合は、このパラメーターか setup の --clients の範囲を狭めてください。ルートのあるテーブルをノードが変更できないとフェイルオーバーが失敗するため、ルートは最後に作成します。</details-ja>
+    <page>reference/route-table-vip.md#subnets-without-the-route</page>
+  </finding>
+  <finding id="clients-take-detour" scope="resource" severity="warning">
+    <cause>clients in {subnets} may not reach {address}: their route table {table} has no route to it, and sends the packets to {detour}</cause>
+    <cause-ja>ルートテーブル {table} に {address} へのルートがなく、パケットが {detour} に送られるため、{subnets} のクライアントは接続できない可能性があります</cause-ja>
+    <remedy>run the service's aws.sh again. Without one, let the IAM policy of the nodes change {table}, add it to route_tables if that is set, and then run: {creation}</remedy>
+    <remedy-ja>サービスの aws.sh を再実行する。aws.sh がない場合は、ノードの IAM ポリシーで {table} の変更を許可し、route_tables を設定していればそこにも追加してから、次を実行する: {creation}</remedy-ja>
+    <details>A NAT gateway, a firewall or a Transit Gateway may pass the packets on; the agent cannot tell. If this way is intended, take the subnets out of the parameter clients, or give --route-tables to setup.</details>
+    <details-ja>NAT ゲートウェイ、ファイアウォール、Transit Gateway がパケットを転送する場合もありますが、エージェントには判断できません。意図した経路であれば、パラメーター clients からこのサブネットを外すか、setup に --route-tables を指定してください。</details-ja>
+    <page>reference/route-table-vip.md#subnets-without-the-route</page>
+  </finding>
+  <finding id="subnets-lack-route" scope="resource" severity="note">
+    <cause>{table} has no route to {address}, so any client in {subnets} may not reach it</cause>
+    <cause-ja>{table} に {address} へのルートがないため、{subnets} にクライアントがあれば接続できない可能性があります</cause-ja>
+    <remedy>nothing if no client is there. Otherwise let the IAM policy of the nodes change {table}, add it to route_tables if that is set, and then run: {creation}</remedy>
+    <remedy-ja>クライアントがなければ対処は不要。ある場合は、ノードの IAM ポリシーで {table} の変更を許可し、route_tables を設定していればそこにも追加してから、次を実行する: {creation}</remedy-ja>
+    <details>For a service of setup, aws.sh does all this once --clients or --route-tables includes the subnets. The parameter clients turns this note into an error for its networks. The validation names up to 10 tables.</details>
+    <details-ja>setup で構築したサービスでは、--clients か --route-tables にこのサブネットを含めれば、aws.sh がすべて行います。パラメーター clients に指定したネットワークでは、エラーとして報告されます。表示されるテーブルは 10 個までです。</details-ja>
+    <page>reference/route-table-vip.md#subnets-without-the-route</page>
+  </finding>
+  <finding id="subnets-not-checked" scope="resource" severity="note">
+    <cause>it is unknown whether all clients in {vpc} have a route to the service: {error}</cause>
+    <cause-ja>{vpc} のすべてのクライアントにサービスへのルートがあるかどうかは不明です: {error}</cause-ja>
+    <remedy>connect from a client of each subnet. If the call was denied, allow it in the IAM policy</remedy>
+    <remedy-ja>各サブネットのクライアントから接続して確認する。呼び出しが拒否された場合は、IAM ポリシーで許可する</remedy-ja>
+    <details>The check lists all route tables of the VPC, and its network interfaces if a table lacks the route. It gives up after 3 s. A failover needs neither list.</details>
+    <details-ja>このチェックは VPC の全ルートテーブルを取得し、ルートのないテーブルがあればネットワークインターフェイスも取得します。3 秒で打ち切ります。フェイルオーバーには、どちらの一覧も不要です。</details-ja>
+    <page>reference/route-table-vip.md#subnets-without-the-route</page>
+  </finding>
   <finding id="attachment-cuts-off-clients" scope="resource" severity="error" clients="some-lost" failover="impossible">
     <cause>packets from the Transit Gateway stop in {subnet}, because {table} has no route to {address}</cause>
     <cause-ja>{table} に {address} へのルートがないため、Transit Gateway からのパケットが {subnet} で破棄されます</cause-ja>

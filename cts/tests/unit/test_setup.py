@@ -423,6 +423,60 @@ def test_complete_command_line_asks_nothing_and_names_ready(tmp_path: Path) -> N
     assert "Note: With --ready" not in setup(tmp_path, options, "--ready", "true").stdout
 
 
+@pytest.mark.parametrize(
+    ("options", "named"),
+    [
+        (NGINX, []),
+        (f"{POSTGRESQL} --ip 10.1.0.10 --data replication", ["db-clone"]),
+        (f"{REMOTE} {FAR}", ["db-clone"]),
+        (MIRROR, []),
+        *(
+            (f"--name db --clients 10.0.0.0/16 --service {kind} {SERVICES[kind]} {way}", [top])
+            for kind, way, top in [
+                ("sap-hana", "--ip 10.1.0.10", "db-hana-clone"),
+                ("sap-ascs-ers", "--ip 10.1.0.10", "db-ascs"),
+                ("vpn", "", "db-routes"),
+            ]
+        ),
+    ],
+)
+def test_service_is_given_its_name_where_no_group_has_it(
+    options: str, named: list[str], tmp_path: Path
+) -> None:
+    assert setup(tmp_path, options).returncode == 0
+    pair = "meta_attributes/nvpair[@name='aws-service-name'][@value='db']"
+    tops = ET.parse(tmp_path / "cluster.xml").iterfind(".//resources/*")
+    assert [top.get("id") for top in tops if top.find(pair) is not None] == named
+    commands = (tmp_path / "cluster.pcs").read_text()
+    assert len(re.findall('aws-service-name(=db|" value="db")', commands)) == len(named)
+    assert "aws-service-name" not in (tmp_path / "cluster.crm").read_text()
+    assert ("\nshown_name=db\n" in (tmp_path / "cluster.sh").read_text()) == bool(named)
+
+
+@pytest.mark.parametrize(
+    ("more", "clients"),
+    [
+        ("--clients 10.0.0.0/24,10.0.6.0/24", ["10.0.0.0/24 10.0.6.0/24"]),
+        ("--clients 10.0.0.0/16 --route-tables rtb-1", []),
+        ("--clients " + ",".join(f"10.0.{n}.0/24" for n in range(33)), []),
+    ],
+)
+def test_address_knows_the_clients_that_aws_sh_routes(
+    more: str, clients: list[str], tmp_path: Path
+) -> None:
+    assert setup(tmp_path, f"--name web --service nginx --ip 10.1.0.10 {more}").returncode == 0
+    pairs = ET.parse(tmp_path / "cluster.xml").iterfind(".//nvpair[@name='clients']")
+    assert [pair.get("value") for pair in pairs] == clients
+
+
+def test_nodes_ask_the_service_only_by_the_rules_that_are_wanted(tmp_path: Path) -> None:
+    inbound, outbound = "in:80 .*10.0.2.10,10.0.4.10", "out:80 .*10.1.0.10,10.0.2.10,10.0.4.10"
+    for more, wanted in (("", [True, True]), ("--no-outbound-rules", [True, False])):
+        assert setup(tmp_path, f"{NGINX} {more}").returncode == 0
+        sheet = (tmp_path / "sheet.md").read_text().replace("`", "")
+        assert [bool(re.search(rule, sheet)) for rule in (inbound, outbound)] == wanted
+
+
 def test_ticket_has_a_name_that_pcs_accepts(tmp_path):
     options = f"{REMOTE} {FAR}".replace("--name db ", "--name Erp_prod_1 ")
     assert setup(tmp_path / "out", options).returncode == 0
