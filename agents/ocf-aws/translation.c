@@ -13,6 +13,7 @@
 #define ARGUMENTS_MAX 9
 #define CLAUSES_MAX   16 /* in one format with its arguments */
 #define NESTING_MAX   2  /* of short formats in the arguments of short formats */
+#define NESTED_MAX    64 /* characters in such an argument; this bounds the search */
 #define DISTINCT_LEN  18 /* a shorter format, such as "%s of %s", also matches foreign sentences */
 #define QUOTE_OPEN    "「"
 
@@ -56,7 +57,8 @@ is_plausible(const struct match *m, struct span argument)
 
     return strlen(m->entry->english) >= DISTINCT_LEN ||
            memchr(argument.begin, ' ', (size_t)(argument.end - argument.begin)) == NULL ||
-           (m->nesting < NESTING_MAX && find_format(argument, m->nesting + 1, &inner));
+           (m->nesting < NESTING_MAX && argument.end - argument.begin <= NESTED_MAX &&
+            find_format(argument, m->nesting + 1, &inner));
 }
 
 /* Match the rest of a format, whose next argument has the index `n`. */
@@ -100,6 +102,22 @@ matches(const char *format, struct span text, size_t n,
     }
 }
 
+/* Compare the ends of a format, which rules out nearly all formats without a search. */
+static bool
+may_match(const char *format, struct span text)
+{
+    const char *tail = NULL;
+    size_t len = 0;
+
+    if (format[0] != '%' && format[0] != *text.begin) {
+        return false;
+    }
+    tail = strrchr(format, '%');
+    tail = tail == NULL ? format : tail + strlen("%s");
+    len = strlen(tail);
+    return len <= (size_t)(text.end - text.begin) && memcmp(text.end - len, tail, len) == 0;
+}
+
 /* Find the longest format that matches the whole text. */
 static bool
 find_format(struct span text, unsigned nesting, struct match *ret) /* NOLINT(misc-no-recursion) */
@@ -107,7 +125,7 @@ find_format(struct span text, unsigned nesting, struct match *ret) /* NOLINT(mis
     size_t best_len = 0;
 
     for (const struct translation *each = translations; each->english != NULL; each++) {
-        if (each->english[0] != '%' && each->english[0] != *text.begin) {
+        if (!may_match(each->english, text)) {
             continue;
         }
         struct match m = {.entry = each, .nesting = nesting};
