@@ -3,7 +3,7 @@
 #include "base/array.h"
 #include "keeper.h"
 #include "life.h"
-#include "listeners.h"
+#include "local_server.h"
 #include "params.h"
 
 /* The listeners of check_port and check_url. */
@@ -14,8 +14,8 @@ struct ports {
 static void
 ports_done(struct ports *ports)
 {
-    free(ports->of[0].inodes);
-    free(ports->of[1].inodes);
+    listeners_done(&ports->of[0]);
+    listeners_done(&ports->of[1]);
 }
 
 /* A probe and a stop also run with wrong parameters, which name no port. */
@@ -25,10 +25,10 @@ find_ports(const struct params *p, struct ports *ret, struct err *e)
     struct local_server s;
 
     if (p->check_port != NULL && local_server_of_port(p->check_port, &s, NULL) == 0) {
-        TRY(listeners_find(&s, &ret->of[0], e));
+        TRY(local_server_listeners(&s, &ret->of[0], e));
     }
     if (p->check_url != NULL && local_server_of_url(p->check_url, &s, NULL) == 0) {
-        TRY(listeners_find(&s, &ret->of[1], e));
+        TRY(local_server_listeners(&s, &ret->of[1], e));
     }
     return 0;
 }
@@ -158,7 +158,7 @@ life_look(const struct ocf_ctx *ctx, const char *cgroup, struct life *l, struct 
     for (const struct listeners *s = ports.of; s < ports.of + ARRAY_LEN(ports.of); s++) {
         is_unwatched[s - ports.of] = is_port_unwatched(ctx, l, s->port);
         for (size_t i = 0; i < s->n; i++) {
-            sockets += s->inodes[i];
+            sockets += s->items[i].inode;
         }
     }
     /* A monitor reads all processes of the node only after a change. */

@@ -167,8 +167,9 @@ is_local(const struct addr *a, struct err *e)
     return a->family == 0 ? 0 : netif_has_addr(a, 0, NULL, e);
 }
 
-int
-local_server_addresses(const struct local_server *s, struct addr ret[2], struct err *e)
+/* Find the addresses that are tried. Returns their number, 1 or 2, or -ERR_SYSTEM. */
+static int
+find_addresses(const struct local_server *s, struct addr ret[2], struct err *e)
 {
     const struct addr loopback_v4 = {.family = AF_INET, .ip.v4.s_addr = htonl(INADDR_LOOPBACK)};
     const struct addr loopback_v6 = {.family = AF_INET6, .ip.v6 = IN6ADDR_LOOPBACK_INIT};
@@ -180,11 +181,38 @@ local_server_addresses(const struct local_server *s, struct addr ret[2], struct 
     return has_address > 0 ? 1 : 2;
 }
 
+static bool
+is_bound_to(const struct listener *l, const struct addr *a)
+{
+    return l->address.family == a->family &&
+           memcmp(l->address.ip.bytes, a->ip.bytes, addr_len(a)) == 0;
+}
+
+int
+local_server_listeners(const struct local_server *s, struct listeners *ret, struct err *e)
+{
+    struct addr tried[2] = {{0}};
+    int n_tried = find_addresses(s, tried, e);
+    size_t n_kept = 0;
+
+    TRY(n_tried);
+    TRY(listeners_find(s->port, ret, e));
+    for (const struct listener *l = ret->items; l < ret->items + ret->n; l++) {
+        /* A socket stays bound to an address that the node has lost. */
+        if (listener_is_wildcard(l) || is_bound_to(l, &s->address) || is_bound_to(l, &tried[0]) ||
+            is_bound_to(l, &tried[n_tried - 1])) {
+            ret->items[n_kept++] = *l;
+        }
+    }
+    ret->n = n_kept;
+    return 0;
+}
+
 int
 local_server_ask(const struct local_server *s, struct deadline d, struct err *e)
 {
     struct addr tried[2] = {{0}};
-    int n = local_server_addresses(s, tried, e);
+    int n = find_addresses(s, tried, e);
     struct err of_v6 = {0};
 
     TRY(n);

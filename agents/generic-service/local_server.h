@@ -4,7 +4,7 @@
 
 #include "base/address.h"
 #include "base/deadline.h"
-#include "base/error.h"
+#include "base/listeners.h"
 
 /*
  * Ask a server on this node. A connection never leaves the node, or a standby would get the answer
@@ -23,8 +23,8 @@ int local_server_of_port(const char *text, struct local_server *ret, struct err 
 /*! \brief Parse check_url, which must outlive \p ret. Returns 0 or -ERR_PARAM. */
 int local_server_of_url(const char *url, struct local_server *ret, struct err *e) OCF_MUST_CHECK;
 
-/*! \brief Find the addresses that are tried. Returns their number, 1 or 2, or -ERR_SYSTEM. */
-int local_server_addresses(const struct local_server *s, struct addr ret[2],
+/*! \brief Find the sockets that a check can reach. Returns and frees as listeners_find(). */
+int local_server_listeners(const struct local_server *s, struct listeners *ret,
                            struct err *e) OCF_MUST_CHECK;
 
 /*!

@@ -16,6 +16,7 @@
 #include "base/text.h"
 #include "cluster/cib.h"
 #include "cluster/node_attribute.h"
+#include "cluster/resources.h"
 #include "reach_verdict.h"
 
 #include <stdio.h>
@@ -46,16 +47,6 @@
 #define RESOURCES                                                                                  \
     "configuration/resources//primitive"                                                           \
     "[(" VIP_TYPES ") or @template=/cib/configuration/resources/template[" VIP_TYPES "]/@id]"
-/*
- * XPath of the node that runs a resource. On that node, the last one-time action of the resource,
- * or its last action of any kind, is not a stop and has the result "ok" (0) or "degraded" (190).
- * The one-time action is missing if a probe found the resource running, a monitor was degraded, and
- * the cluster has then elected a DC.
- */
-#define ACTIVE_NODE                                                                                \
-    "status/node_state[lrm/lrm_resources/lrm_resource[@id='%s']/lrm_rsc_op"                        \
-    "[@id=concat(../@id,'_last_0') or not(../lrm_rsc_op/@call-id > @call-id)]"                     \
-    "[@operation!='stop' and (@rc-code='0' or @rc-code='190')]]"
 /* XPath of the attributes that this file has set on a node. */
 #define ATTRIBUTES                                                                                 \
     "status/node_state[@uname='%s']/transient_attributes/*/nvpair"                                 \
@@ -176,7 +167,7 @@ static void
 find_active_node(const struct check *c, struct reach *r)
 {
     const char *node =
-        cib_attribute(xml_select(xml_root(c->cib, NULL), ACTIVE_NODE, r->resource), "uname");
+        resource_active_node(xml_find(xml_root(c->cib, NULL), "status"), r->resource, false);
     const char *value = shown_value(c, node, r->resource);
     struct addr own = {0};
 

@@ -17,9 +17,10 @@
 
 /*
  * What the CIB had when the report was last renewed: "ADMIN_EPOCH EPOCH EVENTS REQUEST NEXT_TIME".
- * The entry exists only while the report, if there is one, is published.
+ * The entry exists only while the report, if there is one, is published. Its number changes with
+ * the kinds of parts, so that an upgrade renews the report at once.
  */
-#define SEEN_KEY "report-seen"
+#define SEEN_KEY "report-seen-2"
 
 /*
  * Time limits for the checks. They must be short: AWS announces a Spot interruption only two
@@ -27,7 +28,7 @@
  * announcements.
  */
 #define ALL_MS 40000
-#define DUE_MS 15000
+#define DUE_MS 19000
 
 /* What the checks leave of the monitor's time, for the attributes. */
 #define RESERVE_MS 3000

@@ -25,6 +25,11 @@ clients_name(const struct service *s)
     return s->clients == CLIENTS_SERVED ? "served" : "unknown";
 }
 
+static const char *const evidences[] = {
+    [EVIDENCE_NONE] = "",       [EVIDENCE_PING] = "ping",
+    [EVIDENCE_LOCAL] = "local", [EVIDENCE_CONNECTION] = "connection",
+    [EVIDENCE_NODE] = "node",   [EVIDENCE_ANSWER] = "answer"};
+
 static const char *const takeovers[] = {[TAKEOVER_YES] = "yes",
                                         [TAKEOVER_UNKNOWN] = "unknown",
                                         [TAKEOVER_NO] = "no",
@@ -94,6 +99,8 @@ add_service(struct buf *b, const struct overview *o, const struct service *s)
     add_text(b, "active", s->active);
     add_text(b, "destination", s->destination);
     add_text(b, "clients", clients_name(s));
+    add_text(b, "evidence", evidences[s->evidence.level]);
+    add_text(b, "observer", s->evidence.level == EVIDENCE_NONE ? "" : s->evidence.node);
     add_text(b, "failover", s->state == SERVICE_RUNNING ? takeovers[service_takeover(s)] : "");
     begin(b, "addresses", "[");
     service_addresses(o->cib, s, &addresses);
@@ -115,6 +122,8 @@ add_service(struct buf *b, const struct overview *o, const struct service *s)
         add_text(b, "takeover", takeovers[each->takeover]);
         add_text(b, "finding", each->why == NULL ? "" : each->why->id);
         add_time(b, "checked", each->checked_s);
+        add_time(b, "last_ran", each->ran_s);
+        add_time(b, "watched_since", each->watched_s);
         buf_adds(b, "}");
     }
     buf_adds(b, "]}");
@@ -209,9 +218,16 @@ view_prometheus(struct terminal *t, const struct overview *o)
     add_sample(b, "status", LABELS(NULL), view_status_of(o));
     add_metric(b, "status_timestamp_seconds", "When the cluster was asked.");
     add_sample(b, "status_timestamp_seconds", LABELS(NULL), o->snapshot->at_s);
-    add_metric(b, "service_served", "1 if the service is known to serve all its clients.");
+    add_metric(b, "service_served",
+               "1 if the service runs, and no check finds that it loses clients.");
     for (const struct service *s = o->services.items; s < end; s++) {
         add_sample(b, "service_served", LABELS("service", s->name), s->clients == CLIENTS_SERVED);
+    }
+    add_metric(b, "service_answered",
+               "1 if the service has answered another node at the clients' address.");
+    for (const struct service *s = o->services.items; s < end; s++) {
+        add_sample(b, "service_answered", LABELS("service", s->name),
+                   s->evidence.level == EVIDENCE_ANSWER);
     }
     add_metric(b, "service_active", "1 for the active node of the service.");
     for (const struct service *s = o->services.items; s < end; s++) {

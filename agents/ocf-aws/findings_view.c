@@ -82,9 +82,11 @@ command_element(const struct terminal *t, const struct finding *f)
 static void
 add_subject(struct terminal *t, const struct findings *all, const struct finding *first)
 {
-    bool names_resource =
-        strstr(catalogue_text(first->kind, "cause", LANGUAGE_EN), "{resource}") != NULL;
-    const char *resource = names_resource ? "" : finding_get(first, "resource");
+    const char *cause = catalogue_text(first->kind, "cause", LANGUAGE_EN);
+    const char *subject = finding_get(first, "service")[0] != '\0' ? "service" : "resource";
+    const char *resource = strstr(cause, "{resource}") != NULL || strstr(cause, "{service}") != NULL
+                               ? ""
+                               : finding_get(first, subject);
     OCF_BUF struct buf nodes = BUF_INIT(FINDING_TEXT_MAX);
 
     for (const struct finding *f = first; f < all->items + all->n; f++) {

@@ -56,10 +56,10 @@ add_move(struct terminal *t, const struct cib *c, const struct service *s, const
         SAY(t, "on %s, /usr/libexec/ocf-aws/postgresql switchover %s\n",
             "%s で /usr/libexec/ocf-aws/postgresql switchover %s\n", s->active, node);
     } else if (t->has_only_crmsh) {
-        BUF_CAT(&t->text, "crm resource move ", s->name, " ", node,
-                "; crm_resource --wait; crm resource clear ", s->name, "\n");
+        BUF_CAT(&t->text, "crm resource move ", s->id, " ", node,
+                "; crm_resource --wait; crm resource clear ", s->id, "\n");
     } else {
-        BUF_CAT(&t->text, "pcs resource move ", s->name, " ", node, role, "\n");
+        BUF_CAT(&t->text, "pcs resource move ", s->id, " ", node, role, "\n");
     }
 }
 
@@ -78,6 +78,10 @@ view_links(struct terminal *t, const struct overview *o, const struct service *s
     }
     SAY(t, "  now, on %s:\n", "  現在 (%s):\n", s->active);
     add_links(t, o, s, s->active);
+    if (s->evidence.level > EVIDENCE_PING) {
+        SAY(t, "    %s is asked by %s\n", "    %s の確認元: %s\n", s->evidence.place,
+            s->evidence.node);
+    }
     if (instance != NULL) {
         SAY(t, "    if %s is lost, %s is fenced first\n",
             "    %s の障害時は、先に %s をフェンシング\n", s->active, instance);

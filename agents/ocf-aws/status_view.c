@@ -7,7 +7,7 @@
 #include <stdio.h>
 #include <sys/param.h>
 
-enum column { SERVICE, ADDRESS, ACTIVE, CLIENTS, STANDBY, TAKEOVER, N_COLUMNS };
+enum column { SERVICE, ADDRESS, ACTIVE, CLIENTS, STANDBY, TAKEOVER, LAST_RAN, N_COLUMNS };
 
 #define CELL_MAX 512
 
@@ -24,6 +24,8 @@ struct row {
 /* What is to be said about a service, from the best to the worst. */
 enum verdict {
     FINE,
+    UNOBSERVED,
+    ON_ONE_NODE,
     AT_OTHER_SITE,
     FAILOVER_UNKNOWN,
     CLIENTS_NOT_KNOWN,
@@ -51,13 +53,16 @@ verdict_of(const struct service *s)
     if (s->clients >= CLIENTS_SOME_LOST) {
         return s->clients == CLIENTS_SOME_LOST ? SOME_LOST : LOST;
     }
-    if (best >= TAKEOVER_NO) {
+    if (best == TAKEOVER_NO) {
         return NO_FAILOVER;
     }
     if (s->clients != CLIENTS_SERVED) {
         return CLIENTS_NOT_KNOWN;
     }
-    return best == TAKEOVER_UNKNOWN ? FAILOVER_UNKNOWN : FINE;
+    if (best != TAKEOVER_YES) {
+        return best == TAKEOVER_UNKNOWN ? FAILOVER_UNKNOWN : ON_ONE_NODE;
+    }
+    return s->evidence.level == EVIDENCE_ANSWER ? FINE : UNOBSERVED;
 }
 
 static void
@@ -65,9 +70,12 @@ add_summary(struct terminal *t, const struct overview *o)
 {
     static const char *const texts[N_VERDICTS][2] = {
         [FINE] = {"served, and a failover would work", "サービス中で、フェイルオーバーも可能"},
+        [UNOBSERVED] = {"running, and a failover would work", "稼働中で、フェイルオーバーも可能"},
+        [ON_ONE_NODE] = {"running, and configured for no other node",
+                         "稼働中で、他のノードでは動かさない設定"},
         [AT_OTHER_SITE] = {"not active at this site", "このサイトでは待機中"},
-        [FAILOVER_UNKNOWN] = {"served, but unknown if a failover would work",
-                              "サービス中だが、フェイルオーバーの可否は不明"},
+        [FAILOVER_UNKNOWN] = {"running, but unknown if a failover would work",
+                              "稼働中だが、フェイルオーバーの可否は不明"},
         [CLIENTS_NOT_KNOWN] = {"running, but unknown if clients are served",
                                "稼働中だが、クライアントへの影響は不明"},
         [MOVING] = {"moving; clients are not served until it has started",
@@ -78,6 +86,7 @@ add_summary(struct terminal *t, const struct overview *o)
         [SOME_LOST] = {"some clients are not served", "一部のクライアントが利用不可"},
         [LOST] = {"clients are not served", "クライアントが利用不可"}};
     const char *separator = ": ";
+    int worst = FINE;
 
     terminal_add(t,
                  findings_severity(&o->findings) == SEVERITY_NOTE ? SEVERITY_OK
@@ -95,6 +104,7 @@ add_summary(struct terminal *t, const struct overview *o)
         if (n > 0) {
             BUF_CAT(&t->text, ": ", texts[verdict][t->language]);
             separator = "; ";
+            worst = MAX(worst, verdict);
         }
     }
     if (o->services.n == 0) {
@@ -103,6 +113,10 @@ add_summary(struct terminal *t, const struct overview *o)
                                               ": クラスターの状態は不明")
                                : terminal_say(t, ": the cluster has no service",
                                               ": クラスターにサービスがありません"));
+    } else if (worst <= AT_OTHER_SITE && view_status_of(o) != STATUS_OK) {
+        SAY(t, "; but the findings below need attention", "。ただし、下記の項目に対処が必要");
+    } else if (worst > AT_OTHER_SITE && view_status_of(o) == STATUS_OK) {
+        SAY(t, " (accepted by aws-ignore-findings)", " (aws-ignore-findings で許容済み)");
     }
     buf_adds(&t->text, "\n");
 }
@@ -112,7 +126,14 @@ add_summary(struct terminal *t, const struct overview *o)
 static void
 put_clients(const struct terminal *t, const struct service *s, struct row *r)
 {
-    const char *text = terminal_say(t, "served", "利用可");
+    static const char *const seen[][2] = {
+        [EVIDENCE_NONE] = {"not observed", "未観測"},
+        [EVIDENCE_PING] = {"address answers ping", "アドレスのみ応答"},
+        [EVIDENCE_LOCAL] = {"answers locally", "ノード内でのみ確認"},
+        [EVIDENCE_CONNECTION] = {"port open", "接続のみ確認"},
+        [EVIDENCE_NODE] = {"answers at its node", "ノードのアドレスで応答"},
+        [EVIDENCE_ANSWER] = {"served", "利用可"}};
+    const char *text = seen[s->evidence.level][t->language];
 
     r->clients = SEVERITY_WARNING;
     if (s->state == SERVICE_MOVING) {
@@ -129,9 +150,26 @@ put_clients(const struct terminal *t, const struct service *s, struct row *r)
     } else if (s->clients != CLIENTS_SERVED) {
         text = terminal_say(t, "unknown", "不明");
     } else {
-        r->clients = SEVERITY_OK;
+        r->clients = s->evidence.level == EVIDENCE_ANSWER ? SEVERITY_OK : SEVERITY_NOTE;
     }
     PUT(r, CLIENTS, "%s", text);
+}
+
+/* Only a start shows all that a service needs, so say how long ago there was one. */
+static void
+put_last_ran(const struct terminal *t, const struct standby *b, struct row *r)
+{
+    OCF_BUF struct buf time = BUF_INIT(CELL_MAX);
+
+    finding_time_text((int64_t)(b->ran_s > 0 ? b->ran_s : b->watched_s), &time);
+    if (b->ran_s > 0) {
+        PUT(r, LAST_RAN, "%s", buf_str(&time));
+    } else if (b->watched_s > 0) {
+        PUT(r, LAST_RAN, terminal_say(t, "never (watched since %s)", "なし (%s から記録)"),
+            buf_str(&time));
+    } else {
+        PUT(r, LAST_RAN, "%s", terminal_say(t, "unknown", "不明"));
+    }
 }
 
 static void
@@ -140,6 +178,7 @@ put_standby(const struct terminal *t, const struct standby *b, uint64_t now_s, s
     unsigned long long age_s = now_s - MIN(now_s, b->checked_s);
 
     PUT(r, STANDBY, "%s", b->node);
+    put_last_ran(t, b, r);
     if (b->takeover == TAKEOVER_YES) {
         r->takeover = SEVERITY_OK;
         PUT(r, TAKEOVER,
@@ -214,9 +253,13 @@ add_rows(const struct terminal *t, const struct overview *o, const struct servic
 static void
 add_table(struct terminal *t, const struct overview *o)
 {
-    static const char *const titles[N_COLUMNS][2] = {
-        {"SERVICE", "サービス"},     {"ADDRESS", "アドレス"}, {"ACTIVE", "稼働系"},
-        {"CLIENTS", "クライアント"}, {"STANDBY", "待機系"},   {"CAN TAKE OVER", "引き継ぎ"}};
+    static const char *const titles[N_COLUMNS][2] = {{"SERVICE", "サービス"},
+                                                     {"ADDRESS", "アドレス"},
+                                                     {"ACTIVE", "稼働系"},
+                                                     {"CLIENTS", "クライアント"},
+                                                     {"STANDBY", "待機系"},
+                                                     {"CAN TAKE OVER", "引き継ぎ"},
+                                                     {"LAST RAN THERE", "待機系での最終稼働"}};
     OCF_FREE struct row *rows = NULL;
     struct row head = {.clients = SEVERITY_NOTE, .takeover = SEVERITY_NOTE};
     size_t widths[N_COLUMNS] = {0};
@@ -235,7 +278,7 @@ add_table(struct terminal *t, const struct overview *o)
                                     terminal_width(rows[i / N_COLUMNS].cells[i % N_COLUMNS]) + 2);
     }
     for (const struct row *r = rows; r < rows + n; r++) {
-        size_t last = r->cells[TAKEOVER][0] != '\0' ? TAKEOVER : ADDRESS;
+        size_t last = r->cells[TAKEOVER][0] != '\0' ? LAST_RAN : ADDRESS;
 
         for (size_t k = 0; k <= last; k++) {
             enum finding_severity plain = k == CLIENTS ? r->clients : SEVERITY_NOTE;

@@ -7,6 +7,7 @@
 #include <poll.h>
 #include <signal.h>
 #include <spawn.h>
+#include <stdio.h>
 #include <sys/param.h>
 #include <sys/wait.h>
 
@@ -98,6 +99,38 @@ program_run(const char *const argv[], const char *const environment[], struct de
         return err_set(e, ERR_SYSTEM, "%s was ended by signal %d", argv[0], WTERMSIG(status));
     }
     return WEXITSTATUS(status);
+}
+
+int
+program_call(void (*function)(const void *arg, struct buf *ret), const void *arg, struct deadline d,
+             struct buf *output, struct err *e)
+{
+    int pipe_fds[2] = {-1, -1};
+    pid_t pid = pipe2(pipe_fds, O_CLOEXEC) < 0 ? -1 : fork();
+    OCF_CLOSE int output_fd = pipe_fds[0];
+    int error = errno;
+    int status = 0;
+    int rc = 0;
+
+    if (pid == 0) {
+        struct buf text = BUF_INIT(output->max);
+
+        /* Whoever reads the output of this process must not wait for a child that hangs. */
+        (void)close(STDOUT_FILENO);
+        (void)close(STDERR_FILENO);
+        function(arg, &text);
+        _exit(dprintf(pipe_fds[1], "%s", buf_str(&text)) < 0 ? 1 : 0);
+    }
+    base_close_p(&pipe_fds[1]);
+    if (pid < 0) {
+        return err_set(e, ERR_SYSTEM, "cannot create a process: %s", strerror(error));
+    }
+    rc = wait_for(pid, output_fd, d, output, &status);
+    if (rc < 0) {
+        (void)kill(pid, SIGKILL);
+        return err_of(e, rc);
+    }
+    return status == 0 ? 0 : err_of(e, -ERR_SYSTEM);
 }
 
 int

@@ -24,6 +24,16 @@ int program_run(const char *const argv[], const char *const environment[], struc
                 struct buf *output, struct err *e) OCF_MUST_CHECK;
 
 /*!
+ * \brief Call a function in a child process, and collect what it appends to its buffer
+ *
+ * The child is killed at the deadline. One that waits for a disk may outlast that, and is left.
+ *
+ * \return 0; -ERR_SYSTEM; -ERR_TIMEOUT; -ERR_CANCELLED
+ */
+int program_call(void (*function)(const void *arg, struct buf *ret), const void *arg,
+                 struct deadline d, struct buf *output, struct err *e) OCF_MUST_CHECK;
+
+/*!
  * \brief Execute this program again without input and output, and do not wait for it
  *
  * \return 0 or -ERR_SYSTEM

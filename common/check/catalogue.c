@@ -65,6 +65,7 @@ load(void)
                 exit_text != NULL && parse_number(exit_text, &exit_code) ? (int)exit_code : 0,
             .blocks = exit_text != NULL || xml_attribute(entries[i], "failover") != NULL,
             .is_planned = xml_select(entries[i], "self::*[@failover='suspended']") != NULL,
+            .is_presumed = xml_attribute(entries[i], "presumed") != NULL,
             .entry = entries[i]};
 
         ARRAY_PUSH(&catalogue.kinds, &catalogue.n, &kind);

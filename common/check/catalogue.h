@@ -9,7 +9,7 @@
  * which are part of each program; docs/operate/findings.md is made from them too.
  *
  *   <finding id="ID" scope="..." severity="..." [clients="lost|some-lost|unknown"] [exit="N"]
- *            [failover="impossible|suspended"]>
+ *            [failover="impossible|suspended"] [presumed="yes"]>
  *     <cause>    what is wrong, and with which consequence; {NAME} stands for a value
  *     <short>    the same for an exit reason, if the cause is too long for one
  *     <remedy>   what to do
@@ -50,6 +50,7 @@ struct finding_kind {
     int exit_code;        /* of validate-all; 0 if a start would work all the same */
     bool blocks;          /* a failover would fail; so it is with each exit code but 0 */
     bool is_planned;      /* it blocks, because an operator is at work: failover="suspended" */
+    bool is_presumed; /* it may be wrong, so an operator who ignores it also removes its effect */
     const struct xml_node *entry;
 };
 

@@ -169,7 +169,7 @@ take_text(struct overview *o, const char *node, const char *name, const char *va
         FINDING(list, "fencing-needs-help", "node", rest, "text", value);
     } else if (strcmp(name, "aws-event") == 0) {
         FINDING(list, "aws-event", "node", node, "text", value);
-    } else if (strcmp(name, "db-waiting") == 0) {
+    } else if (strcmp(name, "db-waiting") == 0 && resource_find(o->cib, "db") != NULL) {
         FINDING(list, "database-waits", "node", node, "text", value);
     } else if (text_begins_with(name, "#health") && strcmp(value, "red") == 0) {
         FINDING(list, "node-unhealthy", "node", node, "attribute", name);

@@ -9,8 +9,6 @@
 
 #include <stdio.h>
 
-#define VALUE_MAX 4096 /* a pcmk_host_map for dozens of nodes */
-
 void
 findings_done(struct findings *list)
 {
@@ -40,7 +38,7 @@ void
 finding_set(struct finding *f, const char *name, const char *text)
 {
     struct finding_value *value = find_value(f, name);
-    char line[VALUE_MAX];
+    char line[FINDING_VALUE_MAX];
 
     text_one_line(text == NULL ? "" : text, line, sizeof(line));
     if (value == NULL) {
@@ -270,4 +268,33 @@ findings_read(struct findings *list, const struct xml_node *element)
         }
     }
     return f;
+}
+
+#define BEGIN "<ocf-aws-findings>"
+#define END   "</ocf-aws-findings>"
+
+void
+findings_write(const struct findings *list, struct buf *ret)
+{
+    buf_adds(ret, BEGIN);
+    for (size_t i = 0; i < list->n; i++) {
+        finding_write(&list->items[i], ret);
+    }
+    buf_adds(ret, END);
+}
+
+bool
+findings_parse(struct findings *list, const char *text)
+{
+    const char *begin = strstr(text, BEGIN);
+    const char *end = begin == NULL ? NULL : strstr(begin, END);
+    OCF_XML struct xml_document *x = NULL;
+
+    if (end == NULL || xml_parse(begin, (size_t)(end - begin) + strlen(END), &x, NULL) < 0) {
+        return false;
+    }
+    for (const struct xml_node *n = xml_first(xml_root(x, NULL)); n != NULL; n = xml_next(n)) {
+        (void)findings_read(list, n);
+    }
+    return true;
 }

@@ -10,6 +10,8 @@
  * Code decides by the kind and by values. finding_text.h makes the texts for people.
  */
 
+#define FINDING_VALUE_MAX 4096 /* a pcmk_host_map for dozens of nodes */
+
 struct finding_value {
     char *name;
     char *text; /* one line of printable ASCII */
@@ -100,7 +102,15 @@ enum finding_severity findings_severity(const struct findings *list);
 /*! \brief Append a finding as the element <finding id="ID" NAME="TEXT" .../>. */
 void finding_write(const struct finding *f, struct buf *ret);
 
-/*! \brief Add the finding of such an element. An id of a later version becomes "newer-finding". */
+/*! \brief Append a list as the element <ocf-aws-findings>. */
+void findings_write(const struct findings *list, struct buf *ret);
+
+/*! \brief Add the findings of that element, which may have text around it. False if there is none.
+ */
+bool findings_parse(struct findings *list, const char *text);
+
+/*! \brief Add the finding of an element <finding>. An id of a later version becomes
+ * "newer-finding". */
 struct finding *findings_read(struct findings *list, const struct xml_node *element)
     __attribute__((returns_nonnull));
 

@@ -31,6 +31,11 @@ void script_copies_check(const struct cib *c, const struct xml_node *resource,
 void drbd_handler_check(const struct cib *c, const struct xml_node *resource, const char *trial,
                         struct deadline d, struct findings *ret);
 
+/*! \brief List, as facts "devices", by which devices the fencer of \p node could fence each other
+ * node. */
+void fencer_devices_list(const struct cib *c, const char *node, struct deadline d,
+                         struct findings *ret);
+
 /*! \brief Whether database_check() knows the database of a primitive. */
 bool database_is_known(const struct cib *c, const struct xml_node *resource);
 

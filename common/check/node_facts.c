@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * List what should be alike on all nodes, as findings with the id "fact". differences.c compares
- * them. The value "kind" is "version", "file" or "user", and "value" is "" if a file or user is
- * missing.
+ * List what should be alike on all nodes, as findings with the id "fact". differences.c and
+ * standby_needs.c compare them. The value "kind" is "version", "file" or "user", and "value" is ""
+ * if a file or user is missing.
  */
 #include "base/sha256.h"
 #include "base/text.h"
 #include "base/version.h"
 #include "check/check.h"
 #include "check/node_checks.h"
+#include "check/service_checks.h"
 #include "check/watchdog.h"
 #include "cluster/known_services.h"
 #include "cluster/resources.h"
@@ -19,17 +20,19 @@
 #include <limits.h>
 #include <pwd.h>
 #include <stdio.h>
+#include <sys/param.h>
 #include <sys/stat.h>
+#include <time.h>
 
 #define CONTENT_MAX   (1024 * 1024)
 #define DIGEST_SHOWN  12
 #define COROSYNC_CONF "/etc/corosync/corosync.conf"
 
-static void
+static struct finding *
 add_fact(const char *kind, const char *name, const char *value, const char *resource,
          struct findings *ret)
 {
-    FINDING(ret, "fact", "kind", kind, "name", name, "value", value, "resource", resource);
+    return FINDING(ret, "fact", "kind", kind, "name", name, "value", value, "resource", resource);
 }
 
 /* Of a directory or a large file, only the existence counts. */
@@ -38,7 +41,7 @@ add_file(const char *path, const char *resource, struct findings *ret)
 {
     OCF_BUF struct buf content = BUF_INIT_SECRET(CONTENT_MAX);
     char digest[SHA256_HEX_SIZE] = "exists";
-    struct stat status;
+    struct stat status = {0};
 
     if (stat(path, &status) < 0) {
         (void)snprintf(digest, sizeof(digest), "%s",
@@ -52,7 +55,8 @@ add_file(const char *path, const char *resource, struct findings *ret)
         }
     }
     digest[DIGEST_SHOWN] = '\0';
-    add_fact("file", path, digest, resource, ret);
+    finding_set(add_fact("file", path, digest, resource, ret), "changed",
+                S_ISREG(status.st_mode) ? NUMBER((uint64_t)MIN(status.st_ctime, time(NULL))) : "");
 }
 
 /* Whether a path names a program or a configuration that each node has on its own disks. */
@@ -71,10 +75,7 @@ is_installed(const struct cib *c, const char *name, const char *path)
     }
     /* SAP keeps its files on NFS, which may hang. */
     return is_in_place && !text_begins_with(path, "/usr/sap/") && strpbrk(path, " '") == NULL &&
-           xml_select(c->resources,
-                      ".//*[@type='Filesystem']/instance_attributes/*[@name='directory']"
-                      "[starts-with('%s/', concat(@value, '/')) or starts-with('%s/', @value)]",
-                      path, path) == NULL;
+           service_moving_directory(c, path) == NULL;
 }
 
 static void

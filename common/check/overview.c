@@ -66,7 +66,24 @@ is_ignored(const struct overview *o, const struct finding *f)
     return false;
 }
 
-/* Remove the ignored findings, and put the worst first. */
+/* Remove ignored findings: all, or those that may be wrong and so must not decide a takeover. */
+static void
+drop_ignored(struct overview *o, bool only_presumed)
+{
+    struct findings kept = {0};
+
+    for (const struct finding *f = o->findings.items; f < o->findings.items + o->findings.n; f++) {
+        if ((f->kind->is_presumed || !only_presumed) && is_ignored(o, f)) {
+            o->n_ignored++;
+        } else {
+            (void)findings_add_copy(&kept, f);
+        }
+    }
+    findings_done(&o->findings);
+    o->findings = kept;
+}
+
+/* Put the worst first, and call each service by its name. */
 static void
 sort_findings(struct overview *o)
 {
@@ -75,13 +92,15 @@ sort_findings(struct overview *o)
     for (int severity = SEVERITY_ERROR; severity >= SEVERITY_OK; severity--) {
         for (const struct finding *f = o->findings.items; f < o->findings.items + o->findings.n;
              f++) {
-            if ((int)f->kind->severity != severity) {
-                continue;
-            }
-            if (is_ignored(o, f)) {
-                o->n_ignored++;
-            } else {
+            if ((int)f->kind->severity == severity) {
                 (void)findings_add_copy(&sorted, f);
+            }
+        }
+    }
+    for (const struct service *s = o->services.items; s < o->services.items + o->services.n; s++) {
+        for (struct finding *f = sorted.items; f < sorted.items + sorted.n; f++) {
+            if (strcmp(finding_get(f, "resource"), s->id) == 0) {
+                finding_set(f, "service", s->name);
             }
         }
     }
@@ -111,11 +130,19 @@ overview_make(const struct snapshot *s, struct deadline d, struct overview *ret)
     remote_copy_check(ret);
     replicated_disk_check(ret);
     check_settings(ret);
+    fencer_devices_check(ret);
+    for (size_t i = 0; i < ret->services.n; i++) {
+        foreign_addresses_check(ret, &ret->services.items[i]);
+        evidence_check(ret, &ret->services.items[i]);
+        standby_needs_check(ret, &ret->services.items[i]);
+    }
+    drop_ignored(ret, true);
     takeover_check(ret);
     differences_check(ret);
     for (size_t i = 0; i < ret->services.n; i++) {
         judge_clients(ret, &ret->services.items[i]);
     }
+    drop_ignored(ret, false);
     sort_findings(ret);
 }
 
@@ -126,6 +153,9 @@ overview_select(struct overview *o, const char *name)
     struct findings kept = {0};
     struct services one = {0};
 
+    for (size_t i = 0; i < o->services.n; i++) {
+        wanted = strcmp(o->services.items[i].name, name) == 0 ? &o->services.items[i] : wanted;
+    }
     if (wanted == NULL) {
         return false;
     }

@@ -30,6 +30,21 @@ bool database_finding_applies(const struct overview *o, const char *node,
 
 /*! \brief Compare the databases of the nodes, and tell passing states from faults. */
 void databases_check(struct overview *o);
+/*! \brief Return a part of a node's report, or NULL if that is missing, outdated or too old. */
+const struct report_part *reported_part(const struct overview *o, const char *node,
+                                        enum part_kind kind, const char *resource);
+
+/*! \brief Report an address of a service that no agent of ocf-aws moves at AWS. */
+void foreign_addresses_check(struct overview *o, const struct service *s);
+
+/*! \brief Find out how far a service is seen to answer, and report where it does not. */
+void evidence_check(struct overview *o, struct service *s);
+
+/*! \brief Report the files, users and ports that a node lacks for a service. */
+void standby_needs_check(struct overview *o, const struct service *s);
+
+/*! \brief Report the nodes for which no other node's fencer has a device. */
+void fencer_devices_check(struct overview *o);
 
 /*! \brief Report how complete the copies of data between regions are. */
 void remote_copy_check(struct overview *o);
@@ -40,7 +55,7 @@ void replicated_disk_check(struct overview *o);
 /*! \brief Find out which nodes could take over each service. */
 void takeover_check(struct overview *o);
 
-/*! \brief Report what differs between nodes that may run the same service. */
+/*! \brief Report the versions and files that differ between nodes that may run the same service. */
 void differences_check(struct overview *o);
 
 /*! \brief Whether an instance of a primitive works on a node, in any role. */

@@ -4,6 +4,10 @@
 #include "cluster/resources.h"
 
 #include <sys/param.h>
+#include <time.h>
+
+/* A move is a passing state while none of its steps takes longer than this. */
+#define STEP_S 180
 
 /* XPath condition for an instance whose start, stop, promotion or demotion has begun. */
 #define IS_BUSY                                                                                    \
@@ -71,8 +75,8 @@ explain_stop(struct overview *o, const struct service *s, const struct xml_node 
             /* A copy of a database knows more about the other site. */
             if (!resource_is_promotable(s->members[i]) ||
                 xml_select(o->cib->resources, REMOTE_COPIES) == NULL) {
-                FINDING(&o->findings, "service-awaits-ticket", "resource", s->name, "ticket",
-                        ticket);
+                FINDING(&o->findings, "service-awaits-ticket", "resource", s->id, "service",
+                        s->name, "ticket", ticket);
             }
             return SERVICE_ELSEWHERE;
         }
@@ -145,6 +149,39 @@ last_change_s(const struct overview *o, const struct xml_node *member)
     return last_s;
 }
 
+/* Return when anything last happened that can begin or continue a move. */
+static uint64_t
+last_step_s(const struct overview *o)
+{
+    OCF_FREE const struct xml_node **ops =
+        xml_select_all(o->cib->status, "*/lrm/*/*/*[@interval=0]");
+    struct tm written = {.tm_isdst = -1};
+    uint64_t last_s = 0;
+
+    if (strptime(cib_attribute(xml_parent(o->cib->root), "cib-last-written"), "%a %b %d %T %Y",
+                 &written) != NULL) {
+        last_s = (uint64_t)MAX(mktime(&written), 0);
+    }
+    for (size_t i = 0; ops[i] != NULL; i++) {
+        last_s = MAX(last_s, cib_number(ops[i], "last-rc-change") +
+                                 cib_number(ops[i], "exec-time") / MS_PER_S);
+    }
+    return last_s;
+}
+
+static void
+report_move(struct overview *o, const struct service *s)
+{
+    uint64_t step_s = last_step_s(o);
+
+    FINDING(&o->findings, "service-moving", "resource", s->id, "service", s->name, "destination",
+            s->destination);
+    if (o->snapshot->at_s >= step_s + STEP_S) {
+        FINDING(&o->findings, "move-stands-still", "resource", s->id, "service", s->name,
+                "destination", s->destination, "at", NUMBER(step_s));
+    }
+}
+
 void
 placement_check(struct overview *o, struct service *s)
 {
@@ -177,7 +214,7 @@ placement_check(struct overview *o, struct service *s)
     } else if (is_moving) {
         s->state = SERVICE_MOVING;
         s->destination = simulation_node_of(instance_of(o->plan.after, s->main));
-        FINDING(&o->findings, "service-moving", "resource", s->name, "destination", s->destination);
+        report_move(o, s);
     } else {
         check_addresses(o, s);
     }

@@ -3,6 +3,7 @@
 #include "check/renewal.h"
 
 #include "check/fencing_trial.h"
+#include "check/service_checks.h"
 #include "check/validation.h"
 #include "cluster/resources.h"
 
@@ -16,6 +17,32 @@
 
 /* A check is not begun with less time, because the end of the time would look like a fault. */
 #define CHECK_MS 11000
+
+/* What the checks of one renewal share. */
+struct run {
+    const struct renewal *n;
+    struct services services;
+    struct node_memory memory;
+};
+
+uint64_t
+renewal_service_events(const struct cib *c, const struct service *s)
+{
+    uint64_t sum = 0;
+
+    for (size_t i = 0; i < s->n_members; i++) {
+        OCF_FREE const struct xml_node **operations = xml_select_all(
+            c->status, RENEWAL_OPERATIONS "[../@id='%s'][@id=concat(../@id, '_last_0')]",
+            resource_id(s->members[i]));
+
+        /* Call ids alone may be the same on two nodes. */
+        for (size_t k = 0; operations[k] != NULL; k++) {
+            sum +=
+                cib_number(operations[k], "call-id") + cib_number(operations[k], "last-rc-change");
+        }
+    }
+    return sum;
+}
 
 uint64_t
 renewal_events(const struct cib *c, const char *resource)
@@ -52,8 +79,9 @@ carry_over(struct report *before, enum part_kind kind, const char *resource, str
 
 /* Give the report the parts that the configuration calls for. */
 static void
-arrange(const struct cib *c, struct report *r)
+arrange(const struct run *run, struct report *r)
 {
+    const struct cib *c = run->n->cib;
     OCF_FREE const struct xml_node **all = resource_primitives(c->resources);
     struct report now = {.request = r->request};
 
@@ -67,15 +95,42 @@ arrange(const struct cib *c, struct report *r)
         }
     }
     carry_over(r, PART_FENCING, "", &now);
+    carry_over(r, PART_FENCER, "", &now);
+    for (const struct service *s = run->services.items; s < run->services.items + run->services.n;
+         s++) {
+        carry_over(r, PART_ANSWER, s->id, &now);
+        carry_over(r, PART_NEEDS, s->id, &now);
+        for (size_t i = 0; i < s->n_members; i++) {
+            if (self_test_exists(c, s->members[i])) {
+                carry_over(r, PART_SELF_TEST, resource_id(s->members[i]), &now);
+            }
+        }
+    }
     report_done(r);
     *r = now;
 }
 
-/* A device may fail for the same reason as a resource, so a fault counts for fencing too. */
-static uint64_t
-events_of(const struct cib *c, const struct report_part *p)
+static const struct service *
+service_of(const struct run *run, const struct report_part *p)
 {
-    if (p->kind == PART_FENCING) {
+    return services_containing(run->n->cib, &run->services, p->resource);
+}
+
+static uint64_t
+events_of(const struct run *run, const struct report_part *p)
+{
+    const struct cib *c = run->n->cib;
+
+    if (p->kind == PART_ANSWER) {
+        return renewal_service_events(c, service_of(run, p));
+    }
+    if (p->kind == PART_NEEDS || p->kind == PART_SELF_TEST) {
+        return service_active_node(c, service_of(run, p))[0] == '\0'
+                   ? 0
+                   : 1 + renewal_service_events(c, service_of(run, p));
+    }
+    /* A device may fail for the same reason as a resource, so a fault counts for fencing too. */
+    if (p->kind == PART_FENCING || p->kind == PART_FENCER) {
         return xml_select(c->status, RENEWAL_FAULTS " | " RENEWAL_OPERATIONS "[@rc-code != 0]") !=
                        NULL
                    ? 2
@@ -85,14 +140,15 @@ events_of(const struct cib *c, const struct report_part *p)
 }
 
 static bool
-is_outdated(const struct cib *c, const struct report_part *p)
+is_outdated(const struct run *run, const struct report_part *p)
 {
-    uint64_t events = events_of(c, p);
+    uint64_t events = events_of(run, p);
     char digest[REPORT_DIGEST_SIZE];
 
-    report_digest(c, p->kind, p->resource, digest);
+    report_digest(run->n->cib, p->kind, p->resource, digest);
     /* Between the stop and the start of a move, a resource has no events. */
-    return strcmp(digest, p->digest) != 0 || (events != p->events && events != 0);
+    return strcmp(digest, p->digest) != 0 ||
+           (events != p->events && (events != 0 || p->kind == PART_ANSWER));
 }
 
 /* Return when a part is due. */
@@ -105,6 +161,9 @@ repeat_s(const struct report_part *p)
     for (const struct finding *f = p->findings.items; f < p->findings.items + p->findings.n; f++) {
         uint64_t age_s = calls_aws ? p->at_s - MIN(p->at_s, finding_get_number(f, "since")) : 0;
 
+        if (finding_get_number(f, "again") > 0) {
+            pause_s = MIN(pause_s, finding_get_number(f, "again"));
+        }
         if (f->kind->severity >= SEVERITY_UNKNOWN) {
             pause_s = MIN(pause_s, MAX(REPEAT_S, MIN(age_s / AGE_DIVISOR, REPEAT_MAX_S)));
         }
@@ -124,8 +183,35 @@ renewal_next_s(const struct report *r)
 }
 
 static void
-check(const struct renewal *n, const struct report_part *p, bool is_repaired, struct findings *ret)
+check_service(struct run *run, const struct report_part *p, struct findings *ret)
 {
+    const struct renewal *n = run->n;
+    const struct service *s = service_of(run, p);
+    const char *active = service_active_node(n->cib, s);
+    const struct service_check x = {.cib = n->cib,
+                                    .node = n->node,
+                                    .service = s,
+                                    .active = active,
+                                    .entrance = entrance_of(n->cib, s, active),
+                                    .memory = &run->memory,
+                                    .before = p,
+                                    .deadline = n->deadline};
+
+    if (p->kind == PART_ANSWER) {
+        answer_check(&x, ret);
+    } else if (p->kind == PART_NEEDS) {
+        service_files_check(&x, ret);
+        standby_ports_check(&x, ret);
+    } else {
+        self_test_run(&x, resource_find(n->cib, p->resource), ret);
+    }
+}
+
+static void
+check(struct run *run, const struct report_part *p, bool is_repaired, struct findings *ret)
+{
+    const struct renewal *n = run->n;
+
     switch (p->kind) {
     case PART_NODE:
         node_check(n->cib, n->deadline, ret);
@@ -145,6 +231,14 @@ check(const struct renewal *n, const struct report_part *p, bool is_repaired, st
         break;
     case PART_HISTORY:
         history_check(n->cib, n->node, &p->findings, is_repaired, n->deadline, ret);
+        break;
+    case PART_FENCER:
+        fencer_devices_list(n->cib, n->node, n->deadline, ret);
+        break;
+    case PART_ANSWER:
+    case PART_NEEDS:
+    case PART_SELF_TEST:
+        check_service(run, p, ret);
         break;
     }
 }
@@ -174,17 +268,18 @@ compare(const struct findings *before, struct findings *now, uint64_t now_s)
 
 /* Returns whether the part has news. A repetition with the same result is none. */
 static bool
-renew(const struct renewal *n, struct report_part *p, bool is_repaired)
+renew(struct run *run, struct report_part *p, bool is_repaired)
 {
+    const struct renewal *n = run->n;
     struct findings findings = {0};
     bool has_news = p->is_due;
 
-    check(n, p, is_repaired, &findings);
+    check(run, p, is_repaired, &findings);
     p->at_s = (uint64_t)deadline_wall_s(n->deadline);
     has_news = compare(&p->findings, &findings, p->at_s) || has_news;
     findings_done(&p->findings);
     p->findings = findings;
-    p->events = events_of(n->cib, p);
+    p->events = events_of(run, p);
     p->is_due = false;
     report_digest(n->cib, p->kind, p->resource, p->digest);
     return has_news;
@@ -227,9 +322,10 @@ doubt_resources(struct report *r)
     }
 }
 
-bool
-renewal_run(const struct renewal *n, struct report *r)
+static bool
+renew_due(struct run *run, struct report *r)
 {
+    const struct renewal *n = run->n;
     uint64_t request = report_request(n->cib, REPORT_REQUEST_ATTRIBUTE);
     uint64_t now_s = (uint64_t)deadline_wall_s(n->deadline);
     bool is_requested = request > r->request;
@@ -237,26 +333,41 @@ renewal_run(const struct renewal *n, struct report *r)
     size_t n_before = r->n;
     bool has_news = false;
 
-    arrange(n->cib, r);
+    arrange(run, r);
     r->request = MAX(r->request, request);
     has_news = is_requested || r->n != n_before;
     for (struct report_part *p = r->parts; p < r->parts + r->n; p++) {
         /* A time in the future means that the clock was set back. */
         p->is_due =
-            p->is_due || n->is_for_all || is_requested || p->at_s > now_s || is_outdated(n->cib, p);
+            p->is_due || n->is_for_all || is_requested || p->at_s > now_s || is_outdated(run, p);
     }
     if (is_repaired) {
-        (void)renew(n, report_find(r, PART_HISTORY, ""), true);
+        (void)renew(run, report_find(r, PART_HISTORY, ""), true);
     }
     for (struct report_part *p = NULL;
          deadline_left_ms(n->deadline) >= CHECK_MS && (p = next_due(r, now_s)) != NULL;) {
         bool was_unanswered = is_unanswered_trial(p);
 
-        has_news = renew(n, p, false) || has_news;
+        has_news = renew(run, p, false) || has_news;
         if (!was_unanswered && is_unanswered_trial(p)) {
             doubt_resources(r);
         }
         now_s = MIN(now_s, p->at_s); /* each part has one turn, whatever the clock does */
     }
+    return has_news;
+}
+
+bool
+renewal_run(const struct renewal *n, struct report *r)
+{
+    OCF_FINDINGS struct findings ignored = {0};
+    struct run run = {.n = n};
+    bool has_news = false;
+
+    services_find(n->cib, &run.services, &ignored);
+    run.memory = node_memory_load(&run.services);
+    has_news = renew_due(&run, r);
+    node_memory_save(&run.memory);
+    services_done(&run.services);
     return has_news;
 }

@@ -5,11 +5,13 @@
 #include "aws/client.h"
 #include "check/faults.h"
 #include "check/node_checks.h"
+#include "check/services.h"
 
 /*
  * Keeps the report of this node current. A part is checked again when its settings have changed,
  * when its resource has started or failed anywhere, when all parts are asked for, and every 30 s
- * while it has a new problem. A database is always asked that often.
+ * while it has a new problem. A database is always asked that often. A fact may ask for an earlier
+ * repetition by its value "again", in seconds.
  */
 
 /*
@@ -25,6 +27,9 @@
 
 /*! \brief Return that sum for a resource, or for all if \p resource is "". */
 uint64_t renewal_events(const struct cib *c, const char *resource);
+
+/*! \brief Return a number that changes whenever a member of a service is started or stopped. */
+uint64_t renewal_service_events(const struct cib *c, const struct service *s);
 
 struct renewal {
     const struct cib *cib; /* with the status section */

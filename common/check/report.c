@@ -4,6 +4,7 @@
 
 #include "base/array.h"
 #include "base/sha256.h"
+#include "check/entrance.h"
 #include "check/fencing_trial.h"
 #include "cluster/node_attribute.h"
 #include "cluster/resources.h"
@@ -11,11 +12,10 @@
 #include <stdio.h>
 #include <sys/param.h>
 
-static const char *const kinds[] = {[PART_NODE] = "node",
-                                    [PART_DATABASE] = "database",
-                                    [PART_RESOURCE] = "resource",
-                                    [PART_FENCING] = "fencing",
-                                    [PART_HISTORY] = "history"};
+static const char *const kinds[] = {
+    [PART_NODE] = "node",       [PART_DATABASE] = "database", [PART_RESOURCE] = "resource",
+    [PART_FENCING] = "fencing", [PART_HISTORY] = "history",   [PART_FENCER] = "fencer",
+    [PART_ANSWER] = "answer",   [PART_NEEDS] = "needs",       [PART_SELF_TEST] = "self-test"};
 
 void
 report_done(struct report *r)
@@ -35,6 +35,20 @@ report_find(const struct report *r, enum part_kind kind, const char *resource)
     for (size_t i = 0; r != NULL && i < r->n; i++) {
         if (r->parts[i].kind == kind && strcmp(r->parts[i].resource, resource) == 0) {
             return &r->parts[i];
+        }
+    }
+    return NULL;
+}
+
+const struct finding *
+report_fact(const struct report_part *p, const char *kind, const char *name)
+{
+    for (size_t i = 0; p != NULL && i < p->findings.n; i++) {
+        const struct finding *f = &p->findings.items[i];
+
+        if (finding_is(f, "fact") && strcmp(finding_get(f, "kind"), kind) == 0 &&
+            (name == NULL || strcmp(finding_get(f, "name"), name) == 0)) {
+            return f;
         }
     }
     return NULL;
@@ -86,16 +100,24 @@ report_digest(const struct cib *c, enum part_kind kind, const char *resource,
               char ret[REPORT_DIGEST_SIZE])
 {
     OCF_BUF struct buf text = BUF_INIT_SECRET(CIB_OUTPUT_MAX);
-    OCF_FREE const struct xml_node **all = resource_primitives(c->resources);
+    const struct xml_node *subject =
+        resource[0] == '\0' ? c->resources : resource_find(c, resource);
+    OCF_FREE const struct xml_node **all = resource_primitives(subject);
     char digest[SHA256_HEX_SIZE] = "";
 
-    for (size_t i = 0; kind != PART_FENCING && all[i] != NULL; i++) {
-        if (resource[0] == '\0' || cib_is(all[i], "id", resource)) {
-            add_resource(c, all[i], &text);
-        }
+    for (size_t i = 0; kind != PART_FENCING && kind != PART_FENCER && all[i] != NULL; i++) {
+        add_resource(c, all[i], &text);
     }
     if (kind == PART_FENCING) {
         fencing_trial_settings(c, &text);
+    } else if (kind == PART_FENCER) {
+        fencing_trial_settings(c, &text);
+        add_elements(c->root,
+                     "constraints/rsc_location[@rsc-pattern or @rsc = "
+                     "../../resources//*[descendant-or-self::*/@class='stonith']/@id]",
+                     &text);
+    } else if ((kind == PART_ANSWER || kind == PART_NEEDS) && subject != NULL) {
+        entrance_settings(c, subject, &text);
     } else if (kind == PART_NODE) {
         add_elements(
             c->root,

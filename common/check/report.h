@@ -32,6 +32,11 @@ enum part_kind {
     PART_RESOURCE, /* validate-all of an address */
     PART_FENCING,
     PART_HISTORY, /* failures that Pacemaker may have forgotten */
+    /* Reports of 0.3.0 lack the following kinds. */
+    PART_FENCER,    /* the devices that the fencer of this node would use */
+    PART_ANSWER,    /* the answer of a service to this node; the resource is its group or clone */
+    PART_NEEDS,     /* the files of a service here, and its port on the other nodes; the same */
+    PART_SELF_TEST, /* what a primitive says of its own configuration */
 };
 
 struct report_part {
@@ -58,6 +63,9 @@ void report_done(struct report *r);
 
 /*! \brief Find a part. Returns NULL if there is none, or if \p r is NULL. */
 struct report_part *report_find(const struct report *r, enum part_kind kind, const char *resource);
+
+/*! \brief Find a fact in a part, which may be NULL. The name NULL stands for any. */
+const struct finding *report_fact(const struct report_part *p, const char *kind, const char *name);
 
 /*! \brief Append a part without a result. It is valid until the report changes. */
 struct report_part *report_add(struct report *r, enum part_kind kind, const char *resource)

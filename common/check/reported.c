@@ -2,6 +2,7 @@
 /* Take the findings from the reports of the nodes, as far as they are about the cluster as it is
  * now. */
 #include "check/overview_steps.h"
+#include "check/service_checks.h"
 #include "cluster/resources.h"
 
 #include <sys/param.h>
@@ -35,6 +36,27 @@ is_shown(const struct overview *o, const char *node, const struct finding *of_hi
     return false;
 }
 
+/* The roles may have changed since a node has checked a service, or a node may have left. */
+static bool
+applies_to_service(const struct overview *o, const char *node, const struct report_part *p,
+                   const struct finding *f)
+{
+    const struct service *s = services_containing(o->cib, &o->services, p->resource);
+    const char *other = finding_get(f, "node");
+    bool is_active = s != NULL && strcmp(s->active, node) == 0;
+
+    if (s == NULL || finding_is(f, "fact")) {
+        return false; /* facts are read through reported_part() */
+    }
+    if (other[0] != '\0') {
+        return cib_is(placement_node(o, other), "online", "true") && strcmp(other, s->active) != 0;
+    }
+    if (finding_get(f, "standby")[0] != '\0') {
+        return !is_active && (s->state == SERVICE_RUNNING || finding_is(f, "ready-command-fails"));
+    }
+    return is_active || finding_get(f, "shared")[0] == '\0';
+}
+
 static void
 take_part(struct overview *o, const char *node, const struct report_part *p)
 {
@@ -43,6 +65,8 @@ take_part(struct overview *o, const char *node, const struct report_part *p)
 
         /* A node that cannot be fenced is reported by those that would have to fence it. */
         if ((p->kind == PART_DATABASE && !database_finding_applies(o, node, p, f)) ||
+            (p->kind == PART_FENCER && finding_is(f, "fact")) ||
+            (p->kind > PART_FENCER && !applies_to_service(o, node, p, f)) ||
             (p->kind == PART_HISTORY && is_shown(o, node, f)) ||
             (finding_get(f, "own")[0] != '\0' && f->kind->severity != SEVERITY_WARNING &&
              o->snapshot->n_reports > 1)) {
@@ -65,6 +89,14 @@ oldest_allowed_s(const struct overview *o)
            MIN(o->snapshot->at_s, (interval_s > 0 ? interval_s : INTERVAL_S) + LATE_S);
 }
 
+const struct report_part *
+reported_part(const struct overview *o, const char *node, enum part_kind kind, const char *resource)
+{
+    const struct report_part *p = report_find(snapshot_report(o->snapshot, node), kind, resource);
+
+    return is_current(o, p) && p->at_s >= oldest_allowed_s(o) ? p : NULL;
+}
+
 void
 reported_take(struct overview *o)
 {
@@ -84,19 +116,42 @@ reported_take(struct overview *o)
     }
 }
 
+static uint64_t
+part_s(const struct overview *o, const struct report *r, enum part_kind kind, const char *resource)
+{
+    const struct report_part *p = report_find(r, kind, resource);
+
+    return is_current(o, p) ? p->at_s : 0;
+}
+
+static bool
+checks_services(const struct report *r)
+{
+    return report_find(r, PART_FENCER, "") != NULL;
+}
+
 /* Return the time of the oldest result that a service needs, or 0 if one is missing. */
 static uint64_t
 checked_s(const struct overview *o, const struct service *s, const struct report *r)
 {
-    const struct report_part *fencing = report_find(r, PART_FENCING, "");
-    uint64_t oldest_s = is_current(o, fencing) ? fencing->at_s : 0;
+    uint64_t oldest_s = part_s(o, r, PART_FENCING, "");
 
+    if (checks_services(r)) {
+        const uint64_t more_s[] = {part_s(o, r, PART_FENCER, ""), part_s(o, r, PART_ANSWER, s->id),
+                                   part_s(o, r, PART_NEEDS, s->id)};
+
+        oldest_s = MIN(MIN(oldest_s, more_s[0]), MIN(more_s[1], more_s[2]));
+    }
     for (size_t i = 0; i < s->n_members; i++) {
-        const struct report_part *p = report_find(r, PART_RESOURCE, resource_id(s->members[i]));
+        const char *id = resource_id(s->members[i]);
+        uint64_t at_s = oldest_s;
 
         if (resource_is_address(o->cib, s->members[i])) {
-            oldest_s = is_current(o, p) ? MIN(oldest_s, p->at_s) : 0;
+            at_s = part_s(o, r, PART_RESOURCE, id);
+        } else if (checks_services(r) && self_test_exists(o->cib, s->members[i])) {
+            at_s = part_s(o, r, PART_SELF_TEST, id);
         }
+        oldest_s = MIN(oldest_s, at_s);
     }
     return oldest_s;
 }
@@ -111,6 +166,10 @@ reported_check_age(struct overview *o, const struct service *s, const char *node
 
     *ret_checked_s = checked_s(o, s, r);
     if (*ret_checked_s > 0 && *ret_checked_s >= oldest_allowed_s(o)) {
+        if (!checks_services(r)) {
+            FINDING(&more, "service-not-checked", "on", node);
+            findings_merge(&o->findings, &more);
+        }
         return NULL;
     }
     if (unread != NULL) {

@@ -94,6 +94,14 @@ rank_of(const struct cib *c, const struct xml_node *resource)
     return is_in_group ? 4 : 2;
 }
 
+const char *
+service_name_of(const struct xml_node *top)
+{
+    const char *name = cib_setting(top, "meta_attributes", "aws-service-name", "");
+
+    return name[0] != '\0' ? name : resource_id(top);
+}
+
 static void
 add_members(const struct cib *c, const struct xml_node *top, struct service *s)
 {
@@ -104,7 +112,8 @@ add_members(const struct cib *c, const struct xml_node *top, struct service *s)
         ARRAY_PUSH(&s->members, &s->n_members, &all[i]);
         if (s->main == NULL || rank_of(c, all[i]) > rank_of(c, s->main)) {
             s->main = all[i];
-            s->name = resource_id(top);
+            s->id = resource_id(top);
+            s->name = service_name_of(top);
         }
     }
 }
@@ -179,10 +188,10 @@ check_alone(const struct ties *t, const struct services *list, struct findings *
             continue;
         }
         if (resource_is_promotable(other->main)) {
-            FINDING(ret, "address-not-with-promoted", "resource", s->name, "clone", other->name);
-            join(t, position_of(t, other->name), position_of(t, s->name));
+            FINDING(ret, "address-not-with-promoted", "resource", s->id, "clone", other->id);
+            join(t, position_of(t, other->id), position_of(t, s->id));
         } else {
-            FINDING(ret, "address-alone", "resource", s->name, "other", other->name);
+            FINDING(ret, "address-alone", "resource", s->id, "other", other->id);
         }
     }
 }
@@ -264,6 +273,34 @@ services_containing(const struct cib *c, const struct services *list, const char
         }
     }
     return NULL;
+}
+
+const struct xml_node *
+service_member_of_type(const struct cib *c, const struct service *s, const char *type)
+{
+    for (size_t i = 0; i < s->n_members; i++) {
+        if (resource_has_type(c, s->members[i], type)) {
+            return s->members[i];
+        }
+    }
+    return NULL;
+}
+
+const char *
+service_active_node(const struct cib *c, const struct service *s)
+{
+    const char *active = "";
+
+    for (size_t i = 0; i < s->n_members; i++) {
+        const char *node = resource_active_node(c->status, resource_id(s->members[i]),
+                                                resource_is_promotable(s->members[i]));
+
+        if (node[0] == '\0' || (i > 0 && strcmp(node, active) != 0)) {
+            return "";
+        }
+        active = node;
+    }
+    return active;
 }
 
 bool

@@ -30,11 +30,30 @@ struct standby {
     enum takeover takeover;
     const struct finding_kind *why; /* NULL for YES and NEVER */
     uint64_t checked_s;             /* the time of the node's oldest result, or 0 */
+    uint64_t ran_s;                 /* when the service last ran there; 0 if it was never seen to */
+    uint64_t watched_s;             /* since when the node would know that; 0 if it has not said */
+};
+
+/* How far a node has got on the way of the clients, from the least to the most. */
+enum evidence {
+    EVIDENCE_NONE,
+    EVIDENCE_PING,       /* the address answers another node */
+    EVIDENCE_LOCAL,      /* the service answers its own node */
+    EVIDENCE_CONNECTION, /* its port accepts another node */
+    EVIDENCE_NODE,       /* it answers another node at the active node's own address */
+    EVIDENCE_ANSWER,     /* it answers another node at the clients' address */
+};
+
+struct service_evidence {
+    enum evidence level;
+    const char *node;  /* that has seen it */
+    const char *place; /* HOST:PORT; "" for a ping */
 };
 
 /* The strings and elements are those of the CIB and of the scheduler's output. */
 struct service {
-    const char *name;
+    const char *id;   /* of its group, clone or only primitive */
+    const char *name; /* for people: the meta attribute aws-service-name, or else the id */
     const struct xml_node **members; /* the primitives */
     size_t n_members;
     const struct xml_node *main; /* the member whose node is the active one */
@@ -43,7 +62,8 @@ struct service {
     const char *active;      /* "" if there is no active node */
     const char *destination; /* of a move or a recovery, else "" */
     enum clients clients;    /* SERVED, UNKNOWN, SOME_LOST or LOST */
-    uint64_t changed_s;      /* when a member was last started or promoted */
+    struct service_evidence evidence;
+    uint64_t changed_s; /* when a member was last started or promoted */
     /* What keeps the destination from taking the service, or NULL. */
     const struct finding_kind *obstacle;
     bool awaits_fencing; /* of the active node */
@@ -64,6 +84,16 @@ void services_done(struct services *list);
 /*! \brief Return the service that has a primitive, group or clone, or NULL. */
 struct service *services_containing(const struct cib *c, const struct services *list,
                                     const char *resource);
+
+/*! \brief Return the name of the service for which a group, clone or primitive stands. */
+const char *service_name_of(const struct xml_node *top);
+
+/*! \brief Return the first member with a type of agent, or NULL. */
+const struct xml_node *service_member_of_type(const struct cib *c, const struct service *s,
+                                              const char *type);
+
+/*! \brief Return the node that runs all members, by the status section; "" if there is none. */
+const char *service_active_node(const struct cib *c, const struct service *s);
 
 /*! \brief Whether a finding is about a service or one of its resources. */
 bool service_is_subject(const struct cib *c, const struct service *s, const struct finding *f);

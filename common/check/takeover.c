@@ -11,6 +11,9 @@
 
 #include <stdio.h>
 
+/* A replica that has just started gets this long to catch up. */
+#define JOIN_S 120
+
 static bool
 is_any_or(const char *value, const char *wanted)
 {
@@ -27,6 +30,14 @@ concerns(const struct overview *o, const struct finding *f, const struct service
 
     if (f->kind->scope == SCOPE_FENCING) {
         return is_any_or(node, s->active) && is_any_or(on, standby);
+    }
+    /* A file that moves with the service is as wrong on each node as on the active one. */
+    if (finding_get(f, "shared")[0] != '\0') {
+        return service_is_subject(o->cib, s, f);
+    }
+    /* Pacemaker takes no resource away from such a node, either. */
+    if (finding_is(f, "node-in-maintenance") && strcmp(node, s->active) == 0) {
+        return true;
     }
     /* One of three databases is not promoted without the other standby. */
     if (finding_is(f, "database-restored") && finding_get(f, "needed")[0] != '\0') {
@@ -55,7 +66,7 @@ find(const struct overview *o, const struct service *s, const char *standby,
 static bool
 blocks(const struct finding *f)
 {
-    return f->kind->blocks;
+    return f->kind->blocks && finding_get(f, "harmless")[0] == '\0';
 }
 
 /* The scheduler decides whether such a finding keeps the service from the node. */
@@ -73,7 +84,8 @@ raises_doubt(const struct finding *f)
 {
     return f->kind->severity == SEVERITY_UNKNOWN || finding_is(f, "start-failed") ||
            finding_is(f, "address-not-with-promoted") || finding_is(f, "colocation-without-role") ||
-           finding_is(f, "address-silent");
+           finding_is(f, "address-silent") || finding_is(f, "nfs-clients-kept-locally") ||
+           finding_is(f, "fencing-problem");
 }
 
 /* --- the scheduler --- */
@@ -125,7 +137,33 @@ would_run(const struct simulation *result, const struct service *s, const char *
     return true;
 }
 
-/* Report a replica that runs, but that its agent does not offer for a promotion. */
+/* Return when a node has begun its last start of a resource, or 0. */
+static uint64_t
+started_s(const struct overview *o, const char *resource, const char *node)
+{
+    return cib_number(xml_select(o->cib->status,
+                                 "node_state[@uname='%s']/lrm/*/*[@id='%s']/*[@operation='start' "
+                                 "or @operation='demote']",
+                                 node, resource),
+                      "last-rc-change");
+}
+
+/* Whether a score or a constraint that follows the state of the data keeps a replica from a
+ * promotion. */
+static bool
+is_held_back(const struct overview *o, const struct xml_node *member, const char *score)
+{
+    /* DRBD bans a replica with old data by a constraint; only-complete-data has a rule. */
+    return cib_score(score) <= 0 ||
+           xml_select(
+               o->cib->root,
+               "constraints/rsc_location[@rsc='%s'][starts-with(@id, 'drbd-fence-by-handler') or "
+               ".//expression[not(starts-with(@attribute, '#'))][not(@attribute = "
+               "//node//nvpair/@name)]]",
+               resource_id(resource_top(member))) != NULL;
+}
+
+/* Report a replica that runs or is starting, but that is not offered for a promotion. */
 static const struct finding_kind *
 check_replica(struct overview *o, const struct xml_node *member, const char *node)
 {
@@ -133,21 +171,39 @@ check_replica(struct overview *o, const struct xml_node *member, const char *nod
     const char *score = NULL;
     char name[NODE_ATTRIBUTE_MAX];
 
-    if (!resource_is_promotable(member) || !placement_is_on(o, id, node)) {
+    if (!resource_is_promotable(member) ||
+        simulation_instance(o->plan.after, id, false, node) == NULL) {
         return NULL;
     }
     (void)snprintf(name, sizeof(name), "master-%s", id);
     score = cib_node_attribute(o->cib, node, name);
-    /* DRBD bans a replica with old data by a constraint. */
-    if (cib_score(score) > 0 &&
-        xml_select(o->cib->root,
-                   "constraints/*[starts-with(@id, 'drbd-fence-by-handler')][@rsc='%s']",
-                   resource_id(resource_top(member))) == NULL) {
+    if (!is_held_back(o, member, score)) {
         return NULL;
+    }
+    if (!placement_is_on(o, id, node) || o->snapshot->at_s < started_s(o, id, node) + JOIN_S) {
+        return FINDING(&o->findings, "standby-joining", "resource", id, "node", node)->kind;
     }
     return FINDING(&o->findings, "standby-not-promotable", "resource", id, "node", node, "score",
                    score == NULL ? "-" : score)
         ->kind;
+}
+
+/* Return the constraint by which an operator keeps a service from a node, or NULL. */
+static const struct xml_node *
+find_ban(const struct overview *o, const struct service *s, const char *node)
+{
+    OCF_FREE const struct xml_node **bans = xml_select_all(
+        o->cib->root,
+        "constraints/rsc_location[@node='%s'][@score='-INFINITY'][not(starts-with(@id, "
+        "'" FENCE_BAN_PREFIX "'))]",
+        node);
+
+    for (size_t i = 0; bans[i] != NULL; i++) {
+        if (services_containing(o->cib, &o->services, cib_attribute(bans[i], "rsc")) == s) {
+            return bans[i];
+        }
+    }
+    return NULL;
 }
 
 /* Find out why the scheduler would not use a node. NULL means that the configuration says so. */
@@ -156,7 +212,7 @@ explain_refusal(struct overview *o, const struct service *s, const char *node)
 {
     const struct finding_kind *why = find(o, s, node, may_explain);
 
-    for (size_t i = 0; why == NULL && i < s->n_members; i++) {
+    for (size_t i = 0; why == NULL && find_ban(o, s, node) == NULL && i < s->n_members; i++) {
         why = check_replica(o, s->members[i], node);
     }
     if (why == NULL && xml_select(o->cib->root,
@@ -174,8 +230,8 @@ is_excluded(const struct overview *o, const struct service *s, const char *node)
 {
     for (const struct finding *f = o->findings.items; f < o->findings.items + o->findings.n; f++) {
         /* Findings of the node's own checks do not reach the scheduler. */
-        bool is_known_to_scheduler =
-            finding_get(f, "on")[0] == '\0' || finding_get(f, "node")[0] != '\0';
+        bool is_known_to_scheduler = !f->kind->is_presumed && (finding_get(f, "on")[0] == '\0' ||
+                                                               finding_get(f, "node")[0] != '\0');
 
         if (f->kind->blocks && f->kind->scope != SCOPE_FENCING && is_known_to_scheduler &&
             concerns(o, f, s, node)) {
@@ -218,8 +274,12 @@ try_standby(struct overview *o, const char *active, const char *node)
     }
     for (struct service *s = o->services.items; s < o->services.items + o->services.n; s++) {
         if (s->state == SERVICE_RUNNING && strcmp(s->active, active) == 0) {
-            const struct standby b = judge(o, s, node, e.code < 0 ? NULL : &result);
+            const struct finding *ran = report_fact(
+                report_find(snapshot_report(o->snapshot, node), PART_ANSWER, s->id), "ran", NULL);
+            struct standby b = judge(o, s, node, e.code < 0 ? NULL : &result);
 
+            b.ran_s = ran == NULL ? 0 : finding_get_number(ran, "value");
+            b.watched_s = ran == NULL ? 0 : finding_get_number(ran, "watched");
             ARRAY_PUSH(&s->standbys, &s->n_standbys, &b);
         }
     }
@@ -228,26 +288,49 @@ try_standby(struct overview *o, const char *active, const char *node)
 /* --- the conclusion --- */
 
 static void
+report_no_standby(struct overview *o, const struct service *s)
+{
+    for (size_t i = 0; i < s->n_standbys; i++) {
+        const struct xml_node *ban = find_ban(o, s, s->standbys[i].node);
+        OCF_BUF struct buf command = BUF_INIT(CIB_OUTPUT_MAX);
+
+        if (ban != NULL) {
+            BUF_CAT(&command, "cibadmin --delete --xml-text '<rsc_location id=\"", resource_id(ban),
+                    "\"/>'");
+            FINDING(&o->findings, "no-standby", "resource", s->id, "service", s->name, "active",
+                    s->active, "command", buf_str(&command));
+            return;
+        }
+    }
+    FINDING(&o->findings, "no-standby", "resource", s->id, "service", s->name, "active", s->active,
+            "command", "");
+}
+
+static void
 conclude(struct overview *o, const struct service *s)
 {
     enum takeover best = service_takeover(s);
     bool is_planned = true;
     bool has_error = false;
     bool has_address = false;
+    bool may_settle = o->snapshot->at_s < s->changed_s + OVERVIEW_SETTLE_S;
     uint64_t ignored = 0;
 
     for (const struct standby *b = s->standbys; b < s->standbys + s->n_standbys; b++) {
         is_planned = is_planned && (b->takeover != TAKEOVER_NO || b->why->is_planned);
         has_error = has_error || (b->why != NULL && b->why->severity == SEVERITY_ERROR);
+        /* What a node lacks does not come with time. */
+        may_settle =
+            may_settle && (b->why == NULL || (!b->why->is_presumed && b->why->exit_code == 0));
     }
     for (size_t i = 0; i < s->n_members; i++) {
         has_address = has_address || resource_is_address(o->cib, s->members[i]);
     }
-    if (best == TAKEOVER_NO && !is_planned && !has_error &&
-        o->snapshot->at_s >= s->changed_s + OVERVIEW_SETTLE_S) {
-        FINDING(&o->findings, "no-failover", "resource", s->name, "active", s->active);
+    if (best == TAKEOVER_NO && !is_planned && !has_error && !may_settle) {
+        FINDING(&o->findings, "no-failover", "resource", s->id, "service", s->name, "active",
+                s->active);
     } else if (best == TAKEOVER_NEVER && s->n_standbys > 0 && has_address) {
-        FINDING(&o->findings, "no-standby", "resource", s->name, "active", s->active);
+        report_no_standby(o, s);
     }
     /* The active node has the findings about its clients. */
     if (overview_has_reporter(o, s->active) || best == TAKEOVER_YES || s->n_standbys == 0) {
@@ -262,8 +345,11 @@ drop_irrelevant(struct overview *o, const struct service *s, const char *node)
     struct findings kept = {0};
 
     for (const struct finding *f = o->findings.items; f < o->findings.items + o->findings.n; f++) {
-        bool is_there =
-            strcmp(finding_get(f, "on"), node) == 0 && finding_get(f, "node")[0] == '\0';
+        const char *named = finding_get(f, "node");
+        bool is_there = named[0] == '\0'
+                            ? strcmp(finding_get(f, "on"), node) == 0
+                            : strcmp(named, node) == 0 &&
+                                  (f->kind->is_presumed || f->kind->severity == SEVERITY_NOTE);
 
         if (!is_there || !service_is_subject(o->cib, s, f)) {
             (void)findings_add_copy(&kept, f);

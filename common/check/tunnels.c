@@ -36,10 +36,10 @@ check_tunnel(struct overview *o, const struct service *s, const char *connection
             continue;
         }
         if (strcmp(node, s->active) == 0) {
-            FINDING(&o->findings, "tunnel-down", "resource", s->name, "node", node, "connection",
+            FINDING(&o->findings, "tunnel-down", "resource", s->id, "node", node, "connection",
                     connection);
         } else {
-            FINDING(&o->findings, "standby-tunnel-down", "resource", s->name, "node", node,
+            FINDING(&o->findings, "standby-tunnel-down", "resource", s->id, "node", node,
                     "connection", connection);
         }
     }

@@ -12,8 +12,6 @@
 
 #define VARIABLE "OCF_AWS_FINDINGS"
 #define RULED    "OCF_AWS_RULED"
-#define BEGIN    "<ocf-aws-findings>"
-#define END      "</ocf-aws-findings>"
 
 /* The prefix of the line in which any OCF agent gives its exit reason. */
 #define REASON "ocf-exit-reason:"
@@ -73,10 +71,8 @@ validation_print(const struct findings *list)
 {
     OCF_BUF struct buf text = BUF_INIT(CIB_OUTPUT_MAX);
 
-    for (size_t i = 0; i < list->n; i++) {
-        finding_write(&list->items[i], &text);
-    }
-    (void)printf(BEGIN "%s" END "\n", buf_str(&text));
+    findings_write(list, &text);
+    (void)puts(buf_str(&text));
 }
 
 /*
@@ -105,23 +101,6 @@ run(const char *resource, const char *ruled, struct deadline d, struct buf *outp
     rc = program_run(argv, environment,
                      deadline_in(&clock_system, NULL, deadline_left_ms(d), d.cancel_fd), output, e);
     return rc >= OWN_EXIT_CODES ? err_set(e, ERR_SYSTEM, "crm_resource returned %d", rc) : rc;
-}
-
-/* Returns false if the output has no findings. crm_resource prints text of its own around them. */
-static bool
-read_findings(const char *output, struct findings *ret)
-{
-    const char *begin = strstr(output, BEGIN);
-    const char *end = begin == NULL ? NULL : strstr(begin, END);
-    OCF_XML struct xml_document *x = NULL;
-
-    if (end == NULL || xml_parse(begin, (size_t)(end - begin) + strlen(END), &x, NULL) < 0) {
-        return false;
-    }
-    for (const struct xml_node *n = xml_first(xml_root(x, NULL)); n != NULL; n = xml_next(n)) {
-        (void)findings_read(ret, n);
-    }
-    return true;
 }
 
 /* crm_resource returns 1 for an agent that it has killed, so only the time tells of a timeout. */
@@ -159,7 +138,7 @@ validation_run(const struct cib *c, const struct xml_node *primitive, const char
     }
     if (exit_code < 0) {
         FINDING(ret, "validation-not-run", "resource", resource, "error", e.text);
-    } else if (!is_own || !read_findings(buf_str(&output), ret)) {
+    } else if (!is_own || !findings_parse(ret, buf_str(&output))) {
         add_exit_code(exit_code, buf_str(&output), limit, ret);
     }
     for (size_t i = first; i < ret->n; i++) {

@@ -33,6 +33,8 @@ struct known_service {
     bool is_exclusive;           /* a node cannot have a second server of this kind */
     struct known_parameter user; /* the owner of its files */
     struct known_data data[KNOWN_DATA_MAX + 1];
+    const char *protocol;        /* of its clients; see check/entrance.h */
+    struct known_parameter port; /* the name is "" if the agent has no such parameter */
 };
 
 /*! \brief Return the service of a primitive. That of an unknown agent is zeroed, not NULL. */

@@ -114,6 +114,26 @@ resource_is_disabled(const struct cib *c, const struct xml_node *resource)
     return role != NULL && strcasecmp(role, "Stopped") == 0;
 }
 
+/*
+ * The last one-time action of the resource on that node, or its last action of any kind, has
+ * succeeded or is degraded. The one-time action is missing if a probe found the resource running, a
+ * monitor was degraded, and the cluster has then elected a DC.
+ */
+const char *
+resource_active_node(const struct xml_node *status, const char *id, bool is_promoted)
+{
+    const char *is_active =
+        is_promoted ? "@rc-code=8 or @rc-code=191 or @operation='promote' and @rc-code=0"
+                    : "@operation!='stop' and (@rc-code=0 or @rc-code=190)";
+
+    return cib_attribute(
+        xml_select(status,
+                   "node_state[lrm/lrm_resources/lrm_resource[@id='%s']/lrm_rsc_op"
+                   "[@id=concat(../@id,'_last_0') or not(../lrm_rsc_op/@call-id > @call-id)][%s]]",
+                   id, is_active),
+        "uname");
+}
+
 const struct xml_node **
 resource_operations(const struct xml_node *resource, const char *action)
 {

@@ -46,6 +46,14 @@ const char *resource_meta(const struct cib *c, const struct xml_node *resource, 
 /*! \brief Whether an operator has disabled a resource. */
 bool resource_is_disabled(const struct cib *c, const struct xml_node *resource);
 
+/*!
+ * \brief Return the node on which a primitive has been started, or "" if there is none
+ *
+ * \param[in] status       the status section of the CIB
+ * \param[in] is_promoted  only a promoted instance counts
+ */
+const char *resource_active_node(const struct xml_node *status, const char *id, bool is_promoted);
+
 /*! \brief Return the <op> elements for an action; NULL-terminated, free with free(). */
 const struct xml_node **resource_operations(const struct xml_node *resource, const char *action);
 

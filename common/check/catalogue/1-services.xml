@@ -12,23 +12,28 @@
   <finding id="none-promoted" scope="resource" severity="error" clients="lost">
     <cause>{resource} runs only as a standby, and no node is promoted</cause>
     <cause-ja>{resource} は待機系としてのみ稼働しており、どのノードも昇格されません</cause-ja>
-    <remedy>start the node that has the newest data; the attributes of the nodes say what the agent waits for</remedy>
-    <remedy-ja>最新のデータを持つノードを起動する。エージェントが何を待っているかは、ノード属性で確認する</remedy-ja>
-    <command>crm_mon -1A</command>
+    <remedy>start the node that has the newest data; crm_mon -1A shows in the attributes of the nodes what the agent waits for</remedy>
+    <remedy-ja>最新のデータを持つノードを起動する。エージェントが何を待っているかは、crm_mon -1A のノード属性で確認する</remedy-ja>
     <page>decide/choosing.md#replicated-data</page>
   </finding>
   <finding id="service-recovering" scope="resource" severity="error" clients="lost">
     <cause>{resource} has failed or its node is lost; Pacemaker is about to recover it on {destination}</cause>
     <cause-ja>{resource} またはそのノードに障害が発生しました。Pacemaker が {destination} で復旧させます</cause-ja>
-    <remedy>wait; a lost node must be fenced first</remedy>
-    <remedy-ja>待つ。応答のないノードは、先にフェンシングされる必要がある</remedy-ja>
+    <remedy>if another finding says that a node cannot be fenced or cannot start it, mend that, because waiting does not help; otherwise the recovery needs no action</remedy>
+    <remedy-ja>フェンシングできない、または起動できないという検出項目が他にあれば、待っても復旧しないため、その原因を取り除く。なければ対処は不要</remedy-ja>
   </finding>
   <finding id="service-moving" scope="resource" severity="warning">
-    <cause>{resource} is moving to {destination}, or starting there</cause>
-    <cause-ja>{resource} は {destination} へ移動中、またはそこで起動中です</cause-ja>
-    <remedy>wait until it has ended</remedy>
-    <remedy-ja>完了を待つ</remedy-ja>
+    <cause>{service} is moving to {destination}, or starting there</cause>
+    <cause-ja>{service} は {destination} へ移動中、またはそこで起動中です</cause-ja>
+    <remedy>wait until it has ended; a step that takes more than 3 minutes becomes an error</remedy>
+    <remedy-ja>完了を待つ。1 つの手順に 3 分以上かかると、エラーとして表示される</remedy-ja>
     <command>crm_resource --wait</command>
+  </finding>
+  <finding id="move-stands-still" scope="resource" severity="error" clients="lost">
+    <cause>the move of {service} to {destination} has made no step since {at:time}</cause>
+    <cause-ja>{service} の {destination} への移動が、{at:time} から進んでいません</cause-ja>
+    <remedy>crm_mon -1rj shows the action that it waits for; read the log of that resource on its node, because a database may be recovering</remedy>
+    <remedy-ja>待機中のアクションを crm_mon -1rj で確認する。データベースがリカバリー中の場合もあるため、そのリソースのログをノード上で確認する</remedy-ja>
   </finding>
   <finding id="start-waits" scope="resource" severity="error">
     <cause>the start of {resource} on {destination} waits; its error at {at:time}: {error}</cause>
@@ -49,11 +54,10 @@
     <crmsh>crm resource start {resource}</crmsh>
   </finding>
   <finding id="service-awaits-ticket" scope="resource" severity="note">
-    <cause>{resource} waits for the ticket {ticket}, which this site does not have</cause>
-    <cause-ja>{resource} はチケット {ticket} を待っています。このサイトはチケットを持っていません</cause-ja>
-    <remedy>none is needed if the other site has it</remedy>
-    <remedy-ja>もう一方のサイトがチケットを持っていれば、対処は不要</remedy-ja>
-    <command>booth list</command>
+    <cause>{service} waits for the ticket {ticket}, which this site does not have</cause>
+    <cause-ja>{service} はチケット {ticket} を待っています。このサイトはチケットを持っていません</cause-ja>
+    <remedy>none is needed if the other site has it, as booth list shows</remedy>
+    <remedy-ja>もう一方のサイトがチケットを持っていれば、対処は不要 (booth list で確認できる)</remedy-ja>
     <details>This cluster cannot know whether the other site serves the clients. Run ocf-aws status there too.</details>
     <details-ja>もう一方のサイトがサービス中かどうかは、このクラスターからは分かりません。そちらでも ocf-aws status を実行してください。</details-ja>
     <page>set-up/regions.md</page>

@@ -1,18 +1,17 @@
 <!-- SPDX-License-Identifier: GPL-2.0-or-later -->
 <findings title="Standbys" title-ja="待機系">
   <finding id="no-failover" scope="resource" severity="error">
-    <cause>no node could take over {resource} if {active} failed now</cause>
-    <cause-ja>今 {active} に障害が起きると、{resource} を引き継げるノードがありません</cause-ja>
+    <cause>no node could take over {service} if {active} failed now</cause>
+    <cause-ja>今 {active} に障害が起きると、{service} を引き継げるノードがありません</cause-ja>
     <remedy>repair a standby, as its finding says; until then, do not stop or patch {active}</remedy>
     <remedy-ja>各待機系の検出項目に従って修復する。それまでは {active} の停止やパッチ適用をしない</remedy-ja>
   </finding>
   <finding id="no-standby" scope="resource" severity="warning">
-    <cause>constraints keep {resource} from all nodes but {active}</cause>
-    <cause-ja>制約により、{resource} は {active} 以外のノードで稼働できません</cause-ja>
-    <remedy>remove the location constraint that excludes the standby</remedy>
-    <remedy-ja>待機系を除外している配置制約を削除する</remedy-ja>
-    <command>pcs constraint --full</command>
-    <crmsh>crm configure show type:location</crmsh>
+    <cause>constraints keep {service} from all nodes but {active}</cause>
+    <cause-ja>制約により、{service} は {active} 以外のノードで稼働できません</cause-ja>
+    <remedy>if the service should fail over, lift the ban or the rule that you have set for the standby (crm_simulate -sL shows the scores); never remove a constraint of ocf-aws setup, DRBD or the fence agent</remedy>
+    <remedy-ja>フェイルオーバーさせたい場合は、待機系に対して自分で設定した禁止やルールを解除する (スコアは crm_simulate -sL で確認できる)。ocf-aws setup、DRBD、フェンスエージェントが作成した制約は削除しない</remedy-ja>
+    <command>{command}</command>
   </finding>
   <finding id="standby-tunnel-down" scope="resource" severity="warning" failover="impossible">
     <cause>the tunnel {connection} is down on {node}, so it could not serve clients</cause>
@@ -24,9 +23,15 @@
   <finding id="standby-not-promotable" scope="resource" severity="warning" failover="impossible">
     <cause>the data of {resource} on {node} is not in sync, so Pacemaker would not promote it (score {score})</cause>
     <cause-ja>{node} の {resource} はデータが同期していないため、昇格されません (スコア {score})</cause-ja>
-    <remedy>wait if it is catching up; otherwise repair the replication to {node}</remedy>
-    <remedy-ja>同期中であれば待つ。そうでなければ {node} へのレプリケーションを修復する</remedy-ja>
+    <remedy>repair the replication to {node}, unless a copy or a resync is still running there; do not remove the constraints or change the score, which protect the data</remedy>
+    <remedy-ja>コピーや再同期の実行中でなければ、{node} へのレプリケーションを修復する。制約やスコアはデータを保護しているため、変更しない</remedy-ja>
     <page>decide/choosing.md#replicated-data</page>
+  </finding>
+  <finding id="standby-joining" scope="resource" severity="warning" failover="suspended">
+    <cause>{resource} has just started on {node}, and is catching up</cause>
+    <cause-ja>{resource} は {node} で起動した直後で、同期中です</cause-ja>
+    <remedy>wait; if it takes more than 2 minutes, another finding says so</remedy>
+    <remedy-ja>待つ。2 分以上かかる場合は、別の検出項目が表示される</remedy-ja>
   </finding>
   <finding id="action-failed" scope="resource" severity="warning">
     <cause>the {action} of {resource} has failed on {node} at {at:time}: {reason}</cause>
@@ -91,11 +96,11 @@
     <remedy-ja>すべてのノードでアップグレードを完了する</remedy-ja>
     <page>operate/operations.md#patching-and-upgrading-a-node</page>
   </finding>
-  <finding id="file-missing" scope="resource" severity="warning">
+  <finding id="file-missing" scope="resource" severity="warning" failover="impossible" presumed="yes">
     <cause>{name} is missing on {lacking}</cause>
     <cause-ja>{lacking} に {name} がありません</cause-ja>
-    <remedy>install or copy it there, with the same owner and mode</remedy>
-    <remedy-ja>同じ所有者とモードでインストールまたはコピーする</remedy-ja>
+    <remedy>install or copy it there, with the same owner and mode; then run ocf-aws check</remedy>
+    <remedy-ja>同じ所有者とモードでインストールまたはコピーする。その後 ocf-aws check を実行する</remedy-ja>
   </finding>
   <finding id="file-differs" scope="resource" severity="warning">
     <cause>{name} differs between the nodes ({values})</cause>
@@ -105,10 +110,10 @@
     <details>The values are the beginnings of SHA-256 digests. Compared are corosync.conf, the resource agents, and the files below /etc, /opt, /srv and /usr that a parameter names.</details>
     <details-ja>値は SHA-256 ダイジェストの先頭部分です。比較の対象は、corosync.conf、リソースエージェント、パラメーターで指定された /etc、/opt、/srv、/usr 以下のファイルです。</details-ja>
   </finding>
-  <finding id="user-differs" scope="resource" severity="warning">
-    <cause>the user {name} differs between the nodes ({values}), so the service could not read its files after a failover</cause>
-    <cause-ja>ノード間でユーザー {name} が異なるため ({values})、フェイルオーバー後にサービスがファイルを読めません</cause-ja>
-    <remedy>give the user the same ids on the standby with usermod -u and groupmod -g</remedy>
-    <remedy-ja>待機系で usermod -u と groupmod -g を実行し、ID をそろえる</remedy-ja>
+  <finding id="user-differs" scope="resource" severity="warning" failover="impossible" presumed="yes">
+    <cause>the user {name} differs between the nodes ({values}), so the service could not read files that move with it</cause>
+    <cause-ja>ノード間でユーザー {name} が異なるため ({values})、サービスとともに移動するファイルを読めません</cause-ja>
+    <remedy>give the user the same ids on {node}, with useradd or usermod -u and groupmod -g; then run ocf-aws check</remedy>
+    <remedy-ja>{node} で useradd または usermod -u と groupmod -g を実行し、ID をそろえる。その後 ocf-aws check を実行する</remedy-ja>
   </finding>
 </findings>

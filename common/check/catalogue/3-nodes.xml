@@ -3,16 +3,15 @@
   <finding id="node-unclean" scope="node" severity="error" failover="impossible">
     <cause>{node} is lost and not fenced yet; its services start nowhere until then</cause>
     <cause-ja>{node} が応答せず、フェンシングも未完了です。完了するまで、そのサービスはどこでも起動されません</cause-ja>
-    <remedy>wait for the fencing; if it fails again and again, its history says why</remedy>
-    <remedy-ja>フェンシングを待つ。失敗を繰り返す場合は、履歴で原因を確認する</remedy-ja>
-    <command>stonith_admin --history {node} --verbose</command>
+    <remedy>if another finding says that {node} cannot be fenced, mend that, because waiting does not help; otherwise stonith_admin --history {node} --verbose shows how the fencing goes</remedy>
+    <remedy-ja>{node} をフェンシングできないという検出項目が他にあれば、待っても進まないため、その原因を取り除く。なければ、stonith_admin --history {node} --verbose で進行状況を確認する</remedy-ja>
     <page>set-up/cluster.md#fencing</page>
   </finding>
   <finding id="node-offline" scope="node" severity="warning" failover="impossible">
     <cause>{node} is offline</cause>
     <cause-ja>{node} はオフラインです</cause-ja>
-    <remedy>start its instance, and then the cluster on it</remedy>
-    <remedy-ja>インスタンスを起動し、そのノードでクラスターを起動する</remedy-ja>
+    <remedy>start its instance if EC2 shows it as stopped, and then the cluster on it; if the cluster runs there already, the nodes cannot reach each other: open the port of Corosync (UDP 5405) between them</remedy>
+    <remedy-ja>EC2 で停止中であればインスタンスを起動し、そのノードでクラスターを起動する。すでにクラスターが動いている場合はノード間の通信が切れているため、Corosync のポート (UDP 5405) を開放する</remedy-ja>
     <command>pcs cluster start {node}</command>
     <crmsh>crm cluster start {node}</crmsh>
   </finding>
@@ -36,7 +35,7 @@
     <command>pcs node unstandby {node}</command>
     <crmsh>crm node online {node}</crmsh>
   </finding>
-  <finding id="node-in-maintenance" scope="node" severity="warning">
+  <finding id="node-in-maintenance" scope="node" severity="warning" failover="suspended">
     <cause>{node} is in maintenance mode, so its resources are neither monitored nor recovered</cause>
     <cause-ja>{node} はメンテナンスモードのため、そのリソースは監視も復旧もされません</cause-ja>
     <remedy>end that when the work on it has ended</remedy>
@@ -70,16 +69,15 @@
   <finding id="no-quorum" scope="cluster" severity="error" failover="impossible">
     <cause>this part of the cluster has no quorum, so it starts no service; other nodes may serve the clients</cause>
     <cause-ja>この区画にはクォーラムがないため、サービスを起動しません。他のノードがサービス中の可能性があります</cause-ja>
-    <remedy>run ocf-aws status on the other nodes; start those that are off, or repair the network to them</remedy>
-    <remedy-ja>他のノードで ocf-aws status を実行する。停止中のノードを起動するか、ネットワークを修復する</remedy-ja>
+    <remedy>run ocf-aws status on the other nodes; start those that are off, or open the port of Corosync (UDP 5405) to them</remedy>
+    <remedy-ja>他のノードで ocf-aws status を実行する。停止中のノードを起動するか、Corosync のポート (UDP 5405) への通信を修復する</remedy-ja>
     <page>set-up/cluster.md#quorum</page>
   </finding>
   <finding id="last-vote" scope="cluster" severity="error" failover="impossible">
     <cause>the cluster has only {votes} votes, so it loses its quorum with the next node</cause>
     <cause-ja>投票数が {votes} しかないため、あと 1 台のノードを失うとクォーラムを失います</cause-ja>
-    <remedy>bring back the missing node or the quorum device</remedy>
-    <remedy-ja>停止中のノードまたはクォーラムデバイスを復旧する</remedy-ja>
-    <command>corosync-quorumtool -s</command>
+    <remedy>bring back the missing node or the quorum device; corosync-quorumtool -s shows the votes</remedy>
+    <remedy-ja>停止中のノードまたはクォーラムデバイスを復旧する。投票の状況は corosync-quorumtool -s で確認できる</remedy-ja>
     <page>set-up/cluster.md#quorum</page>
   </finding>
   <finding id="no-coordinator" scope="cluster" severity="unknown">
@@ -106,8 +104,8 @@
   <finding id="waits-for-other-node" scope="cluster" severity="warning">
     <cause>this node has not seen the other one since it started, and runs nothing before that</cause>
     <cause-ja>このノードは起動後にもう一方のノードを認識しておらず、それまでは何も起動しません</cause-ja>
-    <remedy>start the other node; only if EC2 shows it as stopped, run pcs quorum unblock</remedy>
-    <remedy-ja>もう一方のノードを起動する。起動できない場合は、EC2 で停止済みであることを確認してから pcs quorum unblock を実行する</remedy-ja>
+    <remedy>start the other node, or if it runs, open the port of Corosync (UDP 5405) between the nodes; only if EC2 shows it as stopped, run pcs quorum unblock</remedy>
+    <remedy-ja>もう一方のノードを起動する。起動済みであれば、ノード間で Corosync のポート (UDP 5405) を開放する。起動できない場合は、EC2 で停止済みであることを確認してから pcs quorum unblock を実行する</remedy-ja>
     <page>set-up/cluster.md#quorum</page>
   </finding>
 </findings>

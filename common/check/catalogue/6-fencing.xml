@@ -25,6 +25,19 @@
     <crmsh>crm resource start {device}</crmsh>
     <page>set-up/cluster.md#fencing</page>
   </finding>
+  <finding id="fence-device-banned" scope="fencing" severity="error" failover="impossible">
+    <cause>{node} cannot be fenced, because {constraint} keeps {device} from {banned}</cause>
+    <cause-ja>{constraint} により {banned} で {device} を使用できないため、{node} をフェンシングできません</cause-ja>
+    <remedy>delete the constraint; a fence device may run on any node</remedy>
+    <remedy-ja>制約を削除する。フェンスデバイスはどのノードで動いてもよい</remedy-ja>
+    <command>cibadmin --delete --xml-text '&lt;rsc_location id="{constraint}"/&gt;'</command>
+  </finding>
+  <finding id="fence-device-unusable" scope="fencing" severity="error" failover="impossible">
+    <cause>{node} cannot be fenced, because Pacemaker does not use {device} on any other node</cause>
+    <cause-ja>他のどのノードでも Pacemaker が {device} を使用しないため、{node} をフェンシングできません</cause-ja>
+    <remedy>remove the rule or the failure that keeps the device from these nodes; stonith_admin --list-registered shows the devices of a node</remedy>
+    <remedy-ja>それらのノードでデバイスの使用を妨げているルールや障害を取り除く。各ノードのデバイスは stonith_admin --list-registered で確認できる</remedy-ja>
+  </finding>
   <finding id="fencing-timeout-short" scope="cluster" severity="warning">
     <cause>{device} may take only {value}, but EC2 can need longer</cause>
     <cause-ja>{device} のタイムアウトが {value} ですが、EC2 はそれ以上かかることがあります</cause-ja>

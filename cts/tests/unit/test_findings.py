@@ -29,6 +29,7 @@ ATTRIBUTES = {
     "clients": {None, "lost", "some-lost", "unknown"},
     "exit": {None, *"123456"},  # the OCF codes of errors
     "failover": {None, "impossible", "suspended"},
+    "presumed": {None, "yes"},
 }
 TRANSLATED = ("cause", "remedy", "details")
 ELEMENTS = {
