@@ -31,17 +31,18 @@ TOKEN = re.compile(
     rf"""(?P<text>{STRING}(?:\s*(?:{STRING}|[A-Z][A-Z_]+\w*\b(?!\()))*)|'(?:\\.|[^'\\])*'"""
     r"|(?P<call>\w*)\s*\(|(?P<end>\))"
 )
-# A description for the metadata, or a text that has its Japanese form beside it.
+# A description for the metadata, a text with its Japanese form beside it, or phrases to search for.
 DESCRIPTION = re.compile(
-    rf"\.(short|long)desc\s*=\s*({STRING}\s*)+|\{{[^{{}}\x80-\uffff]*[\x80-\uffff][^{{}}]*\}}"
+    rf"(\.(short|long)desc\s*=\s*\{{?|#define \w+_EN )\s*({STRING}\s*|[A-Z_]+\b\s*)+"
+    r"|\{[^{}\x80-\uffff]*[\x80-\uffff][^{}]*\}|phrases\[\] = \{[^}]*\}"
 )
 CONVERSION = re.compile(r"%[-#0-9.*]*(?:hh?|ll?|[zj])?[a-zA-Z]")
 WORDS = re.compile(r"(?<![\w/.=-])[A-Za-z]{2,}[,:;]? (%s|\S*[a-z]{2})|%s [a-z]{2,}\b")
 # XML, XPath, SQL, commands, and words that only programs read.
 NOT_PROSE = re.compile(
-    r"[^\x20-\x7e]|@(\w+ ?!?=|value)|\[@|self::|^<|\b(SELECT|FROM|WHERE|WHEN|THEN|AND)\b|^(aws|exec|eval|nft) "
+    r"[^\x20-\x7e]|@(\w+ ?!?=|value|name)|\[@|self::|^<|\b(SELECT|FROM|WHERE|WHEN|THEN|AND|ORDER BY)\b|^(aws|cibadmin|exec|eval|nft) "
     r"|^(uid=|Total votes:|spot maintenance |listener nlb-|Network Interface for )"
-    r"|^DescribeTargetHealth: %s$"
+    r"|^(\w+[A-Z]\w+|getifaddrs): %s$|^(free|SQLSTATE|ERROR|HTTP) %s$|^tcp, http"
 )
 # In shell, the texts of exit reasons, and of the variables that become the attribute db-waiting.
 SHELL_MESSAGE = re.compile(
@@ -53,7 +54,7 @@ SHELL_VARIABLE = re.compile(r"\$(\w+|\{[^}]*\})")
 
 def c_strings(source: str) -> Iterator[tuple[str, list[str]]]:
     """Yield each string as a format with only %s, and the calls around it."""
-    code = code_of(source, keep_strings=True)
+    code = code_of(source, keep_strings=True).replace("\\\n", "\n")
     code = DESCRIPTION.sub("", code)
     around: list[str] = []
     for token in TOKEN.finditer(code):
@@ -91,7 +92,7 @@ def shell_messages(source: str) -> Iterator[str]:
 
 def messages() -> dict[str, str]:
     """Return all texts that need a translation, each with a file that has it."""
-    found = {}
+    found: dict[str, str] = {}
     for path in sorted([*REPOSITORY.glob("agents/*/*.[ch]"), *REPOSITORY.glob("common/*/*.[ch]")]):
         name = str(path.relative_to(REPOSITORY))
         if not OTHER_FILES.match(name):

@@ -15,6 +15,8 @@ PLACEHOLDER = re.compile(r"%(?:([1-9])\$)?s")
 ENGLISH = re.compile(
     r"(?<![\w./=-])(the|an?|is|are|was|has|have|not?|cannot|does|of|to|in|and|or|with)(?= )"
 )
+# Commands, and libcurl's words.
+QUOTED = re.compile(r"^ {11}\S.*|\(Failed to connect [^()]*\)")
 
 
 def shown(texts: list[str], locale: str = JAPANESE) -> list[str]:
@@ -36,6 +38,17 @@ def filled(text: str) -> str:
     """Return a format with the arguments x1, x2 and so on."""
     numbers = iter(range(1, 10))
     return PLACEHOLDER.sub(lambda found: f"x{found[1] or next(numbers)}", text)
+
+
+def test_each_message_has_a_translation() -> None:
+    assert messages.untranslated() == {}, "add them to agents/ocf-aws/ja.po"
+
+
+def test_messages_are_found_in_the_source() -> None:
+    c = 'err_set(e, X, "%.20s has %" PRIu64 " routes", a, n); log_info("only in the log");'
+    shell = 'reason="${node#* } has newer data" advice="; run here: $0 resume"'
+    assert list(messages.c_messages(c)) == ["%s has %s routes"]
+    assert list(messages.shell_messages(shell)) == ["%s has newer data", "run here: %s resume"]
 
 
 def test_translations_have_the_placeholders_of_their_messages() -> None:
@@ -95,7 +108,7 @@ def test_recorded_cluster_shows_no_english_sentence(name: str) -> None:
     lines = status(recorded(name), "-v", LANG=JAPANESE).stdout.splitlines()
     for each in json.loads(status(recorded(name), "--json", LANG=JAPANESE).stdout)["findings"]:
         lines += [each["cause"] or "", each["remedy"] or ""]
-    assert [line for line in lines if ENGLISH.search(line)] == []
+    assert [line for line in lines if ENGLISH.search(QUOTED.sub("", line))] == []
 
 
 def test_list_of_findings_shows_no_english_sentence() -> None:
