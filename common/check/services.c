@@ -79,27 +79,32 @@ apply_colocations(const struct ties *t)
     }
 }
 
-/* The higher the rank, the better a resource stands for its service. */
-static int
-rank_of(const struct cib *c, const struct xml_node *resource)
+static const char *
+given_name(const struct xml_node *top)
 {
-    bool is_in_group = strcmp(xml_name(xml_parent(resource)), "group") == 0;
-
-    if (resource_is_promotable(resource)) {
-        return 3;
-    }
-    if (resource_is_address(c, resource)) {
-        return is_in_group ? 1 : 0;
-    }
-    return is_in_group ? 4 : 2;
+    return cib_setting(top, "meta_attributes", "aws-service-name", "");
 }
 
 const char *
 service_name_of(const struct xml_node *top)
 {
-    const char *name = cib_setting(top, "meta_attributes", "aws-service-name", "");
+    return given_name(top)[0] != '\0' ? given_name(top) : resource_id(top);
+}
 
-    return name[0] != '\0' ? name : resource_id(top);
+/* The higher the rank, the better a resource stands for its service. */
+static int
+rank_of(const struct cib *c, const struct xml_node *resource)
+{
+    bool is_in_group = strcmp(xml_name(xml_parent(resource)), "group") == 0;
+    int of_name = given_name(resource_top(resource))[0] != '\0' ? 5 : 0;
+
+    if (resource_is_promotable(resource)) {
+        return of_name + 3;
+    }
+    if (resource_is_address(c, resource)) {
+        return of_name + (is_in_group ? 1 : 0);
+    }
+    return of_name + (is_in_group ? 4 : 2);
 }
 
 static void

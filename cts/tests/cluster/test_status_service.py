@@ -11,6 +11,7 @@ import pytest
 from harness import status
 from harness.clusters import logged_lab, started_on
 from harness.lab_names import lab_name
+from harness.manual import commands
 from harness.status import ADD_HEALTH, CRITICAL, OK, SETTLE_S, UNKNOWN, Status
 from lab.handle import Lab
 from lab.state import REPOSITORY, until
@@ -74,7 +75,7 @@ def upgraded(agents: Path) -> Iterator[tuple[Lab, Status]]:
         yield lab, closed
 
 
-@pytest.fixture
+@pytest.fixture(scope="module")
 def lab(upgraded: tuple[Lab, Status]) -> Lab:
     return upgraded[0]
 
@@ -136,7 +137,8 @@ def test_closed_path_is_an_error_until_asking_is_turned_off(lab: Lab) -> None:
     now = check(lab)
     assert (now.code, now.services["web"]["evidence"]) == (OK, "ping")
     shell(lab, active, ADMIT)
-    shell(lab, "n1", "pcs resource meta web aws-service-protocol=")
+    (as_in_manual,) = commands("docs/operate/monitoring.md", "What `served` means")
+    shell(lab, "n1", as_in_manual)
     wait_served(lab)
 
 

@@ -28,6 +28,7 @@ ENVIRONMENT = {"PATH": "/usr/bin:/bin", "TZ": "UTC0", "TERM": "xterm"}
 # For each record: the exit code, the clients and the failover of its service, and its first finding.
 ANSWERS = {
     "healthy": (OK, "served", "yes", None),
+    "served": (OK, "served", "yes", None),
     "by-hand": (UNKNOWN, "served", "unknown", "no-instance-health"),
     "route-lost": (CRITICAL, "some-lost", "yes", "some-clients-lost"),
     "no-answer": (CRITICAL, "unknown", "no", "no-answer"),

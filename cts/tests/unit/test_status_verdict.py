@@ -1,0 +1,231 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""What the verdict of `ocf-aws status` rests on, in changes of recorded clusters.
+
+cluster/test_status_service.py shows that real nodes give such reports.
+"""
+
+import json
+import xml.etree.ElementTree as ET
+
+import pytest
+from harness.status import CRITICAL, OK, WARNING
+from tests.unit.test_status_output import (
+    ANSWERS,
+    CONSTRAINTS,
+    GROUP,
+    NEVER_ON_N2,
+    add,
+    later,
+    meta,
+    problems,
+    put,
+    recorded,
+    snapshot,
+    status,
+)
+
+
+def changed(record: str, *changes) -> str:
+    root = snapshot(record)
+    for change in changes:
+        change(root)
+    return ET.tostring(root, encoding="unicode")
+
+
+def judged(text: str, *arguments: str) -> dict:
+    return json.loads(status(text, "--json", *arguments).stdout)
+
+
+def fact(node: str, kind: str, **values: str):
+    return put(f"report[@node='{node}']//finding[@kind='{kind}']", **values)
+
+
+def finding(answer: dict, wanted: str) -> dict:
+    return next(each for each in answer["findings"] if each["id"] == wanted)
+
+
+@pytest.mark.parametrize("record", ANSWERS)
+def test_all_forms_agree(record: str) -> None:
+    answer, done = judged(recorded(record)), status(recorded(record))
+    (service,) = answer["services"]
+    first, _blank, _titles, row, *_more = done.stdout.splitlines()
+    assert first.startswith(answer["status"] + ": ")
+    assert done.returncode == answer["code"]
+    is_served = service["clients"] == "served" and service["evidence"] == "answer"
+    assert ("  served  " in row) == is_served
+    assert (": served" in first) <= is_served
+    works = service["clients"] == "served" and service["failover"] == "yes"
+    assert ("a failover would work" in first.replace("unknown if a", "")) == works
+    assert first.endswith("and a failover would work") == (done.returncode == OK)
+
+
+NEVER = {"connected": "", "answered": ""}
+SETTLED = later(60)
+# For each case: the changes of "served", the exit code, the evidence, and the findings.
+ASKED = {
+    "a path that was never open": (
+        [fact("n2", "answer", value="silent", **NEVER), SETTLED],
+        (OK, "local", []),
+    ),
+    "a server that has never answered": (
+        [fact("n2", "answer", value="no-reply", answered=""), SETTLED],
+        (OK, "connection", []),
+    ),
+    "a path that was open": (
+        [fact("n2", "answer", value="silent"), SETTLED],
+        (CRITICAL, "local", ["service-unreachable"]),
+    ),
+    "a port that only the loopback address has": (
+        [
+            fact("n2", "answer", value="refused"),
+            fact("n1", "answer", value="refused"),
+            fact("n1", "listeners", value="127.0.0.1 ::1"),
+            SETTLED,
+        ],
+        (CRITICAL, "ping", ["service-listens-locally"]),
+    ),
+    "a hang that only the active node can see": (
+        [
+            fact("n2", "answer", value="silent", **NEVER),
+            fact("n1", "answer", value="no-reply"),
+            SETTLED,
+        ],
+        (CRITICAL, "ping", ["service-hangs"]),
+    ),
+    "a port that is translated for other hosts": (
+        [fact("n1", "answer", value="refused"), SETTLED],
+        (OK, "answer", []),
+    ),
+    "answers from before a restart": (
+        [put(".//lrm_rsc_op[@id='server_last_0'][@operation='start']", **{"call-id": "999"})],
+        (OK, "ping", []),
+    ),
+}
+
+
+@pytest.mark.parametrize("case", ASKED)
+def test_answers(case: str) -> None:
+    changes, expected = ASKED[case]
+    answer = judged(changed("served", *changes))
+    assert (answer["code"], answer["services"][0]["evidence"], problems(answer)) == expected
+
+
+def test_silence_after_a_start_passes_for_a_bounded_time() -> None:
+    def at(seconds: int) -> list[str]:
+        root = snapshot("served")
+        start = root.find(".//lrm_rsc_op[@id='server_last_0'][@operation='start']")
+        root.set("at", str(int(start.attrib["last-rc-change"]) + seconds))
+        fact("n2", "answer", value="silent")(root)
+        return problems(judged(ET.tostring(root, encoding="unicode")))
+
+    assert (at(10), at(100)) == (["service-not-answering-yet"], ["service-unreachable"])
+
+
+def test_answer_ages_while_nothing_is_monitored() -> None:
+    maintenance = '<nvpair id="p" name="maintenance-mode" value="true"/>'
+    text = changed("served", add(".//cluster_property_set", maintenance), later(200))
+    assert judged(text)["services"][0]["evidence"] is None
+
+
+FILES = "U=/srv/web/start {}=/srv/web/server"
+
+
+@pytest.mark.parametrize(
+    ("active", "standby", "expected"),
+    [
+        ("u", "a", ["no-failover", "file-missing"]),
+        ("a", "a", []),  # a branch of the script that no node takes
+        ("o", "a", []),  # the service has made it
+        ("m", "a", []),  # a link into the replicated disk
+    ],
+)
+def test_active_node_shows_which_files_matter(active: str, standby: str, expected: list) -> None:
+    states = [fact(n, "files", value=FILES.format(s)) for n, s in (("n1", active), ("n2", standby))]
+    assert problems(judged(changed("served", *states))) == expected
+
+
+@pytest.mark.parametrize(
+    ("active", "standby", "is_taken"),
+    [
+        ("*", "127.0.0.1", True),
+        ("10.1.0.10", "*", True),
+        ("10.1.0.10", "10.1.0.11", False),
+        ("", "*", False),
+    ],
+)
+def test_port_is_taken_if_the_service_could_not_bind(active, standby, is_taken) -> None:
+    text = changed(
+        "served", fact("n1", "listeners", value=active), fact("n2", "listeners", value=standby)
+    )
+    assert ("port-taken" in problems(judged(text))) == is_taken
+
+
+def test_ignored_presumption_does_not_decide() -> None:
+    missing = fact("n2", "files", value=FILES.format("a"))
+    answer = judged(changed("served", missing, add(GROUP, meta("aws-ignore-findings", "file-missing"))))
+    assert (answer["code"], answer["services"][0]["failover"]) == (OK, "yes")
+
+
+def test_node_that_never_runs_the_service_needs_nothing() -> None:
+    missing = fact("n2", "files", value=FILES.format("a"))
+    answer = judged(changed("served", missing, add(CONSTRAINTS, NEVER_ON_N2)))
+    assert problems(answer) == ["no-standby"]
+    assert 'id="l"' in finding(answer, "no-standby")["command"]
+
+
+def test_file_differs_only_when_all_nodes_have_looked_since_its_change() -> None:
+    def with_change(age_s: int) -> list[str]:
+        root = snapshot("served")
+        oldest = min(int(part.attrib["at"]) for part in root.findall("report/part[@kind='node']"))
+        fact("n2", "file", value="0123456789ab", changed=str(oldest - age_s))(root)
+        return problems(judged(ET.tostring(root, encoding="unicode")))
+
+    assert (with_change(-1), with_change(0)) == ([], ["file-differs"])
+
+
+def test_move_passes_for_a_bounded_time() -> None:
+    answer = judged(changed("service-moving", later(200)))
+    assert (answer["code"], problems(answer)[0]) == (CRITICAL, "move-stands-still")
+
+
+@pytest.mark.parametrize(
+    ("seconds", "code", "expected"),
+    [(0, WARNING, "standby-joining"), (150, CRITICAL, "standby-not-promotable")],
+)
+def test_guard_of_the_data_is_never_offered_for_removal(seconds, code, expected) -> None:
+    """A standby that has just started has this score, which the rule only-complete-data refuses."""
+    score = put(".//node_state[@uname='n1']//nvpair[@name='master-db']", value="1")
+    answer = judged(changed("postgresql-2", score, later(seconds)))
+    assert (answer["code"], answer["services"][0]["standbys"][0]["finding"]) == (code, expected)
+    assert "no-standby" not in problems(answer)
+
+
+def test_deleted_database_does_not_wait() -> None:
+    left = '<nvpair id="w" name="db-waiting" value="waits for the other node"/>'
+    assert problems(judged(changed("served", add(".//transient_attributes/*", left)))) == []
+
+
+def test_advice_of_a_foreign_agent_to_force_is_not_repeated() -> None:
+    root, node = snapshot("healthy"), ".//node_state[@uname='n2']"
+    failure = f"""<lrm_rsc_op id="service_last_failure_0" operation="start" rc-code="1" op-status="0"
+        call-id="999" interval="0" last-rc-change="{root.attrib["at"]}" transition-key="1:1:0:a"
+        exit-reason="My data may be inconsistent. You have to remove /var/lib/pgsql/tmp/PGSQL.lock file to force start."/>"""
+    add(f"{node}//lrm_resource[@id='service']", failure)(root)
+    count = '<nvpair id="f" name="fail-count-service#start_0" value="INFINITY"/>'
+    add(f"{node}/transient_attributes/*", count)(root)
+    cause = finding(judged(ET.tostring(root, encoding="unicode")), "action-failed")["cause"]
+    assert "remove" not in cause
+
+
+def test_service_has_the_name_that_its_user_gave_it() -> None:
+    text = changed("served", add(GROUP, meta("aws-service-name", "shop")), add(CONSTRAINTS, NEVER_ON_N2))
+    for name in ("shop", "web", "vip"):
+        answer = judged(text, name)
+        assert answer["services"][0]["name"] == "shop"
+    assert "keep shop from" in finding(answer, "no-standby")["cause"]
+    assert 'service="shop"' in status(text, "--prometheus").stdout
+
+
+def test_wrong_meta_attribute_is_named() -> None:
+    answer = judged(changed("served", add(GROUP, meta("aws-service-port", "80800"))))
+    assert '"80800"' in finding(answer, "wrong-meta-attribute")["cause"]
