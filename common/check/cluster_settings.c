@@ -155,8 +155,10 @@ check_quorum(const struct cib *c, const struct quorum *quorum, struct findings *
     if (strcmp(cib_property(c, "no-quorum-policy", "stop"), "ignore") == 0) {
         FINDING(ret, "quorum-ignored");
     }
+    /* The CIB learns of a new node later than Corosync. */
     if (xml_select(c->root, "nodes[count(node) = 2]") != NULL && quorum->is_known &&
-        !watchdog_is_used(c) && !quorum->has_two_nodes && !quorum->has_device) {
+        quorum->expected <= 2 && !watchdog_is_used(c) && !quorum->has_two_nodes &&
+        !quorum->has_device) {
         FINDING(ret, "two-node-missing");
     }
     if (quorum->is_blocked && quorum->has_two_nodes) {

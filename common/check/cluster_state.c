@@ -38,6 +38,26 @@ check_membership(struct overview *o, const struct xml_node *n)
     return is_online;
 }
 
+/* Whether each missing vote is that of a node in standby mode, or of one that has not joined yet.
+ */
+static bool
+lacks_votes_by_plan(const struct overview *o)
+{
+    OCF_FREE const struct xml_node **away =
+        xml_select_all(o->plan.before, "nodes/node[@online='false'][@type='member']");
+
+    for (size_t i = 0; away[i] != NULL; i++) {
+        bool is_new = xml_select(o->cib->status, "node_state[@uname='%s']",
+                                 cib_attribute(away[i], "name")) == NULL;
+
+        if (cib_is(away[i], "unclean", "true") ||
+            !(is_new || cib_is(away[i], "standby", "true") || cib_is(away[i], "pending", "true"))) {
+            return false;
+        }
+    }
+    return away[0] != NULL || !o->snapshot->quorum.has_device;
+}
+
 static void
 check_quorum(struct overview *o, size_t n_online)
 {
@@ -53,8 +73,12 @@ check_quorum(struct overview *o, size_t n_online)
     if (q->is_known ? q->is_blocked : !cib_boolean(xml_attribute(whole, "have-quorum"), true)) {
         FINDING(&o->findings, "no-quorum");
     } else if (q->votes > 0 && q->votes <= q->needed && n_online > 1 && !q->has_tie_breaker &&
-               (q->has_device || xml_select(o->cib->nodes, "node[3]") != NULL)) {
-        FINDING(&o->findings, "last-vote", "votes", NUMBER(q->votes));
+               (q->has_device || q->expected > 2 || xml_select(o->cib->nodes, "node[3]") != NULL)) {
+        if (lacks_votes_by_plan(o)) {
+            FINDING(&o->findings, "vote-away", "votes", NUMBER(q->votes));
+        } else {
+            FINDING(&o->findings, "last-vote", "votes", NUMBER(q->votes));
+        }
     }
 }
 

@@ -68,21 +68,6 @@ database_finding_applies(const struct overview *o, const char *node, const struc
     return is_active || role != NULL;
 }
 
-static void
-drop(struct overview *o, bool (*is_unwanted)(const struct finding *, const void *),
-     const void *context)
-{
-    struct findings kept = {0};
-
-    for (size_t i = 0; i < o->findings.n; i++) {
-        if (!is_unwanted(&o->findings.items[i], context)) {
-            (void)findings_add_copy(&kept, &o->findings.items[i]);
-        }
-    }
-    findings_done(&o->findings);
-    o->findings = kept;
-}
-
 /* --- passing states --- */
 
 /* Whether an operator or Pacemaker is taking a standby out of the cluster, or bringing it back. */
@@ -131,10 +116,11 @@ is_starting(const struct overview *o, const char *id)
                       id, PASSING_S, NUMBER(o->snapshot->at_s)) == NULL;
 }
 
-/* The agents say this at each start, with advice for the case that it lasts. */
+/* The agents say this at each start and switchover, with advice for the case that it lasts. */
 static bool
-is_usual_wait(const struct finding *f, const void *unused)
+is_usual_wait(const struct overview *o, const struct finding *f, const void *unused)
 {
+    (void)o;
     (void)unused;
     return finding_is(f, "database-waits") &&
            text_begins_with(finding_get(f, "text"), "no database is promoted;");
@@ -158,8 +144,14 @@ mark_passing(struct overview *o)
             starts = true;
         }
     }
+    for (size_t i = 0; i < o->services.n; i++) {
+        const struct service *s = &o->services.items[i];
+
+        starts = starts || (resource_is_promotable(s->main) && database_is_known(o->cib, s->main) &&
+                            (s->state == SERVICE_MOVING || s->state == SERVICE_RUNNING));
+    }
     if (starts) {
-        drop(o, is_usual_wait, NULL);
+        (void)overview_drop(o, is_usual_wait, NULL);
     }
 }
 
@@ -201,10 +193,11 @@ are_comparable(const struct overview *o, const struct database_pair *p)
 }
 
 static bool
-is_pause(const struct finding *f, const void *pair)
+is_pause(const struct overview *o, const struct finding *f, const void *pair)
 {
     const struct database_pair *p = pair;
 
+    (void)o;
     return finding_is(f, "standby-replay-paused") && is_from(f, p->resource, p->standby);
 }
 
@@ -213,7 +206,7 @@ compare(struct overview *o, const struct database_pair *p)
 {
     /* A low limit pauses the replay, and the standby would shut down if that were resumed. */
     if (database_limits_compare(p, &o->findings)) {
-        drop(o, is_pause, p);
+        (void)overview_drop(o, is_pause, p);
     }
     if (are_comparable(o, p)) {
         database_settings_compare(p, &o->findings);
@@ -277,8 +270,9 @@ extend_to_standbys(struct overview *o)
 }
 
 static bool
-is_database_fact(const struct finding *f, const void *unused)
+is_database_fact(const struct overview *o, const struct finding *f, const void *unused)
 {
+    (void)o;
     (void)unused;
     return finding_is(f, "fact") && text_begins_with(finding_get(f, "kind"), "database-");
 }
@@ -289,12 +283,12 @@ databases_check(struct overview *o)
     OCF_FINDINGS struct findings facts = {0};
 
     for (size_t i = 0; i < o->findings.n; i++) {
-        if (is_database_fact(&o->findings.items[i], NULL)) {
+        if (is_database_fact(o, &o->findings.items[i], NULL)) {
             (void)findings_add_copy(&facts, &o->findings.items[i]);
         }
     }
     /* differences_check() would compare them too. */
-    drop(o, is_database_fact, NULL);
+    (void)overview_drop(o, is_database_fact, NULL);
     for (size_t i = 0; i < facts.n; i++) {
         if (database_is_fact(&facts.items[i], "database-role")) {
             judge(o, &facts, &facts.items[i]);

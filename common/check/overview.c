@@ -11,6 +11,39 @@
 
 #define IGNORE_ATTRIBUTE "aws-ignore-findings"
 
+#define MOVE_END_S 20
+
+size_t
+overview_drop(struct overview *o,
+              bool (*is_unwanted)(const struct overview *, const struct finding *, const void *),
+              const void *arg)
+{
+    struct findings kept = {0};
+    size_t n_dropped = o->findings.n;
+
+    for (const struct finding *f = o->findings.items; f < o->findings.items + o->findings.n; f++) {
+        if (!is_unwanted(o, f, arg)) {
+            (void)findings_add_copy(&kept, f);
+        }
+    }
+    n_dropped -= kept.n;
+    findings_done(&o->findings);
+    o->findings = kept;
+    return n_dropped;
+}
+
+/* pcs removes its constraint when the move has ended. */
+static bool
+is_part_of_move(const struct overview *o, const struct finding *f, const void *unused)
+{
+    const struct service *s = services_containing(o->cib, &o->services, finding_get(f, "resource"));
+
+    (void)unused;
+    return finding_is(f, "move-left") && s != NULL &&
+           (s->state == SERVICE_MOVING ||
+            (s->state == SERVICE_RUNNING && o->snapshot->at_s < s->changed_s + MOVE_END_S));
+}
+
 /* Check the settings of each member of a service, and of the other resources of ocf-aws. */
 static void
 check_settings(struct overview *o)
@@ -28,6 +61,7 @@ check_settings(struct overview *o)
             findings_merge(&o->findings, &more);
         }
     }
+    overview_drop(o, is_part_of_move, NULL);
     if (o->findings.n == n_before) {
         FINDING(&o->findings, "passed", "what", "settings of the cluster");
     }
@@ -50,7 +84,7 @@ judge_clients(const struct overview *o, struct service *s)
 /* An operator may accept a risk, but not hide that clients are lost or that a failover would fail.
  */
 static bool
-is_ignored(const struct overview *o, const struct finding *f)
+is_ignored(const struct overview *o, const struct finding *f, const void *unused)
 {
     const char *list =
         resource_meta(o->cib, resource_find(o->cib, finding_get(f, "resource")), IGNORE_ATTRIBUTE);
@@ -58,6 +92,7 @@ is_ignored(const struct overview *o, const struct finding *f)
     char *rest =
         f->kind->severity == SEVERITY_OK || f->kind->severity == SEVERITY_ERROR ? NULL : copy;
 
+    (void)unused;
     for (const char *id = NULL; (id = strsep(&rest, " ,")) != NULL;) {
         if (finding_is(f, id)) {
             return true;
@@ -66,21 +101,11 @@ is_ignored(const struct overview *o, const struct finding *f)
     return false;
 }
 
-/* Remove ignored findings: all, or those that may be wrong and so must not decide a takeover. */
-static void
-drop_ignored(struct overview *o, bool only_presumed)
+/* Such a finding may be wrong, so it must not decide a takeover once the operator has said so. */
+static bool
+is_ignored_presumption(const struct overview *o, const struct finding *f, const void *unused)
 {
-    struct findings kept = {0};
-
-    for (const struct finding *f = o->findings.items; f < o->findings.items + o->findings.n; f++) {
-        if ((f->kind->is_presumed || !only_presumed) && is_ignored(o, f)) {
-            o->n_ignored++;
-        } else {
-            (void)findings_add_copy(&kept, f);
-        }
-    }
-    findings_done(&o->findings);
-    o->findings = kept;
+    return f->kind->is_presumed && is_ignored(o, f, unused);
 }
 
 /* Put the worst first, and call each service by its name. */
@@ -136,21 +161,28 @@ overview_make(const struct snapshot *s, struct deadline d, struct overview *ret)
         evidence_check(ret, &ret->services.items[i]);
         standby_needs_check(ret, &ret->services.items[i]);
     }
-    drop_ignored(ret, true);
+    ret->n_ignored += overview_drop(ret, is_ignored_presumption, NULL);
     takeover_check(ret);
     differences_check(ret);
     for (size_t i = 0; i < ret->services.n; i++) {
         judge_clients(ret, &ret->services.items[i]);
     }
-    drop_ignored(ret, false);
+    ret->n_ignored += overview_drop(ret, is_ignored, NULL);
     sort_findings(ret);
+}
+
+static bool
+is_of_other_service(const struct overview *o, const struct finding *f, const void *wanted)
+{
+    const struct service *s = services_containing(o->cib, &o->services, finding_get(f, "resource"));
+
+    return s != NULL && s != wanted;
 }
 
 bool
 overview_select(struct overview *o, const char *name)
 {
     struct service *wanted = services_containing(o->cib, &o->services, name);
-    struct findings kept = {0};
     struct services one = {0};
 
     for (size_t i = 0; i < o->services.n; i++) {
@@ -159,16 +191,7 @@ overview_select(struct overview *o, const char *name)
     if (wanted == NULL) {
         return false;
     }
-    for (const struct finding *f = o->findings.items; f < o->findings.items + o->findings.n; f++) {
-        const struct service *s =
-            services_containing(o->cib, &o->services, finding_get(f, "resource"));
-
-        if (s == NULL || s == wanted) {
-            (void)findings_add_copy(&kept, f);
-        }
-    }
-    findings_done(&o->findings);
-    o->findings = kept;
+    (void)overview_drop(o, is_of_other_service, wanted);
     ARRAY_PUSH(&one.items, &one.n, wanted);
     *wanted = (struct service){0};
     services_done(&o->services);

@@ -58,6 +58,12 @@ void takeover_check(struct overview *o);
 /*! \brief Report the versions and files that differ between nodes that may run the same service. */
 void differences_check(struct overview *o);
 
+/*! \brief Remove the findings for which \p is_unwanted is true, and return their number. */
+size_t overview_drop(struct overview *o,
+                     bool (*is_unwanted)(const struct overview *, const struct finding *,
+                                         const void *),
+                     const void *arg);
+
 /*! \brief Whether an instance of a primitive works on a node, in any role. */
 bool placement_is_on(const struct overview *o, const char *resource, const char *node);
 

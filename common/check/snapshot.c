@@ -164,9 +164,9 @@ snapshot_write(const struct snapshot *s, struct buf *ret)
     BUF_CAT(ret, BEGIN "at=\"", NUMBER(s->at_s), "\">\n");
     buf_addf(ret,
              "<quorum known=\"%d\" two-nodes=\"%d\" device=\"%d\" tie-breaker=\"%d\" "
-             "blocked=\"%d\" votes=\"%s\" needed=\"%s\"/>\n",
+             "blocked=\"%d\" votes=\"%s\" needed=\"%s\" expected=\"%s\"/>\n",
              q->is_known, q->has_two_nodes, q->has_device, q->has_tie_breaker, q->is_blocked,
-             NUMBER(q->votes), NUMBER(q->needed));
+             NUMBER(q->votes), NUMBER(q->needed), NUMBER(q->expected));
     for (size_t i = 0; i < s->unread.n; i++) {
         finding_write(&s->unread.items[i], ret);
         buf_adds(ret, "\n");
@@ -201,7 +201,8 @@ snapshot_parse(const char *text, struct snapshot *ret, struct err *e)
                                   .has_tie_breaker = cib_is(q, "tie-breaker", "1"),
                                   .is_blocked = cib_is(q, "blocked", "1"),
                                   .votes = cib_number(q, "votes"),
-                                  .needed = cib_number(q, "needed")};
+                                  .needed = cib_number(q, "needed"),
+                                  .expected = cib_number(q, "expected")};
     for (const struct xml_node *n = xml_first(root); n != NULL; n = xml_next(n)) {
         struct report r = {0};
 

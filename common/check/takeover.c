@@ -338,25 +338,24 @@ conclude(struct overview *o, const struct service *s)
     }
 }
 
-/* A gateway, or a node that is there for the quorum, need not be able to take an address. */
-static void
-drop_irrelevant(struct overview *o, const struct service *s, const char *node)
+/* A gateway, or a node that is there for the quorum, need not be able to take a service. */
+static bool
+is_irrelevant(const struct overview *o, const struct finding *f, const void *service)
 {
-    struct findings kept = {0};
+    const struct service *s = service;
+    const char *node = finding_get(f, "node");
 
-    for (const struct finding *f = o->findings.items; f < o->findings.items + o->findings.n; f++) {
-        const char *named = finding_get(f, "node");
-        bool is_there = named[0] == '\0'
-                            ? strcmp(finding_get(f, "on"), node) == 0
-                            : strcmp(named, node) == 0 &&
-                                  (f->kind->is_presumed || f->kind->severity == SEVERITY_NOTE);
-
-        if (!is_there || !service_is_subject(o->cib, s, f)) {
-            (void)findings_add_copy(&kept, f);
+    if (node[0] == '\0') {
+        node = finding_get(f, "on");
+    } else if (!f->kind->is_presumed && f->kind->severity != SEVERITY_NOTE) {
+        return false;
+    }
+    for (size_t i = 0; i < s->n_standbys; i++) {
+        if (s->standbys[i].takeover == TAKEOVER_NEVER && strcmp(s->standbys[i].node, node) == 0) {
+            return service_is_subject(o->cib, s, f);
         }
     }
-    findings_done(&o->findings);
-    o->findings = kept;
+    return false;
 }
 
 void
@@ -380,11 +379,7 @@ takeover_check(struct overview *o)
                 try_standby(o, s->active, cib_attribute(nodes[i], "name"));
             }
         }
-        for (size_t i = 0; i < s->n_standbys; i++) {
-            if (s->standbys[i].takeover == TAKEOVER_NEVER) {
-                drop_irrelevant(o, s, s->standbys[i].node);
-            }
-        }
+        (void)overview_drop(o, is_irrelevant, s);
         conclude(o, s);
     }
 }

@@ -37,5 +37,6 @@ quorum_read(struct deadline d)
                            .has_tie_breaker = strstr(text, "AutoTieBreaker") != NULL,
                            .is_blocked = strstr(text, "Activity blocked") != NULL,
                            .votes = number_after(text, "Total votes:"),
-                           .needed = number_after(text, "\nQuorum:")};
+                           .needed = number_after(text, "\nQuorum:"),
+                           .expected = number_after(text, "Expected votes:")};
 }

@@ -14,6 +14,7 @@ struct quorum {
     bool is_blocked;      /* this partition has no quorum */
     uint64_t votes;
     uint64_t needed;
+    uint64_t expected; /* the votes of all nodes in corosync.conf; 0 in a report of 0.3.0 */
 };
 
 /*! \brief Ask corosync-quorumtool. A failure is only logged. */

@@ -3,9 +3,8 @@
   <finding id="service-down" scope="resource" severity="error" clients="lost">
     <cause>{resource} does not run, and Pacemaker starts it on no node</cause>
     <cause-ja>{resource} が停止しており、どのノードでも起動されません</cause-ja>
-    <remedy>remove the causes that the other findings name; then let Pacemaker try again</remedy>
-    <remedy-ja>他の検出項目の原因を取り除いてから、Pacemaker に再試行させる</remedy-ja>
-    <command>crm_resource --cleanup --resource {resource}</command>
+    <remedy>remove the causes that the other findings name; then let Pacemaker try again with crm_resource --cleanup --resource {resource}</remedy>
+    <remedy-ja>他の検出項目の原因を取り除いてから、crm_resource --cleanup --resource {resource} で Pacemaker に再試行させる</remedy-ja>
     <details>If there is no other finding, constraints or scores exclude all nodes: crm_simulate -sL shows the scores.</details>
     <details-ja>他に検出項目がなければ、制約やスコアによって全ノードが除外されています。スコアは crm_simulate -sL で確認できます。</details-ja>
   </finding>

@@ -36,24 +36,21 @@
   <finding id="action-failed" scope="resource" severity="warning">
     <cause>the {action} of {resource} has failed on {node} at {at:time}: {reason}</cause>
     <cause-ja>{at:time} に {node} で {resource} の {action} が失敗しました: {reason}</cause-ja>
-    <remedy>remove the cause; Pacemaker uses the node again after failure-timeout, or at once after this command</remedy>
-    <remedy-ja>原因を取り除く。failure-timeout の経過後、または次のコマンドの実行後に、このノードが再び使われる</remedy-ja>
-    <command>crm_resource --cleanup --resource {resource} --node {node}</command>
+    <remedy>remove the cause; Pacemaker uses the node again after failure-timeout, or at once after crm_resource --cleanup --resource {resource} --node {node}</remedy>
+    <remedy-ja>原因を取り除く。failure-timeout の経過後、または crm_resource --cleanup --resource {resource} --node {node} の実行後に、このノードが再び使われる</remedy-ja>
     <page>operate/troubleshooting.md</page>
   </finding>
   <finding id="not-installed" scope="resource" severity="warning">
     <cause>{node} lacks the agent or the software of {resource}: {reason}</cause>
     <cause-ja>{node} に {resource} のエージェントまたはソフトウェアがありません: {reason}</cause-ja>
-    <remedy>install it there, and let Pacemaker look again</remedy>
-    <remedy-ja>インストールしてから、Pacemaker に再確認させる</remedy-ja>
-    <command>crm_resource --refresh --resource {resource} --node {node}</command>
+    <remedy>install it there, and let Pacemaker look again with crm_resource --refresh --resource {resource} --node {node}</remedy>
+    <remedy-ja>インストールしてから、crm_resource --refresh --resource {resource} --node {node} で Pacemaker に再確認させる</remedy-ja>
   </finding>
   <finding id="start-failed" scope="resource" severity="warning">
     <cause>its last start here has failed at {at:time}, and nothing shows a repair: {reason}</cause>
     <cause-ja>{at:time} にこのノードでの起動が失敗し、その後の修復を確認できていません: {reason}</cause-ja>
-    <remedy>remove the cause; then move the service to this node as a test, or say that it is repaired</remedy>
-    <remedy-ja>原因を取り除く。その後、試しにサービスをこのノードへ移動するか、修復済みであることを伝える</remedy-ja>
-    <command>ocf-aws check --repaired</command>
+    <remedy>remove the cause; then move the service to this node as a test, or say that it is repaired with ocf-aws check --repaired</remedy>
+    <remedy-ja>原因を取り除く。その後、試しにサービスをこのノードへ移動するか、ocf-aws check --repaired で修復済みであることを伝える</remedy-ja>
     <details>Pacemaker forgets a failure after failure-timeout. This finding stays until the resource has run on the node, its parameters have changed, or its validate-all has turned from failure to success.</details>
     <details-ja>Pacemaker は failure-timeout の経過後に故障の記録を消去します。この項目は、リソースがそのノードで稼働するか、パラメーターが変更されるか、validate-all が失敗から成功に変わるまで残ります。</details-ja>
   </finding>
@@ -68,9 +65,8 @@
   <finding id="not-ready" scope="resource" severity="error" failover="impossible">
     <cause>a start would fail: {text}</cause>
     <cause-ja>起動は失敗します: {text}</cause-ja>
-    <remedy>run this command on that node to see all problems</remedy>
-    <remedy-ja>そのノードで次のコマンドを実行し、すべての問題を確認する</remedy-ja>
-    <command>OCF_CHECK_LEVEL=10 crm_resource --validate --resource {resource}</command>
+    <remedy>to see all messages, run on that node: OCF_CHECK_LEVEL=10 crm_resource --validate --resource {resource}</remedy>
+    <remedy-ja>そのノードで OCF_CHECK_LEVEL=10 crm_resource --validate --resource {resource} を実行し、すべてのメッセージを確認する</remedy-ja>
     <details>The node has an older version of ocf-aws, which reports only this text.</details>
     <details-ja>このノードの ocf-aws は古いバージョンで、このテキストだけを報告します。</details-ja>
   </finding>

@@ -90,9 +90,8 @@
   <finding id="copy-unknown" scope="resource" severity="unknown">
     <cause>{node} does not say how complete its data is</cause>
     <cause-ja>{node} のデータがどこまでそろっているかが不明です</cause-ja>
-    <remedy>check that {watcher} runs and is monitored on {node}, and read its messages there</remedy>
-    <remedy-ja>{node} で {watcher} が稼働し監視されていることと、そのメッセージを確認する</remedy-ja>
-    <command>journalctl -t ocf-aws-remote-copy</command>
+    <remedy>check that {watcher} runs and is monitored on {node}, and read its messages there with journalctl -t ocf-aws-remote-copy</remedy>
+    <remedy-ja>{node} で {watcher} が稼働し監視されていることを確認し、journalctl -t ocf-aws-remote-copy でそのメッセージを確認する</remedy-ja>
     <page>operate/disaster-recovery.md</page>
   </finding>
 </findings>

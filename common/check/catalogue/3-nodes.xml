@@ -80,6 +80,12 @@
     <remedy-ja>停止中のノードまたはクォーラムデバイスを復旧する。投票の状況は corosync-quorumtool -s で確認できる</remedy-ja>
     <page>set-up/cluster.md#quorum</page>
   </finding>
+  <finding id="vote-away" scope="cluster" severity="warning" failover="suspended">
+    <cause>while a node is away for maintenance or being added, the cluster has only {votes} votes, and loses its quorum with the next node</cause>
+    <cause-ja>ノードがメンテナンス中または追加中のため、投票数が {votes} しかありません。あと 1 台のノードを失うとクォーラムを失います</cause-ja>
+    <remedy>finish the work on that node and start the cluster there, before you take out another one</remedy>
+    <remedy-ja>他のノードを止める前に、そのノードの作業を終えてクラスターを起動する</remedy-ja>
+  </finding>
   <finding id="no-coordinator" scope="cluster" severity="unknown">
     <cause>the cluster is electing its coordinator (DC), so its state may be out of date</cause>
     <cause-ja>DC の選出中のため、表示が最新でない可能性があります</cause-ja>

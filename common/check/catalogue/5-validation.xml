@@ -153,8 +153,7 @@
     <cause>validate-all returned {code}: {reason}</cause>
     <cause-ja>validate-all が {code} を返しました: {reason}</cause-ja>
     <short>{reason}</short>
-    <remedy>run it on that node to see all its messages</remedy>
-    <remedy-ja>そのノードで実行し、すべてのメッセージを確認する</remedy-ja>
-    <command>OCF_CHECK_LEVEL=10 crm_resource --validate --resource {resource}</command>
+    <remedy>to see all messages, run on that node: OCF_CHECK_LEVEL=10 crm_resource --validate --resource {resource}</remedy>
+    <remedy-ja>そのノードで OCF_CHECK_LEVEL=10 crm_resource --validate --resource {resource} を実行し、すべてのメッセージを確認する</remedy-ja>
   </finding>
 </findings>

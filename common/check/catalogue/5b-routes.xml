@@ -113,9 +113,8 @@
   <finding id="lookup-failed" scope="resource" severity="unknown">
     <cause>{what} not checked: {error}</cause>
     <cause-ja>確認できませんでした ({what}): {error}</cause-ja>
-    <remedy>check again; if the error stays, search the troubleshooting page for its words</remedy>
-    <remedy-ja>再度確認する。エラーが続く場合は、その語句をトラブルシューティングのページで探す</remedy-ja>
-    <command>ocf-aws check</command>
+    <remedy>run ocf-aws check again; if the error stays, search the troubleshooting page for its words</remedy>
+    <remedy-ja>ocf-aws check で再度確認する。エラーが続く場合は、その語句をトラブルシューティングのページで探す</remedy-ja>
     <details>A lookup in the kernel or at AWS has failed, so there may be a fault that nothing shows.</details>
     <details-ja>カーネルまたは AWS への問い合わせに失敗したため、検出されていない障害がある可能性があります。</details-ja>
   </finding>

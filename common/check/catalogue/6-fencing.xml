@@ -186,9 +186,8 @@
   <finding id="fencing-problem" scope="fencing" severity="warning">
     <cause>{node} {text}</cause>
     <cause-ja>{node} のフェンシングに問題があります: {text}</cause-ja>
-    <remedy>correct it, and have it tried again</remedy>
-    <remedy-ja>修正してから、再度確認する</remedy-ja>
-    <command>ocf-aws check</command>
+    <remedy>correct it, and then run ocf-aws check</remedy>
+    <remedy-ja>修正してから、ocf-aws check で再度確認する</remedy-ja>
     <page>reference/fence_ec2_instance.md#tried-before-it-is-needed</page>
   </finding>
   <finding id="fencing-needs-help" scope="node" severity="error">

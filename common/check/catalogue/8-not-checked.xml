@@ -11,23 +11,20 @@
   <finding id="scheduler-not-asked" scope="cluster" severity="unknown">
     <cause>it is not known what Pacemaker would do: {error}</cause>
     <cause-ja>Pacemaker の動作を予測できません: {error}</cause-ja>
-    <remedy>check the configuration; Pacemaker 2.1 or later is needed</remedy>
-    <remedy-ja>設定を検証する。Pacemaker 2.1 以降が必要</remedy-ja>
-    <command>crm_verify --live-check --verbose</command>
+    <remedy>check the configuration with crm_verify --live-check --verbose; Pacemaker 2.1 or later is needed</remedy>
+    <remedy-ja>crm_verify --live-check --verbose で設定を検証する。Pacemaker 2.1 以降が必要</remedy-ja>
   </finding>
   <finding id="attribute-unreadable" scope="cluster" severity="unknown">
     <cause>this node cannot read the node attribute {attribute}: {error}</cause>
     <cause-ja>このノードでノード属性 {attribute} を読み取れません: {error}</cause-ja>
-    <remedy>try again, or on another node; this command shows the error of Pacemaker</remedy>
-    <remedy-ja>再実行するか、他のノードで実行する。Pacemaker のエラーは次のコマンドで確認できる</remedy-ja>
-    <command>attrd_updater --query --all --name {attribute}</command>
+    <remedy>try again, or on another node; attrd_updater --query --all --name {attribute} shows the error of Pacemaker</remedy>
+    <remedy-ja>再実行するか、他のノードで実行する。Pacemaker のエラーは attrd_updater --query --all --name {attribute} で確認できる</remedy-ja>
   </finding>
   <finding id="attribute-damaged" scope="node" severity="unknown">
     <cause>the node attribute {attribute} of {node} has a value that ocf-aws does not understand</cause>
     <cause-ja>{node} のノード属性 {attribute} の値を解釈できません</cause-ja>
-    <remedy>look at the value, and make sure that only the agents set it</remedy>
-    <remedy-ja>値を確認し、エージェント以外がこの属性を設定していないか調べる</remedy-ja>
-    <command>attrd_updater --query --node {node} --name {attribute}</command>
+    <remedy>look at the value with attrd_updater --query --node {node} --name {attribute}, and make sure that only the agents set it</remedy>
+    <remedy-ja>attrd_updater --query --node {node} --name {attribute} で値を確認し、エージェント以外がこの属性を設定していないか調べる</remedy-ja>
   </finding>
   <finding id="no-instance-health" scope="cluster" severity="unknown">
     <cause>no node checks its permissions, routes and fencing, because the cluster has no clone of instance-health</cause>
@@ -41,9 +38,8 @@
   <finding id="no-report" scope="node" severity="unknown">
     <cause>{node} has not reported whether it could start the services</cause>
     <cause-ja>{node} は、サービスを起動できるかどうかを報告していません</cause-ja>
-    <remedy>wait a minute after a start; then make sure that instance-health runs there, in the same version</remedy>
-    <remedy-ja>起動直後なら 1 分待つ。その後、同じバージョンの instance-health がそのノードで稼働していることを確認する</remedy-ja>
-    <command>ocf-aws check</command>
+    <remedy>wait a minute after a start; then make sure that instance-health runs there, in the same version, and run ocf-aws check</remedy>
+    <remedy-ja>起動直後なら 1 分待つ。その後、同じバージョンの instance-health がそのノードで稼働していることを確認し、ocf-aws check を実行する</remedy-ja>
     <page>reference/instance-health.md#is-the-standby-ready</page>
   </finding>
   <finding id="report-pending" scope="node" severity="unknown">
@@ -57,9 +53,8 @@
   <finding id="report-old" scope="node" severity="unknown">
     <cause>the results of {node} are older than the interval of the deep monitor</cause>
     <cause-ja>{node} の確認結果が、詳細監視の間隔より古くなっています</cause-ja>
-    <remedy>ask for new ones, and make sure that instance-health runs there with its monitor of OCF_CHECK_LEVEL=10</remedy>
-    <remedy-ja>確認を要求する。また、そのノードで instance-health が OCF_CHECK_LEVEL=10 の監視付きで稼働していることを確認する</remedy-ja>
-    <command>ocf-aws check</command>
+    <remedy>make sure that instance-health runs there with its monitor of OCF_CHECK_LEVEL=10, and run ocf-aws check</remedy>
+    <remedy-ja>そのノードで instance-health が OCF_CHECK_LEVEL=10 の監視付きで稼働していることを確認し、ocf-aws check を実行する</remedy-ja>
     <page>reference/instance-health.md#is-the-standby-ready</page>
   </finding>
   <finding id="check-not-answered" scope="node" severity="unknown">
@@ -79,16 +74,14 @@
   <finding id="validation-not-run" scope="resource" severity="unknown">
     <cause>{resource} was not checked: {error}</cause>
     <cause-ja>{resource} を確認できませんでした: {error}</cause-ja>
-    <remedy>run the check on that node to see why</remedy>
-    <remedy-ja>そのノードで確認を実行し、原因を調べる</remedy-ja>
-    <command>OCF_CHECK_LEVEL=10 crm_resource --validate --resource {resource}</command>
+    <remedy>to see all messages, run on that node: OCF_CHECK_LEVEL=10 crm_resource --validate --resource {resource}</remedy>
+    <remedy-ja>そのノードで OCF_CHECK_LEVEL=10 crm_resource --validate --resource {resource} を実行し、すべてのメッセージを確認する</remedy-ja>
   </finding>
   <finding id="drbd-handler-not-checked" scope="resource" severity="unknown">
     <cause>the fence-peer handler of {resource} was not checked: {error}</cause>
     <cause-ja>{resource} の fence-peer ハンドラーを確認できませんでした: {error}</cause-ja>
-    <remedy>make sure that DRBD can read its configuration on that node, and that the handler is installed</remedy>
-    <remedy-ja>そのノードで、DRBD が設定を読み込めることと、ハンドラーがインストールされていることを確認する</remedy-ja>
-    <command>drbdadm dump</command>
+    <remedy>make sure that drbdadm dump can read the configuration on that node, and that the handler is installed</remedy>
+    <remedy-ja>そのノードで、drbdadm dump が設定を読み込めることと、ハンドラーがインストールされていることを確認する</remedy-ja>
     <page>set-up/drbd.md#the-fence-peer-handler</page>
   </finding>
   <finding id="fencing-not-checked" scope="fencing" severity="unknown">

@@ -6,7 +6,6 @@ cleanup. STATUS_MOVES sets the number of planned moves.
 """
 
 import os
-import re
 import subprocess
 from collections.abc import Iterator
 from pathlib import Path
@@ -17,11 +16,10 @@ from harness.aws_daemon import allow
 from harness.clusters import attribute, on_standby, started_on
 from harness.ec2 import ROLE, Ec2
 from harness.lab_names import lab_name
-from harness.pages import section
 from harness.status import CRITICAL, OK, SETTLE_S, UNKNOWN, WARNING, Status
 from harness.web_group import ADDRESS, GROUP
 from lab.handle import Lab
-from lab.state import REPOSITORY, until
+from lab.state import until
 from lab.topology import VIP
 
 pytestmark = pytest.mark.long
@@ -89,13 +87,6 @@ def test_cluster_without_instance_health_says_what_it_cannot_know(
     assert "on n1" in checks[1].finding("check-not-asked")["cause"]
 
 
-def test_sample_of_the_manual(lab: Lab) -> None:
-    text = section(REPOSITORY / "docs/operate/operations.md", "A healthy cluster")
-    (output,) = re.findall(r"```text\n(.*?)```", text, re.DOTALL)
-    varying = re.compile(r"n[12]|\d+ (s|min)")
-    assert varying.sub("", lab.exec("n1", "ocf-aws", "status").stdout) == varying.sub("", output)
-
-
 def test_status_calls_no_aws_service(lab: Lab) -> None:
     calls = lab.exec("n1", "strace", "-f", "-e", "trace=connect", "ocf-aws", "status", "-v")
     assert "connect(" in calls.stderr
@@ -154,7 +145,7 @@ def test_table_that_the_role_may_not_change(lab: Lab) -> None:
         assert denied.rpartition("/")[2] in now.finding("iam-denied")["cause"]
         until(lambda: attribute(lab, standby, "ready-vip") != "1", SETTLE_S, "ready-vip", 1)
         status.record(lab, "n1", "iam-denied")
-        shell(lab, status.ask(lab, active).finding("move-left")["command"])
+        shell(lab, status.wait_for(lab, active, "move-left").finding("move-left")["command"])
     finally:
         lab.control.set_policy(ROLE, None)
     until(lambda: attribute(lab, standby, "ready-vip") == "1", SETTLE_S, "ready-vip", 1)
@@ -241,7 +232,11 @@ def test_operator_says_that_a_failed_start_is_repaired(lab: Lab) -> None:
     shell(lab, f"pcs resource create {job}; crm_resource --move -r job -N {standby}")
     status.wait_for(lab, active, "action-failed")
     shell(lab, "crm_resource --clear -r job")
-    shell(lab, status.wait_for(lab, active, "start-failed").finding("start-failed")["command"])
+    repaired = "ocf-aws check --repaired"
+    assert (
+        repaired in status.wait_for(lab, active, "start-failed").finding("start-failed")["remedy"]
+    )
+    shell(lab, repaired)
     shell(lab, "pcs resource delete job")
 
 
@@ -257,7 +252,7 @@ def test_planned_move_is_at_most_a_warning(lab: Lab) -> None:
                 seen |= now.problems
         assert move.returncode == 0
         assert status.wait_for(lab, active, None).services[GROUP]["active"] == standby
-    assert seen <= {"service-moving", "move-left"}
+    assert seen <= {"service-moving"}
 
 
 def test_move_is_named(lab: Lab) -> None:

@@ -4,6 +4,7 @@
 `make truth` plays more faults, and compares each verdict with a real failover.
 """
 
+import re
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -12,6 +13,7 @@ from harness import status
 from harness.clusters import logged_lab, started_on
 from harness.lab_names import lab_name
 from harness.manual import commands
+from harness.pages import section
 from harness.status import ADD_HEALTH, CRITICAL, OK, SETTLE_S, UNKNOWN, Status
 from lab.handle import Lab
 from lab.state import REPOSITORY, until
@@ -22,6 +24,7 @@ pytestmark = pytest.mark.long
 INSTALL = f"""
 mkdir -p /srv/web/log; cd /srv/web; chmod 777 log; echo yes >licence
 {{ echo '#!/usr/bin/python3'; cat {REPOSITORY}/cts/lab/service.py; }} >server
+sed -i 's/daemon_threads = True/&; request_queue_size = 511/' server
 printf '#!/bin/sh\\nHOME=/srv/web\\n$HOME/server 8080 &\\necho $! >$HOME/log/pid\\n' >start
 chmod 755 server start
 """
@@ -86,6 +89,13 @@ def test_path_that_was_never_open_is_a_note(upgraded: tuple[Lab, Status]) -> Non
     assert closed.finding("path-never-open") is not None
 
 
+def test_sample_of_the_manual(lab: Lab) -> None:
+    text = section(REPOSITORY / "docs/operate/operations.md", "A healthy cluster")
+    (output,) = re.findall(r"```text\n(.*?)```", text, re.DOTALL)
+    varying = re.compile(r"n[12]|\d+ (s|min)|\d\d:\d\d| +")
+    assert varying.sub("", lab.exec("n1", "ocf-aws", "status").stdout) == varying.sub("", output)
+
+
 # For each finding: the fault in /srv/web of the standby, and its repair.
 OF_STANDBY = {
     "file-missing": ("mv server old", "mv old server"),
@@ -98,8 +108,8 @@ OF_STANDBY = {
         "umount log",
     ),
     "port-taken": (
-        "setsid ./server 8080 </dev/null >/dev/null 2>&1 & echo $! >other; "
-        "until ss -Hltn sport 8080 | grep -q .; do sleep 0.1; done",
+        """setsid ./server 8080 </dev/null >/dev/null 2>&1 & echo $! >other
+        until ss -Hltn sport 8080 | grep -q .; do sleep 0.1; done""",
         "kill $(cat other)",
     ),
     "standby-port-closed": (DROP, ADMIT),
@@ -170,7 +180,9 @@ def test_node_remembers_its_last_run_and_its_paths_over_a_reboot(lab: Lab) -> No
 
 
 def test_address_that_nothing_moves(lab: Lab) -> None:
-    shell(lab, "n1", "pcs resource create old ocf:heartbeat:IPaddr2 ip=10.0.2.77 nic=eth0 --wait=60")
+    shell(
+        lab, "n1", "pcs resource create old ocf:heartbeat:IPaddr2 ip=10.0.2.77 nic=eth0 --wait=60"
+    )
     now = status.ask(lab, "n1", "status", "old")
     assert (now.code, now.services["old"]["clients"]) == (CRITICAL, "lost")
     shell(lab, "n1", "pcs resource meta old aws-moved-by-script=true")

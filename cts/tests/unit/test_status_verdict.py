@@ -14,12 +14,14 @@ from tests.unit.test_status_output import (
     CONSTRAINTS,
     GROUP,
     NEVER_ON_N2,
+    OFFLINE,
     add,
     later,
     meta,
     problems,
     put,
     recorded,
+    remove,
     snapshot,
     status,
 )
@@ -162,7 +164,9 @@ def test_port_is_taken_if_the_service_could_not_bind(active, standby, is_taken) 
 
 def test_ignored_presumption_does_not_decide() -> None:
     missing = fact("n2", "files", value=FILES.format("a"))
-    answer = judged(changed("served", missing, add(GROUP, meta("aws-ignore-findings", "file-missing"))))
+    answer = judged(
+        changed("served", missing, add(GROUP, meta("aws-ignore-findings", "file-missing")))
+    )
     assert (answer["code"], answer["services"][0]["failover"]) == (OK, "yes")
 
 
@@ -218,7 +222,9 @@ def test_advice_of_a_foreign_agent_to_force_is_not_repeated() -> None:
 
 
 def test_service_has_the_name_that_its_user_gave_it() -> None:
-    text = changed("served", add(GROUP, meta("aws-service-name", "shop")), add(CONSTRAINTS, NEVER_ON_N2))
+    text = changed(
+        "served", add(GROUP, meta("aws-service-name", "shop")), add(CONSTRAINTS, NEVER_ON_N2)
+    )
     for name in ("shop", "web", "vip"):
         answer = judged(text, name)
         assert answer["services"][0]["name"] == "shop"
@@ -229,3 +235,41 @@ def test_service_has_the_name_that_its_user_gave_it() -> None:
 def test_wrong_meta_attribute_is_named() -> None:
     answer = judged(changed("served", add(GROUP, meta("aws-service-port", "80800"))))
     assert '"80800"' in finding(answer, "wrong-meta-attribute")["cause"]
+
+
+THIRD_IS_OFF = [
+    put("quorum", votes="2", needed="2", expected="3"),
+    remove(".//node_state[@uname='n3']", "lrm"),
+    put(".//node_state[@uname='n3']", **OFFLINE),
+]
+IN_STANDBY = (
+    '<instance_attributes id="s"><nvpair id="s1" name="standby" value="on"/></instance_attributes>'
+)
+
+
+@pytest.mark.parametrize(
+    ("record", "changes", "expected"),
+    [
+        ("postgresql-3", THIRD_IS_OFF, "last-vote"),
+        (
+            "postgresql-3",
+            [*THIRD_IS_OFF, add(".//nodes/node[@uname='n3']", IN_STANDBY)],
+            "vote-away",
+        ),
+        ("served", [put("quorum", needed="2", expected="3", **{"two-nodes": "0"})], "vote-away"),
+    ],
+    ids=["lost", "patched", "being added"],
+)
+def test_missing_vote_is_an_error_unless_it_is_planned(record, changes, expected) -> None:
+    found = set(problems(judged(changed(record, *changes))))
+    assert found & {"last-vote", "vote-away", "two-node-missing"} == {expected}
+
+
+def test_constraint_of_a_move_is_left_only_after_the_move() -> None:
+    prefer = '<rsc_location id="cli-prefer-web" rsc="web" node="{}" score="INFINITY"/>'
+    during = changed("served", add(CONSTRAINTS, prefer.format("n2")))
+    after = changed("served", add(CONSTRAINTS, prefer.format("n1")), later(30))
+    assert (problems(judged(during)), problems(judged(after))) == (
+        ["service-moving"],
+        ["move-left"],
+    )
