@@ -77,35 +77,44 @@ collect_usable(const struct overview *o, const char *target, struct buf *ret)
     return others[0] != NULL;
 }
 
-/* Return a device that is configured for a node and cannot be used, if that prevents its fencing.
- */
+/* Whether Pacemaker would try a device for a node. With a topology, only its devices count. */
+static bool
+is_meant_for(const struct cib *c, const struct xml_node *device, const char *target)
+{
+    char plug[AWS_ID_MAX];
+
+    return fence_device_is_for(device, target, plug) && !resource_is_disabled(c, device) &&
+           (xml_select(c->root, "fencing-topology/*[@target='%s']", target) == NULL ||
+            xml_select(
+                c->root,
+                "fencing-topology/*[@target='%s'][contains(concat(',', @devices, ','), ',%s,')]",
+                target, resource_id(device)) != NULL);
+}
+
+static bool
+is_listed(const char *usable, const struct xml_node *device)
+{
+    OCF_BUF struct buf word = BUF_INIT(CIB_OUTPUT_MAX);
+
+    BUF_CAT(&word, ",", resource_id(device), ",");
+    return strstr(usable, buf_str(&word)) != NULL;
+}
+
+/* Return a device that is meant for a node, if none of these can be used. */
 static const struct xml_node *
 find_unusable(const struct overview *o, const char *target, const char *usable)
 {
     OCF_FREE const struct xml_node **devices =
         xml_select_all(o->cib->resources, FENCE_DEVICES_THAT_ACT);
-    bool has_topology =
-        xml_select(o->cib->root, "fencing-topology/*[@target='%s']", target) != NULL;
     const struct xml_node *unusable = NULL;
-    char plug[AWS_ID_MAX];
 
     for (size_t i = 0; devices[i] != NULL; i++) {
-        OCF_BUF struct buf word = BUF_INIT(CIB_OUTPUT_MAX);
-
-        BUF_CAT(&word, ",", resource_id(devices[i]), ",");
-        if (!fence_device_is_for(devices[i], target, plug) ||
-            resource_is_disabled(o->cib, devices[i]) ||
-            (has_topology &&
-             xml_select(
-                 o->cib->root,
-                 "fencing-topology/*[@target='%s'][contains(concat(',', @devices, ','), '%s')]",
-                 target, buf_str(&word)) == NULL)) {
-            continue;
+        if (is_meant_for(o->cib, devices[i], target)) {
+            if (is_listed(usable, devices[i])) {
+                return NULL;
+            }
+            unusable = devices[i];
         }
-        if (strstr(usable, buf_str(&word)) != NULL) {
-            return NULL;
-        }
-        unusable = devices[i];
     }
     return unusable;
 }
