@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* Ask the PostgreSQL of this node what would keep it from serving, now or after a promotion. */
+#include "base/config_file.h"
 #include "check/database.h"
 #include "cluster/resources.h"
 
 #include <errno.h>
+#include <stdio.h>
 #include <sys/statvfs.h>
 
 /* Queries on a standby hold up its replay for up to 30 s, unless the operator allows more. */
@@ -33,6 +35,7 @@ static const char state_query[] =
     "FROM unnest(ARRAY['', '/pg_wal']) below "
     "UNION ALL SELECT 'directory', path FROM pg_tablespace, pg_tablespace_location(oid) path "
     "WHERE path LIKE '/%' "
+    "UNION ALL SELECT 'replayer', pid::text FROM pg_stat_activity WHERE backend_type = 'startup' "
     "UNION ALL SELECT CASE WHEN pg_is_wal_replay_paused() THEN 'paused' "
     "WHEN current_setting('recovery_min_apply_delay', true) <> '0' THEN 'delayed' "
     "WHEN received IS NULL OR pg_last_wal_replay_lsn() >= received THEN '' "
@@ -93,6 +96,19 @@ check_progress(const struct database *db, const char *position, const struct fin
     }
 }
 
+/* Whether a signal or a debugger has stopped a process. An idle database has no other sign of that.
+ */
+static bool
+is_stopped(const char *pid)
+{
+    OCF_BUF struct buf status = BUF_INIT(CONFIG_FILES_MAX);
+    char directory[32];
+
+    (void)snprintf(directory, sizeof(directory), "/proc/%.20s", pid);
+    return config_read_files(directory, "status", &status) &&
+           strcasestr(buf_str(&status), "State:\tT") != NULL;
+}
+
 static void
 report_rows(const struct database *db, char *rows, const struct findings *before,
             struct findings *ret)
@@ -113,6 +129,8 @@ report_rows(const struct database *db, char *rows, const struct findings *before
             check_room(db, row[1], is_standby, ret);
         } else if (strcmp(row[0], "paused") == 0) {
             FINDING(ret, "standby-replay-paused", "resource", id, "node", db->node);
+        } else if (strcmp(row[0], "replayer") == 0 && is_stopped(row[1])) {
+            FINDING(ret, "standby-replay-stopped", "resource", id, "node", db->node, "pid", row[1]);
         } else if (strcmp(row[0], "delayed") == 0) {
             FINDING(ret, "standby-replay-delayed", "resource", id, "node", db->node);
         } else if (strcmp(row[0], "behind") == 0) {

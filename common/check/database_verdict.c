@@ -269,6 +269,23 @@ extend_to_standbys(struct overview *o)
     }
 }
 
+/* The agents change the mode of the replication by a reload, which a file with an error prevents.
+ */
+static void
+block_standbys(struct overview *o)
+{
+    for (struct finding *f = o->findings.items; f < o->findings.items + o->findings.n; f++) {
+        const struct service *s =
+            services_containing(o->cib, &o->services, finding_get(f, "resource"));
+
+        if (finding_is(f, "database-file-wrong") && s != NULL &&
+            strcmp(finding_get(f, "database"), s->active) != 0) {
+            f->kind = catalogue_find("standby-file-wrong");
+            finding_set(f, "node", finding_get(f, "on"));
+        }
+    }
+}
+
 static bool
 is_database_fact(const struct overview *o, const struct finding *f, const void *unused)
 {
@@ -295,5 +312,6 @@ databases_check(struct overview *o)
         }
     }
     extend_to_standbys(o);
+    block_standbys(o);
     mark_passing(o);
 }

@@ -77,62 +77,88 @@ collect_usable(const struct overview *o, const char *target, struct buf *ret)
     return others[0] != NULL;
 }
 
-/* Whether Pacemaker would try a device for a node. With a topology, only its devices count. */
 static bool
-is_meant_for(const struct cib *c, const struct xml_node *device, const char *target)
-{
-    char plug[AWS_ID_MAX];
-
-    return fence_device_is_for(device, target, plug) && !resource_is_disabled(c, device) &&
-           (xml_select(c->root, "fencing-topology/*[@target='%s']", target) == NULL ||
-            xml_select(
-                c->root,
-                "fencing-topology/*[@target='%s'][contains(concat(',', @devices, ','), ',%s,')]",
-                target, resource_id(device)) != NULL);
-}
-
-static bool
-is_listed(const char *usable, const struct xml_node *device)
+is_listed(const char *usable, const char *id)
 {
     OCF_BUF struct buf word = BUF_INIT(CIB_OUTPUT_MAX);
 
-    BUF_CAT(&word, ",", resource_id(device), ",");
+    BUF_CAT(&word, ",", id, ",");
     return strstr(usable, buf_str(&word)) != NULL;
 }
 
-/* Return a device that is meant for a node, if none of these can be used. */
-static const struct xml_node *
-find_unusable(const struct overview *o, const char *target, const char *usable)
-{
-    OCF_FREE const struct xml_node **devices =
-        xml_select_all(o->cib->resources, FENCE_DEVICES_THAT_ACT);
-    const struct xml_node *unusable = NULL;
-
-    for (size_t i = 0; devices[i] != NULL; i++) {
-        if (is_meant_for(o->cib, devices[i], target)) {
-            if (is_listed(usable, devices[i])) {
-                return NULL;
-            }
-            unusable = devices[i];
-        }
-    }
-    return unusable;
-}
-
 static void
-report_unusable(struct overview *o, const char *target, const struct xml_node *device)
+report_unusable(struct overview *o, const char *target, const char *id)
 {
     const struct xml_node *ban =
         xml_select(o->cib->root,
                    "constraints/rsc_location[@rsc='%s'][@node != '%s'][starts-with(@score, '-')]",
-                   resource_id(resource_top(device)), target);
+                   resource_id(resource_top(resource_find(o->cib, id))), target);
 
     if (ban != NULL) {
-        FINDING(&o->findings, "fence-device-banned", "node", target, "device", resource_id(device),
-                "constraint", resource_id(ban), "banned", cib_attribute(ban, "node"));
+        FINDING(&o->findings, "fence-device-banned", "node", target, "device", id, "constraint",
+                resource_id(ban), "banned", cib_attribute(ban, "node"));
     } else {
-        FINDING(&o->findings, "fence-device-unusable", "node", target, "device",
-                resource_id(device));
+        FINDING(&o->findings, "fence-device-unusable", "node", target, "device", id);
+    }
+}
+
+/* Without levels, any device will do. */
+static void
+check_devices(struct overview *o, const char *target, const char *usable)
+{
+    OCF_FREE const struct xml_node **devices =
+        xml_select_all(o->cib->resources, FENCE_DEVICES_THAT_ACT);
+    char plug[AWS_ID_MAX];
+
+    for (size_t i = 0; strcmp(usable, ",") == 0 && devices[i] != NULL; i++) {
+        if (fence_device_is_for(devices[i], target, plug) &&
+            !resource_is_disabled(o->cib, devices[i])) {
+            report_unusable(o, target, resource_id(devices[i]));
+            return;
+        }
+    }
+}
+
+/* Copy the id of a device that a level needs and no node can use. Returns false if there is none.
+ */
+static bool
+find_lacking(const struct overview *o, const struct xml_node *level, const char *usable,
+             struct buf *ret)
+{
+    OCF_FREE char *list = must_have(strdup(cib_attribute(level, "devices")));
+    char *rest = list;
+
+    for (const char *id = NULL; (id = strsep(&rest, ",")) != NULL;) {
+        /* fence_kdump only reports a crash, so a level that has nothing else fences no hanging
+         * node. */
+        bool only_reports = resource_has_type(o->cib, resource_find(o->cib, id), "fence_kdump") &&
+                            strchr(cib_attribute(level, "devices"), ',') != NULL;
+
+        if (!is_listed(usable, id) && !only_reports) {
+            buf_done(ret);
+            buf_adds(ret, id);
+            return true;
+        }
+    }
+    return false;
+}
+
+static void
+check_target(struct overview *o, const char *target, const char *usable)
+{
+    OCF_FREE const struct xml_node **levels =
+        xml_select_all(o->cib->root, "fencing-topology/*[@target='%s']", target);
+    OCF_BUF struct buf lacking = BUF_INIT(CIB_OUTPUT_MAX);
+
+    for (size_t i = 0; levels[i] != NULL; i++) {
+        if (!find_lacking(o, levels[i], usable, &lacking)) {
+            return;
+        }
+    }
+    if (levels[0] == NULL) {
+        check_devices(o, target, usable);
+    } else {
+        report_unusable(o, target, buf_str(&lacking));
     }
 }
 
@@ -145,11 +171,9 @@ fencer_devices_check(struct overview *o)
     for (size_t i = 0; nodes[i] != NULL && !watchdog_is_used(o->cib); i++) {
         const char *target = cib_attribute(nodes[i], "name");
         OCF_BUF struct buf usable = BUF_INIT(CIB_OUTPUT_MAX);
-        const struct xml_node *device =
-            collect_usable(o, target, &usable) ? find_unusable(o, target, buf_str(&usable)) : NULL;
 
-        if (device != NULL) {
-            report_unusable(o, target, device);
+        if (collect_usable(o, target, &usable)) {
+            check_target(o, target, buf_str(&usable));
         }
     }
 }

@@ -112,7 +112,11 @@ find_paths(const struct look *l, struct start_paths *ret)
         start_paths_add(ret, resource_parameter(c, l->resource, "httpd", "nginx"), PATH_RUN, false);
     }
     for (size_t i = 0; pairs[i] != NULL; i++) {
-        bool is_run = cib_is(pairs[i], "name", "binfile") || cib_is(pairs[i], "name", "binary");
+        bool is_run =
+            xml_select(
+                pairs[i],
+                "self::*[@name='binfile' or @name='binary' or @name='pgctl' or @name='psql']") !=
+            NULL;
 
         start_paths_add(ret, cib_attribute(pairs[i], "value"), is_run ? PATH_RUN : PATH_NAMED,
                         false);
@@ -243,8 +247,10 @@ check_room(const struct look *l, const char *directory, struct findings *ret)
     struct stat status;
     uint64_t free_bytes = 0;
 
-    if (stat(directory, &status) < 0 || !S_ISDIR(status.st_mode) || statvfs(directory, &s) < 0 ||
-        (s.f_flag & ST_RDONLY) != 0 || s.f_blocks == 0) {
+    /* A database has a check of its own volumes. */
+    if (resource_is_cloned(l->resource) || stat(directory, &status) < 0 ||
+        !S_ISDIR(status.st_mode) || statvfs(directory, &s) < 0 || (s.f_flag & ST_RDONLY) != 0 ||
+        s.f_blocks == 0) {
         return;
     }
     for (size_t i = 0; i < ret->n; i++) {
@@ -348,9 +354,8 @@ service_files_check(const struct service_check *x, struct findings *ret)
     for (size_t i = 0; i < x->service->n_members; i++) {
         const struct xml_node *member = x->service->members[i];
 
-        /* A clone runs on the standbys already, and addresses and file systems have no programs. */
-        if (!resource_is_cloned(member) && !resource_is_address(x->cib, member) &&
-            !resource_has_type(x->cib, member, "IPaddr2") &&
+        /* The parameters of addresses and file systems name no programs. */
+        if (!resource_is_address(x->cib, member) && !resource_has_type(x->cib, member, "IPaddr2") &&
             !resource_has_type(x->cib, member, "Filesystem")) {
             check_member(x, member, ret);
         }

@@ -116,6 +116,23 @@ compare_ports(struct overview *o, const struct service *s, const char *node)
     }
 }
 
+/* The configuration of nginx tells where it would listen. */
+static void
+compare_configurations(struct overview *o, const struct service *s, const char *node,
+                       const char *resource)
+{
+    const struct finding *own =
+        report_fact(reported_part(o, node, PART_SELF_TEST, resource), "listens", NULL);
+    const struct finding *usual =
+        report_fact(reported_part(o, s->active, PART_SELF_TEST, resource), "listens", NULL);
+
+    if (own != NULL && usual != NULL && finding_get(own, "value")[0] == '\0' &&
+        finding_get(usual, "value")[0] != '\0') {
+        FINDING(&o->findings, "standby-would-not-listen", "resource", resource, "node", node,
+                "port", finding_get(own, "name"));
+    }
+}
+
 static const struct finding *
 same_fact(const struct report_part *p, const struct finding *wanted)
 {
@@ -176,6 +193,7 @@ standby_needs_check(struct overview *o, const struct service *s)
 
         for (size_t k = 0; k < s->n_members; k++) {
             compare_files(o, s, node, resource_id(s->members[k]));
+            compare_configurations(o, s, node, resource_id(s->members[k]));
         }
         compare_facts(o, s, node);
         if (!runs_on_all && strcmp(node, s->active) != 0) {

@@ -153,14 +153,13 @@ started_s(const struct overview *o, const char *resource, const char *node)
 static bool
 is_held_back(const struct overview *o, const struct xml_node *member, const char *score)
 {
-    /* DRBD bans a replica with old data by a constraint; only-complete-data has a rule. */
+    /* DRBD bans a replica with old data. only-complete-data admits a synchronous standby. */
     return cib_score(score) <= 0 ||
            xml_select(
                o->cib->root,
                "constraints/rsc_location[@rsc='%s'][starts-with(@id, 'drbd-fence-by-handler') or "
-               ".//expression[not(starts-with(@attribute, '#'))][not(@attribute = "
-               "//node//nvpair/@name)]]",
-               resource_id(resource_top(member))) != NULL;
+               "@id='only-complete-data' and %d != 100]",
+               resource_id(resource_top(member)), cib_score(score)) != NULL;
 }
 
 /* Report a replica that runs or is starting, but that is not offered for a promotion. */

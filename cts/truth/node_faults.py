@@ -53,7 +53,8 @@ FAULTS = (
     _active("firewall-bans-client", ALL, "firewall ip saddr 10.0.4.100 drop", unknowable=CLIENTS),
     _active("address-removed", ALL, "ip address flush to $address"),
     _active("loopback", APPLICATIONS, _LOOPBACK + "; restart"),
-    _active("backend-lost", APPLICATIONS, "touch $dir/etc/backend-lost"),
+    _active("backend-lost", UNIT, "touch $dir/etc/backend-lost"),
+    _active("backend-lost-behind-tcp", OWN, "touch $dir/etc/backend-lost", unknowable=CLIENTS),
     _active("licence-expired", APPLICATIONS, "echo 2020-01-01 >$dir/etc/licence"),
     _active("nginx-loopback", NGINX, _NGINX_LOOPBACK + "; restart"),
     _active(
@@ -69,7 +70,10 @@ FAULTS = (
     ),
     _active("read-only", DATABASE, _READ_ONLY),
     _active(
-        "rules-reject", DATABASE, "sed -i '1i host shop all all reject' $dir/pg_hba.conf" + _RELOAD
+        "rules-reject",
+        DATABASE,
+        "sed -i '1i host shop all all reject' $dir/pg_hba.conf" + _RELOAD,
+        unknowable=CLIENTS,
     ),
     _active(
         "connections-used-up",
@@ -85,7 +89,10 @@ FAULTS = (
     ),
     Fault("active-replicator-locked", DATABASE, _lock_replicator),
     _standby("firewall-drops", ALL, "firewall tcp dport $port drop"),
-    _standby("firewall-rejects", WEB, "firewall tcp dport $port reject with tcp reset"),
+    _standby("firewall-rejects", WEB, "firewall tcp dport $port reject"),
+    _standby(
+        "firewall-resets", WEB, "firewall tcp dport $port reject with tcp reset", unknowable=TRIAL
+    ),
     _standby("firewall-bans-client", ALL, "firewall ip saddr 10.0.2.100 drop", unknowable=CLIENTS),
     _standby("port-taken", WEB, _OTHER_SERVER),
     _standby(

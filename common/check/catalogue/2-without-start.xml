@@ -84,6 +84,13 @@
     <remedy-ja>設定を修正する</remedy-ja>
     <page>operate/monitoring.md#what-a-standby-checks</page>
   </finding>
+  <finding id="standby-would-not-listen" scope="resource" severity="warning" failover="impossible" presumed="yes">
+    <cause>unlike on the active node, the configuration on {node} does not let clients connect to port {port}</cause>
+    <cause-ja>稼働系と異なり、{node} の設定ではクライアントがポート {port} に接続できません</cause-ja>
+    <remedy>compare the directives listen on both nodes (nginx -T); then run ocf-aws check</remedy>
+    <remedy-ja>両ノードの listen ディレクティブを比較する (nginx -T)。その後 ocf-aws check を実行する</remedy-ja>
+    <page>operate/monitoring.md#what-a-standby-checks</page>
+  </finding>
   <finding id="configuration-not-tested" scope="resource" severity="unknown" presumed="yes">
     <cause>the configuration was not tested: {error}</cause>
     <cause-ja>設定を検査できませんでした: {error}</cause-ja>

@@ -131,6 +131,12 @@
     <remedy>look in pg_stat_activity of {node} for what the startup process waits for, such as a long query, and read the log of PostgreSQL there</remedy>
     <remedy-ja>{node} の pg_stat_activity で、startup プロセスが何 (長いクエリなど) を待っているかを調べ、PostgreSQL のログを確認する</remedy-ja>
   </finding>
+  <finding id="standby-replay-stopped" scope="resource" severity="warning" failover="impossible">
+    <cause>the process that replays WAL for {resource} on {node} is stopped by a signal or a debugger</cause>
+    <cause-ja>{node} の {resource} で WAL を適用するプロセスが、シグナルまたはデバッガーによって停止しています</cause-ja>
+    <remedy>end the debugger, or let the process continue with kill -CONT {pid} on {node}</remedy>
+    <remedy-ja>デバッガーを終了するか、{node} で kill -CONT {pid} を実行してプロセスを再開する</remedy-ja>
+  </finding>
   <finding id="standby-replay-delayed" scope="resource" severity="warning">
     <cause>recovery_min_apply_delay holds back the replay of {resource} on {node}, so a promotion would have to catch up first</cause>
     <cause-ja>recovery_min_apply_delay により {node} の {resource} は WAL の適用が遅れており、昇格の前に追い付く必要があります</cause-ja>
@@ -197,6 +203,13 @@
   <finding id="database-file-wrong" scope="resource" severity="warning">
     <cause>{resource} on {database} would not start again, because of an error at {place}</cause>
     <cause-ja>{place} に誤りがあるため、{database} の {resource} は再起動できません</cause-ja>
+    <remedy>correct it, and reload; the views pg_file_settings and pg_hba_file_rules show the error, unless a file for TLS is missing</remedy>
+    <remedy-ja>修正してリロードする。TLS 用ファイルの欠落以外は、ビュー pg_file_settings と pg_hba_file_rules でエラーを確認できる</remedy-ja>
+    <page>operate/postgresql.md#changing-settings</page>
+  </finding>
+  <finding id="standby-file-wrong" scope="resource" severity="warning" failover="impossible" presumed="yes">
+    <cause>{resource} on {node} cannot reload or restart, because of an error at {place}</cause>
+    <cause-ja>{place} に誤りがあるため、{node} の {resource} はリロードも再起動もできません</cause-ja>
     <remedy>correct it, and reload; the views pg_file_settings and pg_hba_file_rules show the error, unless a file for TLS is missing</remedy>
     <remedy-ja>修正してリロードする。TLS 用ファイルの欠落以外は、ビュー pg_file_settings と pg_hba_file_rules でエラーを確認できる</remedy-ja>
     <page>operate/postgresql.md#changing-settings</page>

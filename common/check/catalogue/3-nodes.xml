@@ -10,10 +10,8 @@
   <finding id="node-offline" scope="node" severity="warning" failover="impossible">
     <cause>{node} is offline</cause>
     <cause-ja>{node} はオフラインです</cause-ja>
-    <remedy>start its instance if EC2 shows it as stopped, and then the cluster on it; if the cluster runs there already, the nodes cannot reach each other: open the port of Corosync (UDP 5405) between them</remedy>
-    <remedy-ja>EC2 で停止中であればインスタンスを起動し、そのノードでクラスターを起動する。すでにクラスターが動いている場合はノード間の通信が切れているため、Corosync のポート (UDP 5405) を開放する</remedy-ja>
-    <command>pcs cluster start {node}</command>
-    <crmsh>crm cluster start {node}</crmsh>
+    <remedy>start its instance if EC2 shows it as stopped, and then the cluster on it (pcs cluster start, or crm cluster start); if the cluster runs there already, the nodes cannot reach each other: open the port of Corosync (UDP 5405) between them</remedy>
+    <remedy-ja>EC2 で停止中であればインスタンスを起動し、そのノードでクラスターを起動する (pcs cluster start または crm cluster start)。すでにクラスターが動いている場合はノード間の通信が切れているため、Corosync のポート (UDP 5405) を開放する</remedy-ja>
   </finding>
   <finding id="node-joining" scope="node" severity="warning" failover="suspended">
     <cause>{node} is joining the cluster</cause>

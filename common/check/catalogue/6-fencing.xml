@@ -35,8 +35,8 @@
   <finding id="fence-device-unusable" scope="fencing" severity="error" failover="impossible">
     <cause>{node} cannot be fenced, because Pacemaker does not use {device} on any other node</cause>
     <cause-ja>他のどのノードでも Pacemaker が {device} を使用しないため、{node} をフェンシングできません</cause-ja>
-    <remedy>remove the rule or the failure that keeps the device from these nodes; stonith_admin --list-registered shows the devices of a node</remedy>
-    <remedy-ja>それらのノードでデバイスの使用を妨げているルールや障害を取り除く。各ノードのデバイスは stonith_admin --list-registered で確認できる</remedy-ja>
+    <remedy>remove the rule or the failure that keeps the device from these nodes, or correct the fencing levels if they name a device that is gone; stonith_admin --list-registered shows the devices of a node</remedy>
+    <remedy-ja>それらのノードでデバイスの使用を妨げているルールや障害を取り除く。フェンシングレベルが存在しないデバイスを指している場合は修正する。各ノードのデバイスは stonith_admin --list-registered で確認できる</remedy-ja>
   </finding>
   <finding id="fencing-timeout-short" scope="cluster" severity="warning">
     <cause>{device} may take only {value}, but EC2 can need longer</cause>

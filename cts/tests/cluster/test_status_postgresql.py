@@ -122,7 +122,7 @@ EDITS = [
     ("active", IDENT, "staff alice shop", "standby-rule-missing", "no"),
     ("standby", HBA, LDAP, "standby-rules-differ", "yes"),
     ("active", HBA, f"host all all 192.0.2.0/24 ldap {SECRET}", "database-file-wrong", "yes"),
-    ("standby", HBA, "host all", "database-file-wrong", "yes"),
+    ("standby", HBA, "host all", "standby-file-wrong", "no"),
     ("active", CONF, "work_mem = 9MB", "standby-setting-differs", "yes"),
     ("active", CONF, f"ssl_passphrase_command = '{SECRET}'", "standby-setting-differs", "yes"),
     ("active", CONF, "max_connections = 200", "standby-limit-pending", "yes"),

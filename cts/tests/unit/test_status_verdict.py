@@ -273,3 +273,16 @@ def test_constraint_of_a_move_is_left_only_after_the_move() -> None:
         ["service-moving"],
         ["move-left"],
     )
+
+
+@pytest.mark.parametrize(
+    ("levels", "is_fenced"),
+    [(["gone"], False), (["fence-n1,gone"], False), (["gone", "fence-n1"], True)],
+)
+def test_one_fencing_level_must_have_all_its_devices(levels: list[str], is_fenced: bool) -> None:
+    level = '<fencing-level id="l{0}" index="{0}" target="n1" devices="{1}"/>'
+    topology = "".join(level.format(*each) for each in enumerate(levels, 1))
+    text = changed(
+        "served", add(".//configuration", f"<fencing-topology>{topology}</fencing-topology>")
+    )
+    assert judged(text)["services"][0]["failover"] == ("yes" if is_fenced else "no")
