@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* Compare the facts that node_facts.c has listed on each node. */
+/* Compare the versions and files that all nodes have. standby_needs.c compares those of services.
+ */
 #include "check/overview_steps.h"
 
 #include <sys/param.h>
@@ -12,17 +13,6 @@ is_same_fact(const struct finding *one, const struct finding *other)
     return finding_equals(one, other, differing);
 }
 
-/* takeover_check() has removed a service's facts of the nodes that never run it. */
-static bool
-matters(const struct overview *o, const struct finding *f)
-{
-    const char *resource = finding_get(f, "resource");
-    const struct service *s = services_containing(o->cib, &o->services, resource);
-
-    return resource[0] == '\0' || (s != NULL && s->state == SERVICE_RUNNING);
-}
-
-/* standby_needs.c reports users, and files that are missing. */
 static void
 compare(const struct findings *all, const struct finding *fact, struct findings *ret)
 {
@@ -35,7 +25,7 @@ compare(const struct findings *all, const struct finding *fact, struct findings 
     for (const struct finding *f = all->items; f < all->items + all->n; f++) {
         const char *value = finding_get(f, "value");
 
-        if (value[0] != '\0' && is_same_fact(fact, f)) {
+        if (is_same_fact(fact, f)) {
             differs = differs || strcmp(value, finding_get(fact, "value")) != 0;
             checked_s = MIN(checked_s, finding_get_number(f, "checked"));
             changed_s = MAX(changed_s, finding_get_number(f, "changed"));
@@ -50,8 +40,8 @@ compare(const struct findings *all, const struct finding *fact, struct findings 
         FINDING(&more, "version-differs", "name", finding_get(fact, "name"), "values",
                 buf_str(&values));
     } else if (strcmp(finding_get(fact, "kind"), "file") == 0) {
-        FINDING(&more, "file-differs", "resource", finding_get(fact, "resource"), "name",
-                finding_get(fact, "name"), "values", buf_str(&values));
+        FINDING(&more, "file-differs", "name", finding_get(fact, "name"), "values",
+                buf_str(&values));
     }
     findings_merge(ret, &more);
 }
@@ -62,7 +52,7 @@ differences_check(struct overview *o)
     OCF_FINDINGS struct findings differences = {0};
 
     for (const struct finding *f = o->findings.items; f < o->findings.items + o->findings.n; f++) {
-        if (finding_is(f, "fact") && finding_get(f, "value")[0] != '\0' && matters(o, f)) {
+        if (finding_is(f, "fact") && finding_get(f, "resource")[0] == '\0') {
             compare(&o->findings, f, &differences);
         }
     }

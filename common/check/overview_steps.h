@@ -55,7 +55,7 @@ void replicated_disk_check(struct overview *o);
 /*! \brief Find out which nodes could take over each service. */
 void takeover_check(struct overview *o);
 
-/*! \brief Report the versions and files that differ between nodes that may run the same service. */
+/*! \brief Report the versions and files of the cluster itself that differ between nodes. */
 void differences_check(struct overview *o);
 
 /*! \brief Remove the findings for which \p is_unwanted is true, and return their number. */

@@ -2,7 +2,6 @@
 /* Let a service test its own configuration. None of these commands starts it or opens its data. */
 #include "base/program.h"
 #include "base/text.h"
-#include "check/ask.h"
 #include "check/service_checks.h"
 #include "check/validation.h"
 #include "cluster/known_services.h"
@@ -102,31 +101,6 @@ find_error(char *output)
                : line;
 }
 
-/* Whether the configuration that `nginx -T` has printed lets clients connect to the service's port.
- */
-static bool
-listens_for_clients(const struct entrance *p, const char *configuration)
-{
-    const char *own = PLACE(p->host, p->port);
-    const char *const wanted[] = {NUMBER(p->port), PLACE("*", p->port), PLACE("0.0.0.0", p->port),
-                                  PLACE("::", p->port), own};
-    OCF_FREE char *copy = must_have(strdup(configuration));
-    bool is_listen = false;
-
-    for (char *lines = copy, *line = NULL; (line = strsep(&lines, "\n")) != NULL;) {
-        line[strcspn(line, "#")] = '\0';
-        for (const char *word = NULL; (word = strsep(&line, " \t;{}")) != NULL;) {
-            for (size_t i = 0; is_listen && i < ARRAY_LEN(wanted); i++) {
-                if (strcmp(word, wanted[i]) == 0) {
-                    return true;
-                }
-            }
-            is_listen = word[0] == '\0' ? is_listen : strcmp(word, "listen") == 0;
-        }
-    }
-    return false;
-}
-
 static void
 run_test(const struct service_check *x, const char *id, const struct test *t, struct findings *ret)
 {
@@ -145,10 +119,8 @@ run_test(const struct service_check *x, const char *id, const struct test *t, st
         FINDING(ret, "configuration-not-tested", "resource", id, "error", e.text);
     } else if (rc == 0) {
         FINDING(ret, "passed", "resource", id, "what", t->file);
-        if (resource_has_type(x->cib, x->entrance.server, "nginx") &&
-            cib_is(x->entrance.server, "id", id)) {
-            FINDING(ret, "fact", "kind", "listens", "name", NUMBER(x->entrance.port), "value",
-                    listens_for_clients(&x->entrance, buf_str(&output)) ? "1" : "");
+        if (resource_has_type(x->cib, resource_find(x->cib, id), "nginx")) {
+            nginx_list_facts(x, id, buf_str(&output), ret);
         }
     } else if (is_active || !is_excused(x, buf_str(&output))) {
         FINDING(ret, "configuration-rejected", "resource", id, "program", t->argv[0], "file",

@@ -54,13 +54,15 @@ void service_files_check(const struct service_check *x, struct findings *ret);
 
 /* What a node has found at a path. A state in upper case is of a path that a start surely needs. */
 enum file_state {
-    FILE_USABLE = 'u', /* a program, a configuration, or a directory that the start writes to */
-    FILE_OTHER = 'o',  /* it exists, but the service may have made it */
-    FILE_MOVES = 'm',  /* it is on a file system that only the active node mounts */
+    FILE_USABLE = 'u',   /* a program, a configuration, or a directory that the start writes to */
+    FILE_WRITABLE = 'w', /* it exists, but the service may have made it */
+    FILE_OTHER = 'o',    /* the same, and its user cannot write to it */
+    FILE_MOVES = 'm',    /* it is on a file system that only the active node mounts */
     FILE_MISSING = 'a',
     FILE_NO_MODE = 'x', /* nobody may execute it */
     FILE_DENIED = 'd',  /* the user of the service may not use it */
     FILE_NO_INTERPRETER = 'i',
+    FILE_BAD_SYNTAX = 's', /* of a shell script */
 };
 
 /*! \brief Whether self_test_run() can test a primitive. */
@@ -69,6 +71,15 @@ bool self_test_exists(const struct cib *c, const struct xml_node *resource);
 /*! \brief Let a primitive's agent or its program test the configuration, without a start. */
 void self_test_run(const struct service_check *x, const struct xml_node *resource,
                    struct findings *ret);
+
+/*!
+ * \brief List these facts about the configuration that `nginx -T` has printed
+ *
+ *   listens  name: the clients' port; value: "1" if they could connect to it
+ *   uses     name: a file of the configuration, or a document root that exists
+ */
+void nginx_list_facts(const struct service_check *x, const char *resource,
+                      const char *configuration, struct findings *ret);
 
 /*! \brief Return the directory of a file system that moves with a service and has \p path, or NULL.
  */

@@ -143,26 +143,55 @@ find_program(const char *name, char ret[PATH_MAX])
     return name[0] == '/';
 }
 
-/* A carriage return, as from Windows, is part of the interpreter's name. */
+/*
+ * Find the program that the first line of a script names, or "" if that is no script. Returns false
+ * if it is missing. A carriage return, as from Windows, is part of the name.
+ */
 static bool
-has_interpreter(const char *program)
+find_interpreter(const char *script, char ret[PATH_MAX])
 {
-    OCF_CLOSE int fd = open(program, O_RDONLY | O_CLOEXEC);
+    OCF_CLOSE int fd = open(script, O_RDONLY | O_CLOEXEC);
     char line[256] = "";
     char first[sizeof(line)] = "";
     char second[sizeof(line)] = "";
-    char path[PATH_MAX];
 
-    if (fd < 0 || read(fd, line, sizeof(line) - 1) < 0 ||
-        sscanf(line, "#!%*[ \t]%255[^ \t\n]%*[ \t]%255[^ \t\n]", first, second) +
-                sscanf(line, "#!%255[^ \t\n]%*[ \t]%255[^ \t\n]", first, second) <
-            1) {
+    ret[0] = '\0';
+    if (fd < 0 || read(fd, line, sizeof(line) - 1) < 0 || !text_begins_with(line, "#!") ||
+        sscanf(line + 2 + strspn(line + 2, " \t"), "%255[^ \t\n]%*[ \t]%255[^ \t\n]", first,
+               second) < 1) {
         return true;
     }
     if (strcmp(first, "/usr/bin/env") == 0 && second[0] != '\0' && second[0] != '-') {
-        return find_program(second, path) && access(path, X_OK) == 0;
+        return find_program(second, ret) && access(ret, X_OK) == 0;
     }
-    return access(first, X_OK) == 0;
+    (void)snprintf(ret, PATH_MAX, "%s", first);
+    return access(ret, X_OK) == 0;
+}
+
+/* With -n a shell reads a script and runs nothing. Other interpreters give that option other
+ * meanings. */
+static enum file_state
+state_of_program(const struct start_path *p, const char *path)
+{
+    char shell[PATH_MAX];
+    const char *const argv[] = {shell, "-n", path, NULL};
+    const char *name = NULL;
+
+    if (access(path, X_OK) < 0) {
+        return FILE_DENIED;
+    }
+    if (!find_interpreter(path, shell)) {
+        return FILE_NO_INTERPRETER;
+    }
+    name = strrchr(shell, '/') == NULL ? "" : strrchr(shell, '/');
+    if (p->is_script &&
+        (strcmp(name, "/sh") == 0 || strcmp(name, "/bash") == 0 || strcmp(name, "/dash") == 0 ||
+         strcmp(name, "/ksh") == 0) &&
+        program_run(argv, (const char *const[]){NULL},
+                    deadline_in(&clock_system, NULL, LOOK_MS, -1), NULL, NULL) > 0) {
+        return FILE_BAD_SYNTAX;
+    }
+    return FILE_USABLE;
 }
 
 /* Whether a file is installed with a service, as opposed to one that the service writes. */
@@ -187,24 +216,21 @@ state_of(const struct start_path *p, const char *path)
     bool is_executable = false;
 
     if (stat(path, &status) < 0) {
+        if (p->use == PATH_TARGET) {
+            return FILE_USABLE; /* its directory has an entry of its own */
+        }
         return errno == EACCES ? FILE_DENIED : FILE_MISSING;
     }
     is_executable =
         S_ISREG(status.st_mode) && (status.st_mode & (S_IXUSR | S_IXGRP | S_IXOTH)) != 0;
     if (p->use == PATH_RUN) {
-        if (!is_executable) {
-            return FILE_NO_MODE;
-        }
-        if (access(path, X_OK) < 0) {
-            return FILE_DENIED;
-        }
-        return has_interpreter(path) ? FILE_USABLE : FILE_NO_INTERPRETER;
+        return is_executable ? state_of_program(p, path) : FILE_NO_MODE;
     }
     if (p->use == PATH_NAMED &&
         !(S_ISREG(status.st_mode) && (is_executable || is_installed(path)))) {
-        return FILE_OTHER;
+        return access(path, W_OK) == 0 ? FILE_WRITABLE : FILE_OTHER;
     }
-    return access(path, p->use == PATH_WRITTEN ? W_OK : R_OK) == 0 ? FILE_USABLE : FILE_DENIED;
+    return access(path, p->use >= PATH_WRITTEN ? W_OK : R_OK) == 0 ? FILE_USABLE : FILE_DENIED;
 }
 
 static bool
@@ -228,7 +254,8 @@ add_state(const struct look *l, const struct start_path *p, struct buf *words, s
     }
     if (moves(l, path)) {
         /* The standbys would get this very file. */
-        if (is_active && p->is_required && state != FILE_USABLE && state != FILE_DENIED) {
+        if (is_active && p->is_required && state != FILE_USABLE && state != FILE_DENIED &&
+            state != FILE_BAD_SYNTAX) {
             FINDING(ret, "shared-program-unusable", "resource", resource_id(l->resource), "name",
                     path, "shared", "1");
         }

@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* Compare what each node has of a service's files and ports with what the active node has. */
+#include "base/text.h"
 #include "check/overview_steps.h"
 #include "check/service_checks.h"
 #include "cluster/resources.h"
 
 #include <ctype.h>
+#include <sys/param.h>
 
 /* Return the state that a fact "files" has for a path, in lower case; 0 if it lacks the path. */
 static int
@@ -41,15 +43,32 @@ add_file(struct overview *o, const char *node, const char *resource, int state, 
         add_missing(o, node, resource, path);
         return;
     }
-    f = state == FILE_NO_MODE  ? FINDING(&o->findings, "file-not-executable")
-        : state == FILE_DENIED ? FINDING(&o->findings, "file-denied")
-                               : FINDING(&o->findings, "interpreter-missing");
+    if (state == FILE_NO_MODE) {
+        f = FINDING(&o->findings, "file-not-executable");
+    } else if (state == FILE_NO_INTERPRETER) {
+        f = FINDING(&o->findings, "interpreter-missing");
+    } else if (state == FILE_BAD_SYNTAX) {
+        f = FINDING(&o->findings, "script-has-error");
+    } else {
+        f = FINDING(&o->findings, "file-denied");
+    }
     finding_set(f, "resource", resource);
     finding_set(f, "node", node);
     finding_set(f, "name", path);
 }
 
 /* A script may name a file that it does not need, so the active node shows what is normal. */
+static bool
+is_fault(int state, bool is_required, int usual)
+{
+    if (state == FILE_MISSING || state == FILE_NO_MODE || state == FILE_NO_INTERPRETER) {
+        return usual == FILE_USABLE || (is_required && usual != FILE_MOVES && usual != 0);
+    }
+    return state == FILE_OTHER
+               ? usual == FILE_WRITABLE
+               : usual == FILE_USABLE && (state == FILE_DENIED || state == FILE_BAD_SYNTAX);
+}
+
 static void
 compare_files(struct overview *o, const struct service *s, const char *node, const char *resource)
 {
@@ -62,13 +81,8 @@ compare_files(struct overview *o, const struct service *s, const char *node, con
 
     for (const char *word = NULL; (word = strsep(&rest, " ")) != NULL && strlen(word) > 2;) {
         int state = tolower((unsigned char)word[0]);
-        int usual = state_in(of_active, word + 2);
-        bool is_required =
-            state != word[0] && state != FILE_DENIED && usual != FILE_MOVES && usual != 0;
 
-        if ((state == FILE_MISSING || state == FILE_NO_MODE || state == FILE_DENIED ||
-             state == FILE_NO_INTERPRETER) &&
-            (is_required || usual == FILE_USABLE)) {
+        if (is_fault(state, state != word[0], state_in(of_active, word + 2))) {
             add_file(o, node, resource, state, word + 2);
         }
     }
@@ -116,20 +130,27 @@ compare_ports(struct overview *o, const struct service *s, const char *node)
     }
 }
 
-/* The configuration of nginx tells where it would listen. */
+/* The configuration of nginx tells where it would listen, and which files it uses. */
 static void
 compare_configurations(struct overview *o, const struct service *s, const char *node,
                        const char *resource)
 {
-    const struct finding *own =
-        report_fact(reported_part(o, node, PART_SELF_TEST, resource), "listens", NULL);
-    const struct finding *usual =
-        report_fact(reported_part(o, s->active, PART_SELF_TEST, resource), "listens", NULL);
+    const struct report_part *own = reported_part(o, node, PART_SELF_TEST, resource);
+    const struct report_part *of_active = reported_part(o, s->active, PART_SELF_TEST, resource);
+    const struct finding *listens = report_fact(own, "listens", NULL);
 
-    if (own != NULL && usual != NULL && finding_get(own, "value")[0] == '\0' &&
-        finding_get(usual, "value")[0] != '\0') {
-        FINDING(&o->findings, "standby-would-not-listen", "resource", resource, "node", node,
-                "port", finding_get(own, "name"));
+    for (size_t i = 0; listens != NULL && of_active != NULL && i < of_active->findings.n; i++) {
+        const struct finding *usual = &of_active->findings.items[i];
+        const char *kind = finding_get(usual, "kind");
+        const char *name = finding_get(usual, "name");
+
+        if (strcmp(kind, "uses") == 0 && report_fact(own, kind, name) == NULL) {
+            add_missing(o, node, resource, name);
+        } else if (strcmp(kind, "listens") == 0 && finding_get(usual, "value")[0] != '\0' &&
+                   finding_get(listens, "value")[0] == '\0') {
+            FINDING(&o->findings, "standby-would-not-listen", "resource", resource, "node", node,
+                    "port", name);
+        }
     }
 }
 
@@ -146,6 +167,37 @@ same_fact(const struct report_part *p, const struct finding *wanted)
     return NULL;
 }
 
+/* `checked_s` is the earlier one of the times at which the two nodes have looked. */
+static void
+report_difference(struct overview *o, const struct service *s, const char *node,
+                  const struct finding *pair[2], uint64_t checked_s)
+{
+    const char *resource = finding_get(pair[0], "resource");
+    const char *name = finding_get(pair[0], "name");
+    const char *own = finding_get(pair[0], "value");
+    const char *usual = finding_get(pair[1], "value");
+    OCF_BUF struct buf values = BUF_INIT(CIB_OUTPUT_MAX);
+
+    BUF_CAT(&values, s->active, ": ", usual[0] == '\0' ? "-" : usual, ", ", node, ": ",
+            own[0] == '\0' ? "-" : own);
+    if (strcmp(finding_get(pair[0], "kind"), "user") == 0) {
+        bool matters = own[0] == '\0' || service_member_of_type(o->cib, s, "Filesystem") != NULL;
+
+        FINDING(&o->findings, "user-differs", "resource", resource, "name", name, "node", node,
+                "values", buf_str(&values), "harmless", matters ? "" : "1");
+    } else if (own[0] == '\0' || usual[0] == '\0') {
+        add_missing(o, own[0] == '\0' ? node : s->active, resource, name);
+    } else if (checked_s >= MAX(finding_get_number(pair[0], "changed"),
+                                finding_get_number(pair[1], "changed"))) {
+        /* Agents and the system's programs differ while one node after the other is patched. */
+        bool is_packaged =
+            text_begins_with(name, "/usr/") && !text_begins_with(name, "/usr/local/");
+
+        FINDING(&o->findings, "file-differs", "resource", resource, "name", name, "node", node,
+                "values", buf_str(&values), "harmless", is_packaged ? "1" : "");
+    }
+}
+
 /* Compare the agents, files and users that node_facts.c has listed. */
 static void
 compare_facts(struct overview *o, const struct service *s, const char *node)
@@ -153,30 +205,15 @@ compare_facts(struct overview *o, const struct service *s, const char *node)
     const struct report_part *own = reported_part(o, node, PART_NODE, "");
     const struct report_part *of_active = reported_part(o, s->active, PART_NODE, "");
 
-    for (size_t i = 0; own != NULL && i < own->findings.n; i++) {
+    for (size_t i = 0; own != NULL && of_active != NULL && i < own->findings.n; i++) {
         const struct finding *f = &own->findings.items[i];
         const struct finding *usual = finding_is(f, "fact") && service_is_subject(o->cib, s, f)
                                           ? same_fact(of_active, f)
                                           : NULL;
-        const char *value = finding_get(f, "value");
-        const char *usual_value = usual == NULL ? value : finding_get(usual, "value");
-        OCF_BUF struct buf values = BUF_INIT(CIB_OUTPUT_MAX);
 
-        if (strcmp(value, usual_value) == 0) {
-            continue;
-        }
-        if (strcmp(finding_get(f, "kind"), "user") == 0) {
-            bool matters =
-                value[0] == '\0' || service_member_of_type(o->cib, s, "Filesystem") != NULL;
-
-            BUF_CAT(&values, s->active, ": ", usual_value[0] == '\0' ? "-" : usual_value, ", ",
-                    node, ": ", value[0] == '\0' ? "-" : value);
-            FINDING(&o->findings, "user-differs", "resource", finding_get(f, "resource"), "name",
-                    finding_get(f, "name"), "node", node, "values", buf_str(&values), "harmless",
-                    matters ? "" : "1");
-        } else if (value[0] == '\0' || usual_value[0] == '\0') {
-            add_missing(o, value[0] == '\0' ? node : s->active, finding_get(f, "resource"),
-                        finding_get(f, "name"));
+        if (usual != NULL && strcmp(finding_get(f, "value"), finding_get(usual, "value")) != 0) {
+            report_difference(o, s, node, (const struct finding *[]){f, usual},
+                              MIN(own->at_s, of_active->at_s));
         }
     }
 }

@@ -60,13 +60,21 @@ is_volatile(const char *path)
     return false;
 }
 
+/* A start by hand may have left such a file, with another owner. */
+static bool
+is_left_over(const char *path, enum path_use use)
+{
+    return use >= PATH_TARGET && (strstr(path, "/run/") != NULL || strstr(path, "/tmp/") != NULL);
+}
+
 void
 start_paths_add(struct start_paths *list, const char *path, enum path_use use, bool is_required)
 {
     struct start_path new = {.use = use, .is_required = is_required};
 
     if (path[0] == '\0' || path[0] == '-' || path[strspn(path, PATH_CHARS)] != '\0' ||
-        is_volatile(path) || (path[0] != '/' && (use != PATH_RUN || strchr(path, '/') != NULL))) {
+        (is_volatile(path) && !is_left_over(path, use)) ||
+        (path[0] != '/' && (use != PATH_RUN || strchr(path, '/') != NULL))) {
         return;
     }
     for (struct start_path *p = list->items; p < list->items + list->n; p++) {
@@ -160,7 +168,7 @@ take_target(struct scan *s, char *word)
 {
     char *slash = strrchr(word, '/');
 
-    add(s, word, PATH_MADE, false);
+    add(s, word, PATH_TARGET, false);
     if (slash != NULL && slash != word) {
         *slash = '\0';
         add(s, word, PATH_WRITTEN, false);
@@ -284,6 +292,7 @@ start_paths_of_command(struct start_paths *list, const char *line)
 
         if (list->items[i].use <= PATH_RUN && read_script(list->items[i].path, &text)) {
             scan_text(list, list->items[i].path, buf_str(&text));
+            list->items[i].is_script = true;
             n_scripts++;
         }
     }

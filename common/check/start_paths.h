@@ -18,12 +18,14 @@ enum path_use {
     PATH_READ,    /* a file that must exist */
     PATH_RUN,     /* as a command; a name without a slash is in PATH */
     PATH_WRITTEN, /* the directory of a redirection */
-    PATH_MADE,    /* the target of a redirection, or an argument of a command that creates it */
+    PATH_TARGET,  /* the file of a redirection */
+    PATH_MADE,    /* an argument of a command that creates or removes it */
 };
 
 struct start_path {
     char *path;
     enum path_use use;
+    bool is_script;   /* a shell script, whose paths are in the list too */
     bool is_required; /* the start fails without it, whatever the scripts do */
 };
 

@@ -84,8 +84,9 @@ raises_doubt(const struct finding *f)
 {
     return f->kind->severity == SEVERITY_UNKNOWN || finding_is(f, "start-failed") ||
            finding_is(f, "address-not-with-promoted") || finding_is(f, "colocation-without-role") ||
-           finding_is(f, "address-silent") || finding_is(f, "nfs-clients-kept-locally") ||
-           finding_is(f, "fencing-problem");
+           finding_is(f, "address-silent") ||
+           (finding_is(f, "file-differs") && finding_get(f, "harmless")[0] == '\0') ||
+           finding_is(f, "nfs-clients-kept-locally") || finding_is(f, "fencing-problem");
 }
 
 /* --- the scheduler --- */
@@ -305,6 +306,14 @@ report_no_standby(struct overview *o, const struct service *s)
             "command", "");
 }
 
+/* What a node lacks does not come with time, and a failure keeps the service away for long. */
+static bool
+passes_by_itself(const struct finding_kind *why)
+{
+    return !why->is_presumed && why->exit_code == 0 && why != catalogue_find("action-failed") &&
+           why != catalogue_find("not-installed");
+}
+
 static void
 conclude(struct overview *o, const struct service *s)
 {
@@ -318,9 +327,7 @@ conclude(struct overview *o, const struct service *s)
     for (const struct standby *b = s->standbys; b < s->standbys + s->n_standbys; b++) {
         is_planned = is_planned && (b->takeover != TAKEOVER_NO || b->why->is_planned);
         has_error = has_error || (b->why != NULL && b->why->severity == SEVERITY_ERROR);
-        /* What a node lacks does not come with time. */
-        may_settle =
-            may_settle && (b->why == NULL || (!b->why->is_presumed && b->why->exit_code == 0));
+        may_settle = may_settle && (b->why == NULL || passes_by_itself(b->why));
     }
     for (size_t i = 0; i < s->n_members; i++) {
         has_address = has_address || resource_is_address(o->cib, s->members[i]);

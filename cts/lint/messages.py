@@ -41,7 +41,7 @@ WORDS = re.compile(r"(?<![\w/.=-])[A-Za-z]{2,}[,:;]? (%s|\S*[a-z]{2})|%s [a-z]{2
 # XML, XPath, SQL, commands, and words that only programs read.
 NOT_PROSE = re.compile(
     r"[^\x20-\x7e]|@(\w+ ?!?=|value|name)|\[@|self::|^<|\b(SELECT|FROM|WHERE|WHEN|THEN|AND|ORDER BY)\b|^(aws|cibadmin|exec|eval|nft) "
-    r"|^(uid=|(Total|Expected) votes:|spot maintenance |listener nlb-|Network Interface for )"
+    r"|^(uid=|(Total|Expected) votes:|spot maintenance |listener nlb-|Network Interface for |# configuration file )"
     r"|^(\w+[A-Z]\w+|getifaddrs): %s$|^(free|SQLSTATE|ERROR|HTTP) %s$|^tcp, http"
 )
 # In shell, the texts of exit reasons, and of the variables that become the attribute db-waiting.

@@ -121,6 +121,8 @@ FAULTS = (
     _standby("cache-corrupt", APPLICATIONS, ": >$dir/etc/cache", unknowable=TRIAL),
     _standby("loopback", APPLICATIONS, _LOOPBACK, unknowable=TRIAL),
     _standby("started-by-hand", OWN, "stray runuser -u $user $dir/bin/server; listens"),
+    _standby("start-mistyped", OWN, "echo 'if true; then' >>$dir/bin/start"),
+    _standby("pid-file-owned-by-root", OWN, "install -m 644 /dev/null $dir/log/pid"),
     _standby("start-missing", OWN, "rm $dir/bin/start"),
     _standby("start-not-executable", OWN, "chmod 644 $dir/bin/start"),
     _standby("start-only-for-root", OWN, "chmod 700 $dir/bin/start"),
@@ -149,7 +151,7 @@ FAULTS = (
         """,
     ),
     _standby("nginx-log-directory-missing", NGINX, "rm -r $dir/log"),
-    _standby("nginx-pages-missing", NGINX, "rm -r $dir/html", unknowable=TRIAL),
+    _standby("nginx-pages-missing", NGINX, "rm -r $dir/html"),
     _standby(
         "nginx-started-by-hand", NGINX, "stray nginx -c $dir/nginx.conf -g 'daemon off;'; listens"
     ),

@@ -19,8 +19,8 @@
   <finding id="service-listens-locally" scope="resource" severity="error" clients="lost">
     <cause>the service on {active} listens only on the loopback address, so no client reaches {place}</cause>
     <cause-ja>{active} のサービスはループバックアドレスでしか待ち受けていないため、クライアントは {place} に接続できません</cause-ja>
-    <remedy>in the service's configuration on each node, let it listen on all addresses or on that of the clients; then restart it through the cluster</remedy>
-    <remedy-ja>各ノードのサービスの設定で、すべてのアドレスかクライアント用のアドレスで待ち受けるようにし、クラスター経由で再起動する</remedy-ja>
+    <remedy>in the service's configuration on each node, let it listen on all addresses or on that of the clients; then restart it with crm_resource --restart --resource {resource}</remedy>
+    <remedy-ja>各ノードのサービスの設定で、すべてのアドレスかクライアント用のアドレスで待ち受けるようにし、crm_resource --restart --resource {resource} で再起動する</remedy-ja>
     <page>operate/monitoring.md#what-served-means</page>
   </finding>
   <finding id="service-hangs" scope="resource" severity="error" clients="lost">

@@ -98,7 +98,7 @@
     <remedy>install or copy it there, with the same owner and mode; then run ocf-aws check</remedy>
     <remedy-ja>同じ所有者とモードでインストールまたはコピーする。その後 ocf-aws check を実行する</remedy-ja>
   </finding>
-  <finding id="file-differs" scope="resource" severity="warning">
+  <finding id="file-differs" scope="resource" severity="warning" presumed="yes">
     <cause>{name} differs between the nodes ({values})</cause>
     <cause-ja>ノード間で {name} の内容が異なります ({values})</cause-ja>
     <remedy>compare the files, and copy the right one to the other nodes</remedy>

@@ -28,6 +28,13 @@
     <remedy-ja>そのパスと親ディレクトリの所有者とモード、マウントオプション (noexec、ro) を比較する。その後 ocf-aws check を実行する</remedy-ja>
     <page>operate/monitoring.md#what-a-standby-checks</page>
   </finding>
+  <finding id="script-has-error" scope="resource" severity="warning" failover="impossible" presumed="yes">
+    <cause>the shell rejects {name} on {node}</cause>
+    <cause-ja>{node} の {name} はシェルの構文エラーになります</cause-ja>
+    <remedy>correct it there; sh -n or bash -n shows the error; then run ocf-aws check</remedy>
+    <remedy-ja>そのノードで修正する (エラーは sh -n または bash -n で確認できる)。その後 ocf-aws check を実行する</remedy-ja>
+    <page>operate/monitoring.md#what-a-standby-checks</page>
+  </finding>
   <finding id="interpreter-missing" scope="resource" severity="warning" failover="impossible" presumed="yes">
     <cause>{node} lacks the interpreter that the first line of {name} names</cause>
     <cause-ja>{name} の 1 行目に指定されたインタープリターが {node} にありません</cause-ja>

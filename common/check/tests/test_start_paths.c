@@ -17,7 +17,7 @@ assert_paths(const char *line, const char *expected)
     start_paths_of_command(&list, line);
     for (size_t i = 0; i < list.n; i++) {
         buf_addf(&words, "%s%c:%s", i == 0 ? "" : " ",
-                 (list.items[i].is_required ? "NRXWM" : "nrxwm")[list.items[i].use],
+                 (list.items[i].is_required ? "NRXWTM" : "nrxwtm")[list.items[i].use],
                  list.items[i].path);
     }
     assert_string_equal(buf_str(&words), expected);
@@ -30,13 +30,13 @@ start_paths_of_command_lines(void **state)
         {"", ""},
         {"/mnt/a --conf=/etc/a.conf -v &", "X:/mnt/a n:/etc/a.conf"},
         {"java -jar /mnt/a.jar >>/mnt/log/out 2>&1",
-         "x:java n:/mnt/a.jar m:/mnt/log/out w:/mnt/log"},
+         "x:java n:/mnt/a.jar t:/mnt/log/out w:/mnt/log"},
         {"cd /mnt/a && nohup ./run", "r:/mnt/a x:/mnt/a/run"},
         {"A=/mnt/a; exec \"${A}/run\" $B/other", "x:/mnt/a/run"},
         {"su - app -c '/mnt/a start'", "x:su n:/mnt/a"},
         {"\"/mnt/my app/run\"", "x:/mnt/my"},
-        {"mkdir -p /mnt/a; echo 1 >/mnt/a/pid", "x:mkdir m:/mnt/a m:/mnt/a/pid"},
-        {"/mnt/a </dev/null >/run/a/pid # /mnt/b", "X:/mnt/a"},
+        {"mkdir -p /mnt/a; echo 1 >/mnt/a/pid", "x:mkdir m:/mnt/a t:/mnt/a/pid"},
+        {"/mnt/a </dev/null >/run/a/pid # /mnt/b", "X:/mnt/a t:/run/a/pid"},
         {"${A:-/mnt/a} $ ${ '", ""},
         {">", ""},
     };

@@ -100,7 +100,8 @@ def test_sample_of_the_manual(lab: Lab) -> None:
 OF_STANDBY = {
     "file-missing": ("mv server old", "mv old server"),
     "file-not-executable": ("chmod 644 start", "chmod 755 start"),
-    "file-denied": ("chmod 755 log", "chmod 777 log"),
+    "file-denied": ("touch log/pid", "rm log/pid"),
+    "script-has-error": ("echo 'if true; then' >>start", "sed -i '$d' start"),
     "interpreter-missing": ("sed -i '1s/$/\\r/' server", "sed -i '1s/\\r//' server"),
     "ready-command-fails": ("echo expired >licence", "echo yes >licence"),
     "no-room": (

@@ -286,3 +286,15 @@ def test_one_fencing_level_must_have_all_its_devices(levels: list[str], is_fence
         "served", add(".//configuration", f"<fencing-topology>{topology}</fencing-topology>")
     )
     assert judged(text)["services"][0]["failover"] == ("yes" if is_fenced else "no")
+
+
+@pytest.mark.parametrize(
+    ("name", "failover"), [("/srv/web/start", "unknown"), ("/usr/lib/ocf/resource.d/a/b", "yes")]
+)
+def test_differing_file_of_the_user_is_a_doubt(name: str, failover: str) -> None:
+    path = "report[@node='{}']//finding[@name='/srv/web/start']"
+    text = changed(
+        "served", put(path.format("n1"), name=name), put(path.format("n2"), name=name, value="0")
+    )
+    answer = judged(text)
+    assert (problems(answer), answer["services"][0]["failover"]) == (["file-differs"], failover)
