@@ -140,7 +140,8 @@ add_addresses(const struct database *db, struct findings *ret, struct err *e)
     struct ifaddrs *all = NULL;
 
     if (getifaddrs(&all) < 0) {
-        return err_set(e, ERR_SYSTEM, "getifaddrs: %s", strerror(errno));
+        return err_set(e, ERR_SYSTEM, "cannot list the addresses of this node: %s",
+                       strerror(errno));
     }
     for (const struct ifaddrs *a = all; a != NULL; a = a->ifa_next) {
         char text[NI_MAXHOST];

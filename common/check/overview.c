@@ -13,25 +13,6 @@
 
 #define MOVE_END_S 20
 
-size_t
-overview_drop(struct overview *o,
-              bool (*is_unwanted)(const struct overview *, const struct finding *, const void *),
-              const void *arg)
-{
-    struct findings kept = {0};
-    size_t n_dropped = o->findings.n;
-
-    for (const struct finding *f = o->findings.items; f < o->findings.items + o->findings.n; f++) {
-        if (!is_unwanted(o, f, arg)) {
-            (void)findings_add_copy(&kept, f);
-        }
-    }
-    n_dropped -= kept.n;
-    findings_done(&o->findings);
-    o->findings = kept;
-    return n_dropped;
-}
-
 /* pcs removes its constraint when the move has ended. */
 static bool
 is_part_of_move(const struct overview *o, const struct finding *f, const void *unused)

@@ -110,8 +110,8 @@ has_room(const struct survey *s, const char *id, const struct addr *a)
 }
 
 static void
-report(const struct survey *s, const char *id, const struct ec2_route_table *t,
-       const struct ec2_ids *subnets, const struct addr *a)
+report(const struct survey *s, const struct ec2_route_table *t, const struct ec2_ids *subnets,
+       bool has_clients, const struct addr *a)
 {
     OCF_BUF struct buf names = BUF_INIT(MESSAGE_MAX);
     OCF_BUF struct buf command = BUF_INIT(ERR_ADVICE_MAX);
@@ -119,15 +119,23 @@ report(const struct survey *s, const char *id, const struct ec2_route_table *t,
     const char *detour = find_detour(t, a);
 
     /* If no table of the VPC has the route, the agent has reported that. */
-    if (subnets->n == 0 || target == NULL || !has_room(s, id, a)) {
+    if (subnets->n == 0 || target == NULL) {
         return;
     }
     for (size_t i = 0; i < subnets->n && i <= SUBNETS_SHOWN_MAX; i++) {
         BUF_CAT(&names, i > 0 ? ", " : "", i < SUBNETS_SHOWN_MAX ? subnets->items[i] : "...");
     }
     route_write_creation(s->in->session->region, t->id, a, target, &command);
-    OCF_FINDING(s->ctx, id, "table", t->id, "subnets", buf_str(&names), "address", CIDR_TEXT(a),
-                "detour", detour == NULL ? "" : detour, "creation", buf_str(&command));
+    if (!has_clients && has_room(s, "subnets-lack-route", a)) {
+        OCF_FINDING(s->ctx, "subnets-lack-route", "table", t->id, "subnets", buf_str(&names),
+                    "address", CIDR_TEXT(a), "creation", buf_str(&command));
+    } else if (has_clients && detour == NULL && has_room(s, "clients-lack-route", a)) {
+        OCF_FINDING(s->ctx, "clients-lack-route", "table", t->id, "subnets", buf_str(&names),
+                    "address", CIDR_TEXT(a), "creation", buf_str(&command));
+    } else if (has_clients && detour != NULL && has_room(s, "clients-take-detour", a)) {
+        OCF_FINDING(s->ctx, "clients-take-detour", "table", t->id, "subnets", buf_str(&names),
+                    "address", CIDR_TEXT(a), "detour", detour, "creation", buf_str(&command));
+    }
 }
 
 static void
@@ -137,12 +145,11 @@ check_table(const struct survey *s, const struct ec2_route_table *t, const struc
 
     find_subnets(s, t, a->family, true, &subnets);
     if (subnets.n > 0) {
-        report(s, find_detour(t, a) == NULL ? "clients-lack-route" : "clients-take-detour", t,
-               &subnets, a);
+        report(s, t, &subnets, true, a);
         return;
     }
     find_subnets(s, t, a->family, false, &subnets);
-    report(s, "subnets-lack-route", t, s->knows_hosts ? &subnets : &t->subnets, a);
+    report(s, t, s->knows_hosts ? &subnets : &t->subnets, false, a);
 }
 
 static int

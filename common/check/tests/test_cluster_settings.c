@@ -278,7 +278,8 @@ a_node_that_waits_for_the_other_one_is_reported(void **state)
     c.quorum = "echo 'Quorum:           1 Activity blocked'; echo 'Flags:    2Node WaitForAll'";
     assert_string_equal(check_configuration(state, &c),
                         "WARNING: this node has not seen the other one since it started, and runs "
-                        "nothing before that; start the other node; only if EC2 shows it as "
+                        "nothing before that; start the other node, or if it runs, open the "
+                        "port of Corosync (UDP 5405) between the nodes; only if EC2 shows it as "
                         "stopped, run pcs quorum unblock\n");
 }
 

@@ -37,6 +37,7 @@ ANSWERS = {
     "service-moving": (WARNING, "lost", None, "node-in-standby"),
     "node-unclean": (CRITICAL, "lost", None, "node-unclean"),
     "postgresql-3": (OK, "served", "yes", None),
+    "postgresql-named": (OK, "served", "yes", None),
     "standby-not-replicating": (WARNING, "served", "yes", "standby-not-replicating"),
     "commits-wait-2": (CRITICAL, "lost", "no", "commits-wait"),
     "address-apart": (CRITICAL, "lost", "no", "address-apart"),
