@@ -28,6 +28,9 @@
     "max_connections|max_worker_processes|max_wal_senders|"                                        \
     "max_prepared_transactions|max_locks_per_transaction"
 
+/* Without one of these, a crash or a failover can lose a commit. */
+#define DATABASE_GUARDS "synchronous_commit|fsync|full_page_writes"
+
 /* --- on each node --- */
 
 struct database {

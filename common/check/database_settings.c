@@ -129,6 +129,10 @@ compare(const struct database_pair *p, const char *name, struct findings *ret)
     if ((is_limit(name) && compare_next_limit(p, name, ret)) || strcmp(active, own) == 0) {
         return;
     }
+    /* commits-unsafe names the node that is wrong, and its value must not be copied. */
+    if (has_word(DATABASE_GUARDS, name, strlen(name))) {
+        return;
+    }
     if (refuses_clients(p, name, active, own)) {
         f = FINDING(ret, "standby-setting-refuses");
     } else if (!awaits_restart && strcmp(name, "listen_addresses") != 0) {

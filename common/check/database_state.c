@@ -31,6 +31,10 @@ static const char state_query[] =
     "UNION ALL SELECT 'read-only', '' FROM pg_settings WHERE NOT pg_is_in_recovery() "
     "AND name = 'default_transaction_read_only' AND setting = 'on' "
     "AND source IN ('configuration file', 'command line', 'global') "
+    "UNION ALL SELECT CASE setting WHEN 'off' THEN 'unsafe' ELSE 'unsafe-if-replicated' END, name "
+    "FROM pg_settings WHERE name ~ '^(" DATABASE_GUARDS ")$' "
+    "AND setting NOT IN ('on', 'remote_apply') "
+    "AND source IN ('configuration file', 'command line', 'global') "
     "UNION ALL SELECT 'directory', current_setting('data_directory') || below "
     "FROM unnest(ARRAY['', '/pg_wal']) below "
     "UNION ALL SELECT 'directory', path FROM pg_tablespace, pg_tablespace_location(oid) path "
@@ -125,6 +129,9 @@ report_rows(const struct database *db, char *rows, const struct findings *before
             FINDING(ret, "database-connections-full", "resource", id);
         } else if (strcmp(row[0], "read-only") == 0) {
             FINDING(ret, "database-read-only", "resource", id);
+        } else if (strcmp(row[0], "unsafe") == 0 || (strcmp(row[0], "unsafe-if-replicated") == 0 &&
+                                                     resource_is_promotable(db->resource))) {
+            FINDING(ret, "commits-unsafe", "resource", id, "database", db->node, "name", row[1]);
         } else if (strcmp(row[0], "directory") == 0) {
             check_room(db, row[1], is_standby, ret);
         } else if (strcmp(row[0], "paused") == 0) {

@@ -12,6 +12,11 @@
 /* The fencer may not have read a change of the configuration yet. */
 #define AGAIN_S "30"
 
+/* The fencer knows a device that is made from a template by its own id. */
+#define DEVICES                                                                                    \
+    FENCE_DEVICES_THAT_ACT "[self::primitive] | .//primitive[@template = /" FENCE_DEVICES_THAT_ACT \
+                           "/@id]"
+
 /* --- on each node --- */
 
 /* The option --list would run the agents' action list, which holds up real fencing. */
@@ -22,7 +27,7 @@ fencer_devices_list(const struct cib *c, const char *node, struct deadline d, st
                                        NULL};
     OCF_FREE const struct xml_node **others =
         xml_select_all(c->nodes, "node[@uname != '%s']", node);
-    OCF_FREE const struct xml_node **devices = xml_select_all(c->resources, FENCE_DEVICES_THAT_ACT);
+    OCF_FREE const struct xml_node **devices = xml_select_all(c->resources, DEVICES);
     OCF_XML struct xml_document *x = NULL;
     struct err e = {0};
 
@@ -55,46 +60,65 @@ fencer_devices_list(const struct cib *c, const char *node, struct deadline d, st
 
 /* --- for the overview --- */
 
-/* Append ",DEVICE" for each device by which another node can fence `target`. False if one has not
- * said. */
+static bool
+is_listed(const char *list, const char *id)
+{
+    OCF_BUF struct buf all = BUF_INIT(CIB_OUTPUT_MAX);
+    OCF_BUF struct buf word = BUF_INIT(CIB_OUTPUT_MAX);
+
+    BUF_CAT(&all, list, ",");
+    BUF_CAT(&word, ",", id, ",");
+    return strstr(buf_str(&all), buf_str(&word)) != NULL;
+}
+
+/* A plain ban counts at once, before the node has asked its fencer. */
+static bool
+can_use(const struct overview *o, const char *node, const char *target, const char *id)
+{
+    const struct finding *f =
+        report_fact(reported_part(o, node, PART_FENCER, ""), "devices", target);
+
+    return (f == NULL || is_listed(finding_get(f, "value"), id)) &&
+           xml_select(o->cib->root,
+                      "constraints/rsc_location[@rsc='%s'][@node='%s'][@score='-INFINITY']", id,
+                      node) == NULL;
+}
+
+/* Append ",DEVICE" for each device by which another node can fence `target`. False if it is alone.
+ */
 static bool
 collect_usable(const struct overview *o, const char *target, struct buf *ret)
 {
     OCF_FREE const struct xml_node **others = xml_select_all(
         o->plan.before,
         "nodes/node[@online='true'][@unclean='false'][@type='member'][@name != '%s']", target);
+    OCF_FREE const struct xml_node **devices = xml_select_all(o->cib->resources, DEVICES);
+    char plug[AWS_ID_MAX];
 
     for (size_t i = 0; others[i] != NULL; i++) {
-        const struct finding *f = report_fact(
-            reported_part(o, cib_attribute(others[i], "name"), PART_FENCER, ""), "devices", target);
-
-        if (f == NULL) {
-            return false;
+        for (size_t k = 0; devices[k] != NULL; k++) {
+            if (fence_device_is_for(devices[k], target, plug) &&
+                can_use(o, cib_attribute(others[i], "name"), target, resource_id(devices[k]))) {
+                BUF_CAT(ret, ",", resource_id(devices[k]));
+            }
         }
-        buf_adds(ret, finding_get(f, "value"));
     }
-    buf_adds(ret, ",");
     return others[0] != NULL;
-}
-
-static bool
-is_listed(const char *usable, const char *id)
-{
-    OCF_BUF struct buf word = BUF_INIT(CIB_OUTPUT_MAX);
-
-    BUF_CAT(&word, ",", id, ",");
-    return strstr(usable, buf_str(&word)) != NULL;
 }
 
 static void
 report_unusable(struct overview *o, const char *target, const char *id)
 {
+    const struct xml_node *device = resource_find(o->cib, id);
+    char plug[AWS_ID_MAX];
     const struct xml_node *ban =
         xml_select(o->cib->root,
                    "constraints/rsc_location[@rsc='%s'][@node != '%s'][starts-with(@score, '-')]",
-                   resource_id(resource_top(resource_find(o->cib, id))), target);
+                   resource_id(resource_top(device)), target);
 
-    if (ban != NULL) {
+    if (device == NULL || !fence_device_is_for(device, target, plug)) {
+        FINDING(&o->findings, "fencing-level-wrong", "node", target, "device", id);
+    } else if (ban != NULL) {
         FINDING(&o->findings, "fence-device-banned", "node", target, "device", id, "constraint",
                 resource_id(ban), "banned", cib_attribute(ban, "node"));
     } else {
@@ -106,11 +130,10 @@ report_unusable(struct overview *o, const char *target, const char *id)
 static void
 check_devices(struct overview *o, const char *target, const char *usable)
 {
-    OCF_FREE const struct xml_node **devices =
-        xml_select_all(o->cib->resources, FENCE_DEVICES_THAT_ACT);
+    OCF_FREE const struct xml_node **devices = xml_select_all(o->cib->resources, DEVICES);
     char plug[AWS_ID_MAX];
 
-    for (size_t i = 0; strcmp(usable, ",") == 0 && devices[i] != NULL; i++) {
+    for (size_t i = 0; usable[0] == '\0' && devices[i] != NULL; i++) {
         if (fence_device_is_for(devices[i], target, plug) &&
             !resource_is_disabled(o->cib, devices[i])) {
             report_unusable(o, target, resource_id(devices[i]));

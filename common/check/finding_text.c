@@ -119,6 +119,10 @@ finding_text(const struct finding *f, const char *element, enum language languag
 
             if (translator != NULL && f->n_values > 0 && place == IN_TEXT && is_message(name)) {
                 translator(language, finding_get(f, name), ret);
+            } else if (strcmp(name, "resource") == 0 && strcmp(element, "cause") == 0 &&
+                       finding_get(f, "called")[0] != '\0') {
+                /* A remedy needs the id, for its commands. */
+                buf_adds(ret, finding_get(f, "called"));
             } else {
                 add_value(f, name, is_time, place, ret);
             }

@@ -105,8 +105,13 @@ sort_findings(struct overview *o)
     }
     for (const struct service *s = o->services.items; s < o->services.items + o->services.n; s++) {
         for (struct finding *f = sorted.items; f < sorted.items + sorted.n; f++) {
-            if (strcmp(finding_get(f, "resource"), s->id) == 0) {
+            const char *resource = finding_get(f, "resource");
+
+            if (strcmp(resource, s->id) == 0 ||
+                (strcmp(s->name, s->id) != 0 && resource_is_promotable(s->main) &&
+                 strcmp(resource, resource_id(s->main)) == 0)) {
                 finding_set(f, "service", s->name);
+                finding_set(f, "called", s->name);
             }
         }
     }

@@ -206,12 +206,26 @@ find_ban(const struct overview *o, const struct service *s, const char *node)
     return NULL;
 }
 
+/* A switchover bans the former active database for a limited time, while it is repaired. */
+static bool
+is_rejoining(const struct overview *o, const struct service *s, const char *node)
+{
+    return resource_is_promotable(s->main) && o->snapshot->at_s < s->changed_s + JOIN_S &&
+           xml_select(o->cib->root, "constraints/*[@id='cli-ban-%s-on-%s']/rule/date_expression",
+                      resource_id(resource_top(s->main)), node) != NULL;
+}
+
 /* Find out why the scheduler would not use a node. NULL means that the configuration says so. */
 static const struct finding_kind *
 explain_refusal(struct overview *o, const struct service *s, const char *node)
 {
     const struct finding_kind *why = find(o, s, node, may_explain);
 
+    if (why == NULL && is_rejoining(o, s, node)) {
+        return FINDING(&o->findings, "standby-joining", "resource", resource_id(s->main), "node",
+                       node)
+            ->kind;
+    }
     for (size_t i = 0; why == NULL && find_ban(o, s, node) == NULL && i < s->n_members; i++) {
         why = check_replica(o, s->members[i], node);
     }

@@ -101,6 +101,15 @@
     <remedy-ja>この設定を必要とした作業が終わったら、全ノードで off にしてリロードする</remedy-ja>
     <page>operate/postgresql.md#changing-settings</page>
   </finding>
+  <finding id="commits-unsafe" scope="resource" severity="warning">
+    <cause>a failover can lose acknowledged commits of {resource}, because {name} is not on at {database}</cause>
+    <cause-ja>{database} で {name} が on になっていないため、フェイルオーバーで {resource} の確定済みのコミットが失われるおそれがあります</cause-ja>
+    <remedy>set it to on there, and reload; ALTER SYSTEM overrides postgresql.conf</remedy>
+    <remedy-ja>そのノードで on に設定してリロードする。ALTER SYSTEM の設定は postgresql.conf より優先される</remedy-ja>
+    <details>For synchronous_commit, remote_apply is safe too. The setting of a single session, role or database is not checked.</details>
+    <details-ja>synchronous_commit は remote_apply でも安全です。セッション、ロール、データベース単位の設定は確認しません。</details-ja>
+    <page>operate/postgresql.md#changing-settings</page>
+  </finding>
   <finding id="database-volume-full" scope="resource" severity="error" clients="some-lost">
     <cause>writes to {resource} fail, because the volume of {directory} is full</cause>
     <cause-ja>{directory} のボリュームに空きがないため、{resource} への書き込みが失敗します</cause-ja>

@@ -35,8 +35,15 @@
   <finding id="fence-device-unusable" scope="fencing" severity="error" failover="impossible">
     <cause>{node} cannot be fenced, because Pacemaker does not use {device} on any other node</cause>
     <cause-ja>他のどのノードでも Pacemaker が {device} を使用しないため、{node} をフェンシングできません</cause-ja>
-    <remedy>remove the rule or the failure that keeps the device from these nodes, or correct the fencing levels if they name a device that is gone; stonith_admin --list-registered shows the devices of a node</remedy>
-    <remedy-ja>それらのノードでデバイスの使用を妨げているルールや障害を取り除く。フェンシングレベルが存在しないデバイスを指している場合は修正する。各ノードのデバイスは stonith_admin --list-registered で確認できる</remedy-ja>
+    <remedy>remove the rule or the failure that keeps the device from these nodes; stonith_admin --list-registered shows the devices of a node</remedy>
+    <remedy-ja>それらのノードでデバイスの使用を妨げているルールや障害を取り除く。各ノードのデバイスは stonith_admin --list-registered で確認できる</remedy-ja>
+  </finding>
+
+  <finding id="fencing-level-wrong" scope="fencing" severity="error" failover="impossible">
+    <cause>{node} cannot be fenced, because its fencing level needs {device}, which is no fence device for that node</cause>
+    <cause-ja>{node} のフェンシングレベルが指す {device} はこのノード用のフェンスデバイスではないため、フェンシングできません</cause-ja>
+    <remedy>let the level name a device of this node; pcs stonith config shows the levels and the nodes of each device</remedy>
+    <remedy-ja>このノード用のデバイスを指すようにレベルを修正する。レベルと各デバイスの対象ノードは pcs stonith config で確認できる</remedy-ja>
   </finding>
   <finding id="fencing-timeout-short" scope="cluster" severity="warning">
     <cause>{device} may take only {value}, but EC2 can need longer</cause>

@@ -129,6 +129,8 @@ EDITS = [
     ("standby", CONF, "default_transaction_read_only = on", "standby-setting-refuses", "no"),
     ("standby", CONF, "listen_addresses = localhost", "database-would-close", "yes"),
     ("standby", CONF, "recovery_min_apply_delay = 1ms", "standby-replay-delayed", "yes"),
+    ("active", CONF, "synchronous_commit = local", "commits-unsafe", "yes"),
+    ("all", CONF, "fsync = off", "commits-unsafe", "yes"),
     ("all", CONF, "max_connections = 200", None, "yes"),
     ("all", HBA, RULE, None, "yes"),
 ]

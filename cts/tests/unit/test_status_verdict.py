@@ -298,3 +298,45 @@ def test_differing_file_of_the_user_is_a_doubt(name: str, failover: str) -> None
     )
     answer = judged(text)
     assert (problems(answer), answer["services"][0]["failover"]) == (["file-differs"], failover)
+
+
+def test_level_with_the_device_of_another_node() -> None:
+    level = '<fencing-level id="l" index="1" target="n1" devices="fence-n2"/>'
+    topology = add(".//configuration", f"<fencing-topology>{level}</fencing-topology>")
+    found = problems(judged(changed("postgresql-named", topology)))
+    assert "fencing-level-wrong" in found and "fence-device-banned" not in found
+
+
+def test_ban_of_a_fence_device_shows_before_the_nodes_report_it() -> None:
+    ban = add(CONSTRAINTS, '<rsc_location id="b" rsc="fence-n1" node="n2" score="-INFINITY"/>')
+    answer = judged(changed("postgresql-named", ban))
+    assert "fence-device-banned" in problems(answer)
+    assert answer["services"][0]["failover"] == "no"
+
+
+@pytest.mark.parametrize(("seconds", "expected"), [(0, "standby-joining"), (125, "no-standby")])
+def test_ban_of_a_switchover_is_a_passing_state(seconds: int, expected: str) -> None:
+    ban = """<rsc_location id="cli-ban-db-clone-on-n2" rsc="db-clone" role="Started">
+      <rule id="r" score="-INFINITY" boolean-op="and">
+        <expression id="e" attribute="#uname" operation="eq" value="n2" type="string"/>
+        <date_expression id="d" operation="lt" end="2999-01-01 00:00:00Z"/>
+      </rule></rsc_location>"""
+    found = problems(judged(changed("postgresql-named", add(CONSTRAINTS, ban), later(seconds))))
+    assert set(found) & {"standby-joining", "no-standby"} == {expected}
+
+
+def test_cause_names_a_database_as_its_user_does() -> None:
+    name = put(".//nvpair[@name='aws-service-name']", value="kessai")
+    limit = put("report[@node='n2']//finding[@name='max_connections']", value="50")
+    found = finding(judged(changed("postgresql-named", name, limit)), "standby-limit-low")
+    assert "kessai" in found["cause"]
+
+
+def test_fence_device_from_a_template_is_usable() -> None:
+    root = snapshot("postgresql-named")
+    device = root.find(".//primitive[@id='fence-n1']")
+    agent = {name: device.attrib.pop(name) for name in ("class", "type")}
+    root.find(".//resources").insert(0, ET.Element("template", agent, id="fencing"))
+    device.set("template", "fencing")
+    found = problems(judged(ET.tostring(root, encoding="unicode")))
+    assert "fence-device-unusable" not in found
