@@ -133,16 +133,16 @@ is_hopeless(const struct service_check *x)
            ask_result_of(finding_get(f, "value")) != ASK_ANSWERED;
 }
 
-/* Set the value `what` if this node has ever got so far. */
-static void
-recall(const struct service_check *x, const char *what, bool is_seen, struct finding *f)
+/* Return "1" if this node has ever got as far as `what`, as the active node or as another one. */
+static const char *
+recall(const struct service_check *x, const char *what, bool is_local, bool is_seen,
+       const struct finding *f)
 {
     OCF_BUF struct buf name = BUF_INIT(CIB_OUTPUT_MAX);
 
-    BUF_CAT(&name, MEMORY_PATH, what, is_active_here(x) ? " locally " : " ",
+    BUF_CAT(&name, MEMORY_PATH, what, is_local ? " locally " : " ",
             protocol_name(x->entrance.protocol), " ", finding_get(f, "name"));
-    finding_set(f, what,
-                node_memory_has_seen(x->memory, x->service, buf_str(&name), is_seen) ? "1" : "");
+    return node_memory_has_seen(x->memory, x->service, buf_str(&name), is_seen) ? "1" : "";
 }
 
 /*
@@ -178,8 +178,13 @@ add_answer(const struct service_check *x, struct findings *ret)
                 PLACE(p->host[0] == '\0' ? x->active : p->host, p->port), "value",
                 ask_result_name(a.result), "active", x->active, "via",
                 p->host[0] == '\0' ? "node" : "");
-    recall(x, "connected", a.result >= ASK_NO_REPLY, f);
-    recall(x, "answered", a.result == ASK_ANSWERED, f);
+    finding_set(f, "connected",
+                recall(x, "connected", is_active_here(x), a.result >= ASK_NO_REPLY, f));
+    finding_set(f, "answered",
+                recall(x, "answered", is_active_here(x), a.result == ASK_ANSWERED, f));
+    if (is_active_here(x)) {
+        finding_set(f, "reached", recall(x, "connected", false, false, f));
+    }
     if (a.result == ASK_FAILING) {
         finding_set(f, "code", a.code);
     }

@@ -59,13 +59,19 @@ listens_only_on_loopback(const struct overview *o, const struct service *s, uint
     return true;
 }
 
+static bool
+is_settling(const struct overview *o, const struct service *s, const struct entrance *p)
+{
+    return o->snapshot->at_s < s->changed_s + SETTLE_S + p->ttl_s;
+}
+
 static struct finding *
 add_by_result(struct overview *o, const struct service *s, const struct entrance *p,
               const struct witness *w)
 {
     OCF_BUF struct buf restart = BUF_INIT(CIB_OUTPUT_MAX);
 
-    if (o->snapshot->at_s < s->changed_s + SETTLE_S + p->ttl_s) {
+    if (is_settling(o, s, p)) {
         return FINDING(&o->findings, "service-not-answering-yet");
     }
     if (w->result <= ASK_REFUSED && listens_only_on_loopback(o, s, p->port)) {
@@ -123,6 +129,12 @@ judge_other(struct overview *o, struct service *s, const struct entrance *p,
     } else if (w->result >= ASK_NO_REPLY) {
         raise_evidence(s, EVIDENCE_CONNECTION, w);
         describe(s, w, FINDING(&o->findings, "service-never-answered"));
+    } else if (w->result != ASK_NOT_SENT && local->fact != NULL &&
+               finding_get(local->fact, "reached")[0] != '\0') {
+        /* After the first move, the node that remembers the path is the active one. */
+        describe(s, w,
+                 is_settling(o, s, p) ? FINDING(&o->findings, "service-not-answering-yet")
+                                      : FINDING(&o->findings, "path-closed-since-move"));
     } else if (w->result != ASK_NOT_SENT) {
         describe(s, w, FINDING(&o->findings, "path-never-open"));
     }

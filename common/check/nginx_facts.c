@@ -3,6 +3,7 @@
 #include "base/program.h"
 #include "base/text.h"
 #include "check/ask.h"
+#include "check/node_checks.h"
 #include "check/service_checks.h"
 
 #define FILE_MARK "# configuration file "
@@ -13,6 +14,7 @@
 
 struct reading {
     const struct service_check *x;
+    const char *resource;
     const char *configuration;
 };
 
@@ -31,35 +33,36 @@ is_for_clients(const struct entrance *p, const char *place)
 }
 
 static void
-add_path(const struct cib *c, const char *path, struct findings *ret)
+add_path(const struct reading *r, const char *path, struct findings *ret)
 {
+    const struct cib *c = r->x->cib;
     OCF_FREE char *real = path[0] == '/' ? realpath(path, NULL) : NULL;
     OCF_FINDINGS struct findings one = {0};
 
     if (real != NULL && service_moving_directory(c, path) == NULL &&
         service_moving_directory(c, real) == NULL) {
-        FINDING(&one, "fact", "kind", "uses", "name", path, "value", "");
+        node_add_file("uses", path, r->resource, &one);
         findings_merge(ret, &one);
     }
 }
 
 /* Returns whether the line lets nginx listen for the clients. */
 static bool
-read_line(const struct service_check *x, char *line, struct findings *ret)
+read_line(const struct reading *r, char *line, struct findings *ret)
 {
     const char *directive = "";
     bool listens = false;
 
     if (text_begins_with(line, FILE_MARK) && strrchr(line, ':') != NULL) {
         *strrchr(line, ':') = '\0';
-        add_path(x->cib, line + strlen(FILE_MARK), ret);
+        add_path(r, line + strlen(FILE_MARK), ret);
     }
     line[strcspn(line, "#")] = '\0';
     for (const char *word = NULL; (word = strsep(&line, " \t;{}\"")) != NULL;) {
         listens =
-            listens || (strcmp(directive, "listen") == 0 && is_for_clients(&x->entrance, word));
+            listens || (strcmp(directive, "listen") == 0 && is_for_clients(&r->x->entrance, word));
         if (strcmp(directive, "root") == 0) {
-            add_path(x->cib, word, ret);
+            add_path(r, word, ret);
         }
         directive = word[0] == '\0' ? directive : word;
     }
@@ -76,7 +79,7 @@ read_configuration(const void *arg, struct buf *ret)
     bool listens = false;
 
     for (char *rest = copy, *line = NULL; (line = strsep(&rest, "\n")) != NULL;) {
-        listens = read_line(r->x, line, &facts) || listens;
+        listens = read_line(r, line, &facts) || listens;
     }
     if (facts.n > PATHS_MAX) {
         findings_done(&facts);
@@ -94,7 +97,7 @@ nginx_list_facts(const struct service_check *x, const char *resource, const char
     OCF_BUF struct buf output = BUF_INIT(CIB_OUTPUT_MAX);
     struct err e = {0};
 
-    if (program_call(read_configuration, &(struct reading){x, configuration},
+    if (program_call(read_configuration, &(struct reading){x, resource, configuration},
                      deadline_cap(x->deadline, LOOK_MS), &output, &e) < 0 ||
         !findings_parse(ret, buf_str(&output))) {
         FINDING(ret, "files-not-checked", "resource", resource);

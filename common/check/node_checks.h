@@ -9,6 +9,10 @@
 /*! \brief Check the watchdog and the volumes of this node, and list its facts. */
 void node_check(const struct cib *c, struct deadline d, struct findings *ret);
 
+/*! \brief Add a fact with a file's digest. Of a directory or a large file, only the existence
+ * counts. */
+void node_add_file(const char *kind, const char *path, const char *resource, struct findings *ret);
+
 /*!
  * \brief Check that systemd does not run the daemons of a primitive beside the cluster
  *

@@ -35,9 +35,8 @@ add_fact(const char *kind, const char *name, const char *value, const char *reso
     return FINDING(ret, "fact", "kind", kind, "name", name, "value", value, "resource", resource);
 }
 
-/* Of a directory or a large file, only the existence counts. */
-static void
-add_file(const char *path, const char *resource, struct findings *ret)
+void
+node_add_file(const char *kind, const char *path, const char *resource, struct findings *ret)
 {
     OCF_BUF struct buf content = BUF_INIT_SECRET(CONTENT_MAX);
     char digest[SHA256_HEX_SIZE] = "exists";
@@ -55,7 +54,7 @@ add_file(const char *path, const char *resource, struct findings *ret)
         }
     }
     digest[DIGEST_SHOWN] = '\0';
-    finding_set(add_fact("file", path, digest, resource, ret), "changed",
+    finding_set(add_fact(kind, path, digest, resource, ret), "changed",
                 S_ISREG(status.st_mode) ? NUMBER((uint64_t)MIN(status.st_ctime, time(NULL))) : "");
 }
 
@@ -125,7 +124,7 @@ add_scripts(const struct cib *c, const struct xml_node *resource, struct finding
         OCF_FREE char *program = must_have(strndup(line, strcspn(line, " ;&|<>")));
 
         if (is_installed(c, commands[i], program)) {
-            add_file(program, resource_id(resource), ret);
+            node_add_file("file", program, resource_id(resource), ret);
         }
     }
 }
@@ -148,10 +147,10 @@ add_resource(const struct cib *c, const struct xml_node *resource, struct findin
     (void)snprintf(agent, sizeof(agent), "%s/resource.d/%s/%s",
                    root == NULL ? "/usr/lib/ocf" : root, resource_agent(c, resource, "provider"),
                    resource_agent(c, resource, "type"));
-    add_file(agent, resource_id(resource), ret);
+    node_add_file("file", agent, resource_id(resource), ret);
     for (size_t i = 0; pairs[i] != NULL; i++) {
         if (is_installed(c, cib_attribute(pairs[i], "name"), cib_attribute(pairs[i], "value"))) {
-            add_file(cib_attribute(pairs[i], "value"), resource_id(resource), ret);
+            node_add_file("file", cib_attribute(pairs[i], "value"), resource_id(resource), ret);
         }
     }
     if (!resource_is_promotable(resource)) {
@@ -182,7 +181,7 @@ node_check(const struct cib *c, struct deadline d, struct findings *ret)
     add_fact("version", "ocf-aws", version_text, "", ret);
     add_pacemaker(d, ret);
     if (access(COROSYNC_CONF, F_OK) == 0) { /* a Pacemaker Remote node has none */
-        add_file(COROSYNC_CONF, "", ret);
+        node_add_file("file", COROSYNC_CONF, "", ret);
     }
     for (size_t i = 0; all[i] != NULL; i++) {
         add_resource(c, all[i], ret);

@@ -130,30 +130,6 @@ compare_ports(struct overview *o, const struct service *s, const char *node)
     }
 }
 
-/* The configuration of nginx tells where it would listen, and which files it uses. */
-static void
-compare_configurations(struct overview *o, const struct service *s, const char *node,
-                       const char *resource)
-{
-    const struct report_part *own = reported_part(o, node, PART_SELF_TEST, resource);
-    const struct report_part *of_active = reported_part(o, s->active, PART_SELF_TEST, resource);
-    const struct finding *listens = report_fact(own, "listens", NULL);
-
-    for (size_t i = 0; listens != NULL && of_active != NULL && i < of_active->findings.n; i++) {
-        const struct finding *usual = &of_active->findings.items[i];
-        const char *kind = finding_get(usual, "kind");
-        const char *name = finding_get(usual, "name");
-
-        if (strcmp(kind, "uses") == 0 && report_fact(own, kind, name) == NULL) {
-            add_missing(o, node, resource, name);
-        } else if (strcmp(kind, "listens") == 0 && finding_get(usual, "value")[0] != '\0' &&
-                   finding_get(listens, "value")[0] == '\0') {
-            FINDING(&o->findings, "standby-would-not-listen", "resource", resource, "node", node,
-                    "port", name);
-        }
-    }
-}
-
 static const struct finding *
 same_fact(const struct report_part *p, const struct finding *wanted)
 {
@@ -195,6 +171,38 @@ report_difference(struct overview *o, const struct service *s, const char *node,
 
         FINDING(&o->findings, "file-differs", "resource", resource, "name", name, "node", node,
                 "values", buf_str(&values), "harmless", is_packaged ? "1" : "");
+    }
+}
+
+/* The configuration of nginx tells where it would listen, and which files it uses. */
+static void
+compare_configurations(struct overview *o, const struct service *s, const char *node,
+                       const char *resource)
+{
+    const struct report_part *own = reported_part(o, node, PART_SELF_TEST, resource);
+    const struct report_part *of_active = reported_part(o, s->active, PART_SELF_TEST, resource);
+    const struct finding *listens = report_fact(own, "listens", NULL);
+
+    for (size_t i = 0; listens != NULL && of_active != NULL && i < of_active->findings.n; i++) {
+        const struct finding *usual = &of_active->findings.items[i];
+        const char *kind = finding_get(usual, "kind");
+        const char *name = finding_get(usual, "name");
+        const struct finding *f = report_fact(own, kind, name);
+
+        if (strcmp(kind, "uses") == 0 && f == NULL) {
+            add_missing(o, node, resource, name);
+        } else if (strcmp(kind, "uses") == 0) {
+            /* compare_facts() has the main file. */
+            if (strcmp(finding_get(f, "value"), finding_get(usual, "value")) != 0 &&
+                report_fact(reported_part(o, node, PART_NODE, ""), "file", name) == NULL) {
+                report_difference(o, s, node, (const struct finding *[]){f, usual},
+                                  MIN(own->at_s, of_active->at_s));
+            }
+        } else if (strcmp(kind, "listens") == 0 && finding_get(usual, "value")[0] != '\0' &&
+                   finding_get(listens, "value")[0] == '\0') {
+            FINDING(&o->findings, "standby-would-not-listen", "resource", resource, "node", node,
+                    "port", name);
+        }
     }
 }
 

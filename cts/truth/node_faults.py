@@ -35,6 +35,9 @@ _RELOAD_NGINX = "\nnginx -c $dir/nginx.conf -s reload"
 _READ_ONLY = "echo 'default_transaction_read_only = on' >>$dir/postgresql.conf" + _RELOAD
 _LOOPBACK = "sed -i s/0.0.0.0/127.0.0.1/ $dir/etc/app.conf"
 _NGINX_LOOPBACK = "sed -i 's/listen /&127.0.0.1:/' $dir/sites/site.conf"
+_NGINX_UPSTREAM = (
+    "sed -i 's|root .*;|location / { proxy_pass http://127.0.0.1:9; }|' $dir/sites/site.conf"
+)
 _OTHER_SERVER = "stray python3 -m http.server -d /dev/shm $port; listens"
 
 
@@ -60,8 +63,7 @@ FAULTS = (
     _active(
         "nginx-upstream-down",
         NGINX,
-        "sed -i 's|root .*;|location / { proxy_pass http://127.0.0.1:9; }|' $dir/sites/site.conf"
-        + _RELOAD_NGINX,
+        _NGINX_UPSTREAM + _RELOAD_NGINX,
     ),
     _active(
         "nginx-workers-hang",
@@ -141,6 +143,7 @@ FAULTS = (
     _standby("nginx-settings-missing", NGINX, "rm $dir/nginx.conf"),
     _standby("nginx-site-missing", NGINX, "rm $dir/sites/site.conf"),
     _standby("nginx-site-mistyped", NGINX, "sed -i s/root/rot/ $dir/sites/site.conf"),
+    _standby("nginx-upstream-stale", NGINX, _NGINX_UPSTREAM),
     _standby("nginx-site-on-loopback", NGINX, _NGINX_LOOPBACK),
     _standby(
         "nginx-certificate-missing",

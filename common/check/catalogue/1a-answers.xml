@@ -9,6 +9,14 @@
     <details-ja>ノード間の経路を意図的に閉じた場合は、メタ属性 aws-service-protocol=none を設定してください。</details-ja>
     <page>operate/monitoring.md#what-served-means</page>
   </finding>
+
+  <finding id="path-closed-since-move" scope="resource" severity="warning" clients="unknown">
+    <cause>{from} cannot connect to {place}, which was open before the service moved to {active}, so clients may be cut off</cause>
+    <cause-ja>サービスが {active} へ移動する前は通じていた {place} に {from} から接続できません。クライアントも接続できないおそれがあります</cause-ja>
+    <remedy>test from a client; open the port in the firewall of {active} (nft list ruleset), its security groups and its network ACL</remedy>
+    <remedy-ja>クライアントから確認する。{active} のファイアウォール (nft list ruleset)、セキュリティグループ、ネットワーク ACL でポートを開放する</remedy-ja>
+    <page>operate/monitoring.md#what-served-means</page>
+  </finding>
   <finding id="service-refuses" scope="resource" severity="error" clients="lost">
     <cause>{active} refuses connections from {from} to {place}</cause>
     <cause-ja>{active} が {from} から {place} への接続を拒否しています</cause-ja>

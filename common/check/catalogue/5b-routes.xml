@@ -13,8 +13,8 @@
   <finding id="route-lost" scope="resource" severity="error" clients="some-lost">
     <cause>{table} has lost its route to {address} ({region}); a failover moves the other routes, but does not bring this one back</cause>
     <cause-ja>{table} から {address} へのルートがなくなりました ({region})。フェイルオーバーで他のルートは切り替わりますが、このルートは戻りません</cause-ja>
-    <remedy>create it, or accept this by crm_resource --force-start</remedy>
-    <remedy-ja>ルートを作成する。意図した削除なら crm_resource --force-start で確定する</remedy-ja>
+    <remedy>create it, or accept this by crm_resource -r {resource} --force-start</remedy>
+    <remedy-ja>ルートを作成する。意図した削除なら crm_resource -r {resource} --force-start で確定する</remedy-ja>
     <command>{command}</command>
     <details>The subnets of this table no longer reach the service.</details>
     <details-ja>このテーブルを使うサブネットからは、サービスに到達できません。</details-ja>

@@ -163,12 +163,17 @@ def test_banned_fence_device_is_mended_by_its_command(lab: Lab) -> None:
 
 
 def test_node_remembers_its_last_run_and_its_paths_over_a_reboot(lab: Lab) -> None:
+    """The first move goes to a node that blocks the service's address."""
+
     def last_ran() -> int | None:
         return wait_served(lab).services["web"]["standbys"][0]["last_ran"]
 
     first, second = roles(lab)
     assert last_ran() is None
+    shell(lab, second, DROP.replace("tcp dport", f"ip daddr {VIP} tcp dport"))
     shell(lab, "n1", f"pcs resource move web {second} --wait=100")
+    assert status.wait_for(lab, "n1", "path-closed-since-move").code != OK
+    shell(lab, second, ADMIT)
     before = last_ran()
     assert before is not None
     shell(lab, second, DROP)

@@ -77,6 +77,10 @@ ASKED = {
         [fact("n2", "answer", value="silent"), SETTLED],
         (CRITICAL, "local", ["service-unreachable"]),
     ),
+    "a path that was open before the first move": (
+        [fact("n2", "answer", value="silent", **NEVER), fact("n1", "answer", reached="1"), SETTLED],
+        (WARNING, "local", ["path-closed-since-move"]),
+    ),
     "a port that only the loopback address has": (
         [
             fact("n2", "answer", value="refused"),
