@@ -109,6 +109,22 @@ has_room(const struct survey *s, const char *id, const struct addr *a)
     return n < TABLES_SHOWN_MAX;
 }
 
+/* Whether a finding has the table already, because it has lost the route or serves an attachment.
+ */
+static bool
+is_named(const struct survey *s, const struct ec2_route_table *t, const struct addr *a)
+{
+    for (size_t i = 0; i < s->ctx->findings->n; i++) {
+        const struct finding *f = &s->ctx->findings->items[i];
+
+        if (strcmp(finding_get(f, "table"), t->id) == 0 &&
+            strcmp(finding_get(f, "address"), CIDR_TEXT(a)) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void
 report(const struct survey *s, const struct ec2_route_table *t, const struct ec2_ids *subnets,
        bool has_clients, const struct addr *a)
@@ -126,7 +142,7 @@ report(const struct survey *s, const struct ec2_route_table *t, const struct ec2
         BUF_CAT(&names, i > 0 ? ", " : "", i < SUBNETS_SHOWN_MAX ? subnets->items[i] : "...");
     }
     route_write_creation(s->in->session->region, t->id, a, target, &command);
-    if (!has_clients && has_room(s, "subnets-lack-route", a)) {
+    if (!has_clients && !is_named(s, t, a) && has_room(s, "subnets-lack-route", a)) {
         OCF_FINDING(s->ctx, "subnets-lack-route", "table", t->id, "subnets", buf_str(&names),
                     "address", CIDR_TEXT(a), "creation", buf_str(&command));
     } else if (has_clients && detour == NULL && has_room(s, "clients-lack-route", a)) {
