@@ -67,7 +67,7 @@ def text_contradictions(reading: Reading, code: int, text: str) -> Iterator[str]
     if row is None:
         yield f"the table lacks {service['name']}"
         return
-    _, _, active, clients, *standby = re.split(r"  +", row[0])
+    _, _, active, clients, _, takeover, *_ = re.split(r"  +", row[0])
     is_lost, is_ready = service["clients"] in _NOT_SERVED, service["failover"] == "yes"
     if active != service["active"]:
         yield f"the table has the active node {active}, and the JSON {service['active']}"
@@ -75,8 +75,8 @@ def text_contradictions(reading: Reading, code: int, text: str) -> Iterator[str]
         clients == "served" and service["clients"] != "served"
     ):
         yield f"the table has '{clients}' with clients: {service['clients']}"
-    if is_ready != standby[-1].startswith("yes"):
-        yield f"the table has '{standby[-1]}' with failover: {service['failover']}"
+    if is_ready != takeover.startswith("yes"):
+        yield f"the table has '{takeover}' with failover: {service['failover']}"
     if is_lost != ("not served" in first):
         yield f"the first line is '{first}' with clients: {service['clients']}"
     if "and a failover would work" in first and not is_ready:

@@ -15,8 +15,8 @@ NOBODY: frozenset[str] = frozenset()
 ONE, BOTH = frozenset({"client"}), frozenset({"client", "client-c"})
 TEXT = """OK: web: served, and a failover would work
 
-SERVICE  ADDRESS    ACTIVE  CLIENTS  STANDBY  CAN TAKE OVER
-web      10.1.0.10  n1      served   n2       yes (checked 4 s ago)
+SERVICE  ADDRESS    ACTIVE  CLIENTS  STANDBY  CAN TAKE OVER          LAST RAN THERE
+web      10.1.0.10  n1      served   n2       yes (checked 4 s ago)  never (watched since 09:30)
 """
 
 
