@@ -19,7 +19,7 @@
 
 /*
  * pg_file_settings also has an error for a valid value that needs a restart. Reading that view sets
- * pending_restart in this session, which tells the two apart.
+ * pending_restart for this connection, which tells the two apart.
  */
 static const char errors_query[] =
     "SELECT FROM pg_file_settings WHERE seqno < 0; " FILES
