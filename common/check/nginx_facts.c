@@ -33,15 +33,15 @@ is_for_clients(const struct entrance *p, const char *place)
 }
 
 static void
-add_path(const struct reading *r, const char *path, struct findings *ret)
+add_path(const struct reading *r, const char *kind, const char *path, struct findings *ret)
 {
     const struct cib *c = r->x->cib;
     OCF_FREE char *real = path[0] == '/' ? realpath(path, NULL) : NULL;
     OCF_FINDINGS struct findings one = {0};
 
-    if (real != NULL && service_moving_directory(c, path) == NULL &&
-        service_moving_directory(c, real) == NULL) {
-        node_add_file("uses", path, r->resource, &one);
+    if (path[0] == '/' && service_moving_directory(c, path) == NULL &&
+        (real == NULL || service_moving_directory(c, real) == NULL)) {
+        node_add_file(kind, path, r->resource, &one);
         findings_merge(ret, &one);
     }
 }
@@ -55,14 +55,14 @@ read_line(const struct reading *r, char *line, struct findings *ret)
 
     if (text_begins_with(line, FILE_MARK) && strrchr(line, ':') != NULL) {
         *strrchr(line, ':') = '\0';
-        add_path(r, line + strlen(FILE_MARK), ret);
+        add_path(r, "uses", line + strlen(FILE_MARK), ret);
     }
     line[strcspn(line, "#")] = '\0';
     for (const char *word = NULL; (word = strsep(&line, " \t;{}\"")) != NULL;) {
         listens =
             listens || (strcmp(directive, "listen") == 0 && is_for_clients(&r->x->entrance, word));
         if (strcmp(directive, "root") == 0) {
-            add_path(r, word, ret);
+            add_path(r, "root", word, ret);
         }
         directive = word[0] == '\0' ? directive : word;
     }

@@ -189,7 +189,10 @@ compare_configurations(struct overview *o, const struct service *s, const char *
         const char *name = finding_get(usual, "name");
         const struct finding *f = report_fact(own, kind, name);
 
-        if (strcmp(kind, "uses") == 0 && f == NULL) {
+        /* nginx lists only the files that it finds, but names a root that does not exist. */
+        if (f == NULL ? strcmp(kind, "uses") == 0
+                      : strcmp(kind, "root") == 0 && finding_get(f, "value")[0] == '\0' &&
+                            finding_get(usual, "value")[0] != '\0') {
             add_missing(o, node, resource, name);
         } else if (strcmp(kind, "uses") == 0) {
             /* compare_facts() has the main file. */

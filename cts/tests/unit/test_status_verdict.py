@@ -344,3 +344,20 @@ def test_fence_device_from_a_template_is_usable() -> None:
     device.set("template", "fencing")
     found = problems(judged(ET.tostring(root, encoding="unicode")))
     assert "fence-device-unusable" not in found
+
+
+@pytest.mark.parametrize(("root", "found"), [("/srv/html", ["file-missing"]), ("/srv/other", [])])
+def test_root_of_nginx_is_missing_only_where_it_is_named(root: str, found: list[str]) -> None:
+    facts = [
+        add(
+            f"report[@node='{node}']/part[@kind='self-test']",
+            f'<finding id="fact" kind="{kind}" name="{name}" value="{value}"/>',
+        )
+        for node, kind, name, value in (
+            ("n1", "root", "/srv/html", "exists"),
+            ("n2", "root", root, ""),
+            ("n2", "listens", "8080", "1"),
+        )
+    ]
+    answer = judged(changed("served", *facts))
+    assert [each for each in problems(answer) if each != "no-failover"] == found
