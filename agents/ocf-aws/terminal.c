@@ -51,6 +51,14 @@ terminal_flush(struct terminal *t)
     return is_written;
 }
 
+void
+terminal_show(struct terminal *t)
+{
+    if (!terminal_flush(t)) {
+        clearerr(stdout);
+    }
+}
+
 const char *
 terminal_say(const struct terminal *t, const char *english, const char *japanese)
 {

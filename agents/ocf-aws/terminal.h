@@ -19,6 +19,9 @@ struct terminal terminal_open(void);
 /*! \brief Print and free the text. Returns false after a write error. */
 bool terminal_flush(struct terminal *t) OCF_MUST_CHECK;
 
+/*! \brief Print the text so far. A command goes on with its work if nobody reads any more. */
+void terminal_show(struct terminal *t);
+
 /*! \brief Choose one of two texts, which may be formats. */
 const char *terminal_say(const struct terminal *t, const char *english, const char *japanese)
     __attribute__((format_arg(2), format_arg(3)));

@@ -2,13 +2,9 @@
 #ifndef OCF_AWS_VIEWS_H
 #define OCF_AWS_VIEWS_H
 
-#include "check/overview.h"
-#include "terminal.h"
+#include "command.h"
 
 /* The forms in which an overview is shown. Each appends to the text of the terminal. */
-
-/* The exit codes are those of monitoring plug-ins. */
-enum status { STATUS_OK, STATUS_WARNING, STATUS_CRITICAL, STATUS_UNKNOWN };
 
 /* --- status_view.c --- */
 

@@ -1,0 +1,162 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* The commands that judge the cluster and change nothing: status, check, explain and report. */
+#include "commands.h"
+#include "request.h"
+#include "translation.h"
+#include "views.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+
+#define STATUS_MS 30000
+#define CHECK_MS  240000
+
+#define VIEWS (TAKES(VERBOSE) | TAKES(BRIEF) | TAKES(JSON) | TAKES(PROMETHEUS))
+
+enum purpose { FOR_STATUS, FOR_CHECK, FOR_REPORT };
+
+static enum status
+explain(struct terminal *t, const struct call *call)
+{
+    const char *argument = call->argument;
+    /* An id is often copied with its brackets. */
+    OCF_FREE char *id = argument == NULL
+                            ? NULL
+                            : must_have(strndup(argument + (argument[0] == '['),
+                                                strcspn(argument + (argument[0] == '['), "]")));
+    const struct finding_kind *kind = id == NULL ? NULL : catalogue_find(id);
+
+    if (id != NULL && kind == NULL) {
+        return FAIL(t, STATUS_UNKNOWN, "no finding has the id \"%s\"; `ocf-aws explain` lists all",
+                    "ID が \"%s\" の検出項目はありません。一覧は ocf-aws explain で表示できます",
+                    id);
+    }
+    view_explanation(t, kind);
+    return STATUS_OK;
+}
+
+static int
+read_report(const char *path, struct snapshot *ret, struct err *e)
+{
+    OCF_CLOSE int fd = open(path, O_RDONLY | O_CLOEXEC);
+    OCF_BUF struct buf text = BUF_INIT(2 * CIB_OUTPUT_MAX);
+    int rc = fd < 0 ? -ERR_SYSTEM : buf_read(&text, fd);
+
+    if (rc < 0) {
+        return err_set(e, ERR_SYSTEM, "%s", strerror(rc == -ERR_SYSTEM ? errno : EFBIG));
+    }
+    return snapshot_parse(buf_str(&text), ret, e);
+}
+
+static enum status
+show(struct terminal *t, const struct call *call, enum purpose purpose, struct overview *o)
+{
+    if (call->argument != NULL && o->plan.after != NULL && !overview_select(o, call->argument)) {
+        return command_no_service(t, &o->services, call->argument);
+    }
+    if (purpose == FOR_REPORT) {
+        view_support(t, o);
+        return STATUS_OK;
+    }
+    if (call->option[OPTION_BRIEF] != NULL) {
+        view_brief(t, o);
+    } else if (call->option[OPTION_JSON] != NULL) {
+        view_json(t, o);
+    } else if (call->option[OPTION_PROMETHEUS] != NULL) {
+        view_prometheus(t, o);
+    } else if (purpose == FOR_CHECK) {
+        view_check(t, o, call->option[OPTION_VERBOSE] != NULL);
+    } else {
+        view_status(t, o, call->option[OPTION_VERBOSE] != NULL);
+    }
+    return view_status_of(o);
+}
+
+static enum status
+look(struct terminal *t, const struct call *call, enum purpose purpose)
+{
+    bool is_check = purpose == FOR_CHECK;
+    const char *from = call->option[OPTION_FROM];
+    const struct deadline d = deadline_in(&clock_system, NULL, is_check ? CHECK_MS : STATUS_MS, -1);
+    OCF_FINDINGS struct findings silent = {0};
+    OCF_SNAPSHOT struct snapshot s = {0};
+    OCF_OVERVIEW struct overview o = {.snapshot = &s, .cib = &s.cib, .deadline = d};
+    struct err e = {0};
+
+    if (from != NULL && read_report(from, &s, &e) < 0) {
+        OCF_BUF struct buf why = BUF_INIT(FINDING_TEXT_MAX);
+
+        translation_add(t->language, e.text, &why);
+        return FAIL(t, STATUS_UNKNOWN, "--from=\"%s\": %s; allowed is the output of ocf-aws report",
+                    "--from=\"%s\": %s。ocf-aws report の出力を指定してください", from,
+                    buf_str(&why));
+    }
+    if (is_check && isatty(STDERR_FILENO)) {
+        (void)fputs(terminal_say(t, "Asking all nodes...\n", "すべてのノードで確認しています...\n"),
+                    stderr);
+    }
+    if (from == NULL &&
+        (is_check ? request_checks(call->option[OPTION_REPAIRED] != NULL, d, &s, &silent, &e)
+                  : snapshot_take(d, &s, &e)) < 0) {
+        s.at_s = (uint64_t)deadline_wall_s(d);
+        FINDING(&o.findings, "no-cluster", "error", e.text);
+    } else {
+        overview_make(&s, deadline_in(&clock_system, NULL, STATUS_MS, -1), &o);
+        findings_merge(&o.findings, &silent);
+    }
+    finding_set_today((int64_t)s.at_s);
+    return show(t, call, purpose, &o);
+}
+
+static enum status
+run_status(struct terminal *t, const struct call *call)
+{
+    return look(t, call, FOR_STATUS);
+}
+
+static enum status
+run_check(struct terminal *t, const struct call *call)
+{
+    return look(t, call, FOR_CHECK);
+}
+
+static enum status
+run_report(struct terminal *t, const struct call *call)
+{
+    t->has_colour = false;
+    return look(t, call, FOR_REPORT);
+}
+
+const struct command command_status = {
+    .name = "status",
+    .argument = {"[SERVICE]", "[サービス]"},
+    .summary = {"the services and their problems, as last checked; calls no AWS service",
+                "最後の確認結果でサービスと問題を表示する (AWS は呼び出さない)"},
+    .options = VIEWS | TAKES(FROM),
+    .run = run_status,
+};
+
+const struct command command_check = {
+    .name = "check",
+    .argument = {"[SERVICE]", "[サービス]"},
+    .summary = {"run all checks now, on all nodes",
+                "すべてのノードで、すべての確認を今すぐ実行する"},
+    .options = VIEWS | TAKES(REPAIRED),
+    .run = run_check,
+};
+
+const struct command command_explain = {
+    .name = "explain",
+    .argument = {"[ID]", "[ID]"},
+    .summary = {"the cause and the remedy of a finding, or a list of all",
+                "検出項目の原因と対処を表示する (ID を省略すると一覧)"},
+    .run = explain,
+};
+
+const struct command command_report = {
+    .name = "report",
+    .summary = {"what a supporter needs, without secrets",
+                "サポートに必要な情報を、機密情報を除いて出力する"},
+    .run = run_report,
+};
