@@ -10,7 +10,6 @@
 #include <stdio.h>
 
 #define STATUS_MS 30000
-#define CHECK_MS  240000
 
 #define VIEWS (TAKES(VERBOSE) | TAKES(BRIEF) | TAKES(JSON) | TAKES(PROMETHEUS))
 
@@ -78,7 +77,8 @@ look(struct terminal *t, const struct call *call, enum purpose purpose)
 {
     bool is_check = purpose == FOR_CHECK;
     const char *from = call->option[OPTION_FROM];
-    const struct deadline d = deadline_in(&clock_system, NULL, is_check ? CHECK_MS : STATUS_MS, -1);
+    const struct deadline d =
+        deadline_in(&clock_system, NULL, is_check ? REQUEST_MS : STATUS_MS, -1);
     OCF_FINDINGS struct findings silent = {0};
     OCF_SNAPSHOT struct snapshot s = {0};
     OCF_OVERVIEW struct overview o = {.snapshot = &s, .cib = &s.cib, .deadline = d};
@@ -103,7 +103,7 @@ look(struct terminal *t, const struct call *call, enum purpose purpose)
         FINDING(&o.findings, "no-cluster", "error", e.text);
     } else {
         overview_make(&s, deadline_in(&clock_system, NULL, STATUS_MS, -1), &o);
-        findings_merge(&o.findings, &silent);
+        overview_add_silent(&o, &silent);
     }
     finding_set_today((int64_t)s.at_s);
     return show(t, call, purpose, &o);

@@ -4,6 +4,9 @@
 
 #include "check/snapshot.h"
 
+/* Enough time for request_checks(). */
+#define REQUEST_MS 240000
+
 /*!
  * \brief Have all nodes check themselves now, and take a snapshot with their answers
  *

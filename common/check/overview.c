@@ -157,6 +157,22 @@ overview_make(const struct snapshot *s, struct deadline d, struct overview *ret)
     sort_findings(ret);
 }
 
+void
+overview_add_silent(struct overview *o, const struct findings *silent)
+{
+    findings_merge(&o->findings, silent);
+    for (const struct finding *f = silent->items; f < silent->items + silent->n; f++) {
+        for (struct service *s = o->services.items; s < o->services.items + o->services.n; s++) {
+            struct standby *b = service_standby(s, finding_get(f, "node"));
+
+            if (b != NULL && b->takeover == TAKEOVER_YES && f->kind->severity >= SEVERITY_UNKNOWN) {
+                b->takeover = TAKEOVER_UNKNOWN;
+                b->why = f->kind;
+            }
+        }
+    }
+}
+
 static bool
 is_of_other_service(const struct overview *o, const struct finding *f, const void *wanted)
 {
@@ -168,12 +184,9 @@ is_of_other_service(const struct overview *o, const struct finding *f, const voi
 bool
 overview_select(struct overview *o, const char *name)
 {
-    struct service *wanted = services_containing(o->cib, &o->services, name);
+    struct service *wanted = services_named(o->cib, &o->services, name);
     struct services one = {0};
 
-    for (size_t i = 0; i < o->services.n; i++) {
-        wanted = strcmp(o->services.items[i].name, name) == 0 ? &o->services.items[i] : wanted;
-    }
     if (wanted == NULL) {
         return false;
     }

@@ -26,6 +26,9 @@ struct overview {
 /*! \brief Apply all rules to a snapshot, which must outlive \p ret. Free with overview_done(). */
 void overview_make(const struct snapshot *s, struct deadline d, struct overview *ret);
 
+/*! \brief Add the findings about nodes that have not answered a check, which are then in doubt. */
+void overview_add_silent(struct overview *o, const struct findings *silent);
+
 /*!
  * \brief Remove all other services, and their findings
  *

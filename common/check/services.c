@@ -280,6 +280,28 @@ services_containing(const struct cib *c, const struct services *list, const char
     return NULL;
 }
 
+struct service *
+services_named(const struct cib *c, const struct services *list, const char *name)
+{
+    for (size_t i = 0; i < list->n; i++) {
+        if (strcmp(list->items[i].name, name) == 0) {
+            return &list->items[i];
+        }
+    }
+    return services_containing(c, list, name);
+}
+
+struct standby *
+service_standby(const struct service *s, const char *node)
+{
+    for (size_t i = 0; i < s->n_standbys; i++) {
+        if (strcmp(s->standbys[i].node, node) == 0) {
+            return &s->standbys[i];
+        }
+    }
+    return NULL;
+}
+
 const struct xml_node *
 service_member_of_type(const struct cib *c, const struct service *s, const char *type)
 {

@@ -85,6 +85,13 @@ void services_done(struct services *list);
 struct service *services_containing(const struct cib *c, const struct services *list,
                                     const char *resource);
 
+/*! \brief Return the service with a name, or else the one that has such a resource, or NULL. */
+struct service *services_named(const struct cib *c, const struct services *list, const char *name);
+
+/*! \brief Return the verdict on a node, or NULL if it is the active one or the service does not
+ * run. */
+struct standby *service_standby(const struct service *s, const char *node);
+
 /*! \brief Return the name of the service for which a group, clone or primitive stands. */
 const char *service_name_of(const struct xml_node *top);
 

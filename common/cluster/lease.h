@@ -1,0 +1,73 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#ifndef OCF_AWS_LEASE_H
+#define OCF_AWS_LEASE_H
+
+#include "cluster/cib.h"
+
+#include <pthread.h>
+
+/*
+ * The right to change the cluster, which one command holds at a time. It is a set of properties in
+ * the CIB, and has an end that a thread of its holder keeps moving. The holder's constraints have
+ * the same end, so Pacemaker ignores them soon after the process or its node has died.
+ *
+ * Each write carries its condition as an XPath, which the CIB tests and applies in one step. No
+ * write succeeds without quorum, because it could outrank the CIB of the majority.
+ */
+
+/* The id of the properties. The ids of the constraints begin with it. */
+#define LEASE_ID "ocf-aws-operation"
+
+/* Shorter than the recommended failure-timeout, so that no failed start is tried again. */
+#define LEASE_S 40
+
+struct lease_constraint {
+    const char *resource; /* a group, a clone, or a primitive outside of both */
+    const char *node;
+    const char *score;
+    bool is_for_other_nodes;
+    const char *promoted; /* the clone's primitive, if the score is for its promotion */
+};
+
+/* A zeroed struct is not held. */
+struct lease {
+    char token[48];
+    bool is_held;
+    unsigned n_constraints;
+    struct deadline renewal;
+    pthread_t renewer;
+    pthread_mutex_t mutex; /* of n_constraints and renewal */
+    int end_fd;
+};
+
+/*! \brief Return the description of the holder at the time \p now_s, or NULL if there is none. */
+const char *lease_holder(const struct cib *c, uint64_t now_s);
+
+/*! \brief Remove what a dead holder has left, if \p c has any. A failure is only logged. */
+void lease_sweep(const struct cib *c, struct deadline d);
+
+/*! \brief Take the lease. Returns -ERR_CONFLICT if the CIB has one, or has no quorum. */
+int lease_take(struct lease *l, const char *holder, struct err *e) OCF_MUST_CHECK;
+
+/*! \brief Merge sections such as <nodes> into the configuration. -ERR_CONFLICT: the lease is lost.
+ */
+int lease_merge(const struct lease *l, const char *sections, struct err *e) OCF_MUST_CHECK;
+
+/*! \brief Delete all elements at an XPath below <configuration>. Fails as lease_merge(). */
+int lease_delete(const struct lease *l, const char *path, struct err *e) OCF_MUST_CHECK;
+
+/*! \brief Add constraints, all in one step. */
+int lease_constrain(struct lease *l, const struct cib *c, const struct lease_constraint *items,
+                    size_t n, struct err *e) OCF_MUST_CHECK;
+
+/*! \brief Remove the constraints, except the \p n_kept oldest. */
+int lease_unconstrain(struct lease *l, unsigned n_kept, struct err *e) OCF_MUST_CHECK;
+
+/*! \brief Remove the lease with its constraints. After a failure they still expire. */
+int lease_release(struct lease *l, struct err *e) OCF_MUST_CHECK;
+
+/*! \brief Add constraints to a copy of the CIB, instead of any that a lease has for their resource.
+ */
+void lease_simulate(const struct cib *copy, const struct lease_constraint *items, size_t n);
+
+#endif
