@@ -6,6 +6,7 @@
 #include "base/log.h"
 #include "base/parse.h"
 #include "check/renewal.h"
+#include "cluster/lease.h"
 #include "cluster/node_attribute.h"
 #include "cluster/resources.h"
 #include "evacuation.h"
@@ -120,6 +121,7 @@ reporting_renew(struct ocf_ctx *ctx, bool is_for_all, struct err *why)
         log_info("no resource was checked: %s", e.text);
         return true;
     }
+    lease_sweep(&c, ctx->deadline);
     if (has_report || is_for_all || report_request(&c, REPORT_REQUEST_ATTRIBUTE) > 0) {
         is_published = renew_and_publish(ctx, &c, is_for_all, &r);
     }

@@ -8,6 +8,11 @@
 #define EACH_COMMAND(X)                                                                            \
     X(status)                                                                                      \
     X(check)                                                                                       \
+    X(switchover)                                                                                  \
+    X(drain)                                                                                       \
+    X(undrain)                                                                                     \
+    X(stop)                                                                                        \
+    X(start)                                                                                       \
     X(explain)                                                                                     \
     X(report)
 

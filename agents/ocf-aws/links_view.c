@@ -44,25 +44,6 @@ add_links(struct terminal *t, const struct overview *o, const struct service *s,
     }
 }
 
-static void
-add_move(struct terminal *t, const struct cib *c, const struct service *s, const char *node)
-{
-    const char *role = resource_is_promotable(s->main) ? " --promoted" : "";
-
-    buf_adds(&t->text, terminal_say(t, "    to move: ", "    移動するには: "));
-    /* After a plain move, this agent would not start the old database as a standby. */
-    if (resource_has_type(c, s->main, "pgsql") &&
-        strcmp(resource_agent(c, s->main, "provider"), "ocf-aws") == 0) {
-        SAY(t, "on %s, /usr/libexec/ocf-aws/postgresql switchover %s\n",
-            "%s で /usr/libexec/ocf-aws/postgresql switchover %s\n", s->active, node);
-    } else if (t->has_only_crmsh) {
-        BUF_CAT(&t->text, "crm resource move ", s->id, " ", node,
-                "; crm_resource --wait; crm resource clear ", s->id, "\n");
-    } else {
-        BUF_CAT(&t->text, "pcs resource move ", s->id, " ", node, role, "\n");
-    }
-}
-
 void
 view_links(struct terminal *t, const struct overview *o, const struct service *s)
 {
@@ -93,7 +74,8 @@ view_links(struct terminal *t, const struct overview *o, const struct service *s
         SAY(t, "  after a failover to %s:\n", "  %s へのフェイルオーバー後:\n", b->node);
         add_links(t, o, s, b->node);
         if (b->takeover == TAKEOVER_YES) {
-            add_move(t, o->cib, s, b->node);
+            SAY(t, "    to move: ocf-aws switchover %s --to %s\n",
+                "    切り替えるには: ocf-aws switchover %s --to %s\n", s->name, b->node);
         } else {
             SAY(t, "    see [%s] below\n", "    下の [%s] を参照\n", b->why->id);
         }

@@ -26,7 +26,7 @@ _ocf_aws_setup() {
 }
 
 _ocf_aws() {
-    local current=$2 previous=$3 command='' argument='' words='' before='' word
+    local current=$2 previous=$3 command='' argument='' words='' before='' word help
 
     COMPREPLY=()
     if [[ $COMP_CWORD -gt 1 && ${COMP_WORDS[1]} == setup ]]; then
@@ -45,13 +45,15 @@ _ocf_aws() {
         fi
         before=$word
     done
+    help=$(LC_ALL=C "${1/#\~\//$HOME/}" --help 2>/dev/null)
     case $command:$current in
-    status:-*) words='--verbose --brief --json --prometheus --from --help' ;;
-    check:-*) words='--verbose --brief --json --prometheus --repaired --help' ;;
-    :-*) words='--verbose --brief --json --prometheus --from --help --version' ;;
-    *:-*) words='--help' ;;
+    *:-*)
+        words="$(awk -v command=" ${command:-status}[,:]" \
+            '/^  +-/ && $0 ~ command && match($0, /--[a-z-]+/) { print substr($0, RSTART, RLENGTH) }' <<<"$help") --help"
+        [[ -n $command ]] || words+=' --version'
+        ;;
     :*)
-        words='status check explain report'
+        words=$(awk '/^  [a-z]/ && $1 != "setup" { print $1 }' <<<"$help")
         # No option may come before setup.
         [[ $COMP_CWORD -gt 1 ]] || words+=' setup'
         ;;

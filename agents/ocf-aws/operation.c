@@ -9,10 +9,12 @@
 #include "views.h"
 
 #include <signal.h>
+#include <sys/param.h>
 #include <sys/signalfd.h>
 
 #define DEFAULT_TIMEOUT "30min"
 #define LOOK_MS         30000
+#define WORK_MS         600000
 #define PAUSE_MS        1000
 
 /* The operator's connection may end when an address moves, so SIGHUP and SIGPIPE are ignored. */
@@ -96,8 +98,8 @@ operation_give_up(struct operation *op, const char *why)
                 why);
 }
 
-static const char *
-translated(const struct operation *op, const struct err *e)
+const char *
+operation_error(const struct operation *op, const struct err *e)
 {
     OCF_BUF struct buf text = BUF_INIT(FINDING_TEXT_MAX);
 
@@ -111,7 +113,7 @@ operation_expect(struct operation *op, int rc, const struct err *e)
     if (rc == -ERR_CANCELLED) {
         return GIVE_UP(op, "interrupted", "中断されました");
     }
-    return rc < 0 ? operation_give_up(op, translated(op, e)) : STATUS_OK;
+    return rc < 0 ? operation_give_up(op, operation_error(op, e)) : STATUS_OK;
 }
 
 void
@@ -176,7 +178,7 @@ operation_look(struct operation *op)
             "this node cannot ask the cluster: %s. Run the command on a node whose cluster runs",
             "このノードからクラスターに問い合わせできません: "
             "%s。クラスターが動いているノードで実行してください",
-            translated(op, &e));
+            operation_error(op, &e));
     }
     return operation_expect(op, rc, &e);
 }
@@ -213,19 +215,56 @@ operation_wait(struct operation *op, const char *what)
 
 /* --- turns --- */
 
+const struct finding *
+operation_finding(const struct operation *op, const char *id)
+{
+    for (size_t i = 0; i < op->o.findings.n; i++) {
+        if (finding_is(&op->o.findings.items[i], id)) {
+            return &op->o.findings.items[i];
+        }
+    }
+    return NULL;
+}
+
 /* Give up if the cluster would not act on a change. */
 static enum status
 require_control(struct operation *op)
 {
-    for (const struct finding *f = op->o.findings.items;
-         f < op->o.findings.items + op->o.findings.n; f++) {
-        if (finding_is(f, "no-quorum") || finding_is(f, "maintenance-mode")) {
-            operation_explain(op, NULL, f->kind);
-            return GIVE_UP(op, "the cluster would not act now",
-                           "クラスターは現在、操作を実行できません");
-        }
+    const struct finding *f = operation_finding(op, "no-quorum");
+
+    f = f == NULL ? operation_finding(op, "maintenance-mode") : f;
+    if (f != NULL) {
+        operation_explain(op, NULL, f->kind);
+        return GIVE_UP(op, "the cluster would not act now",
+                       "クラスターは現在、操作を実行できません");
     }
     return STATUS_OK;
+}
+
+enum status
+operation_begin(struct operation *op, const char *line)
+{
+    struct err e = {0};
+
+    STEP(operation_expect(op, deadline_sleep(operation_limit(op, LOOK_MS), 1), &e));
+    operation_tell(op, line);
+    op->has_changed = true;
+    op->deadline = operation_limit(op, MAX(deadline_left_ms(op->deadline), WORK_MS));
+    return STATUS_OK;
+}
+
+enum status
+operation_follow(struct operation *op, uint64_t pause_ms)
+{
+    int rc = deadline_sleep(op->deadline, MAX(pause_ms, 1));
+
+    if (rc == -ERR_DEADLINE) {
+        return GIVE_UP(op, "the cluster is still at work, and goes on without this command",
+                       "クラスターはまだ処理中です。処理はこのコマンドの終了後も続きます");
+    }
+    STEP(operation_expect(op, rc, &(struct err){0}));
+    STEP(operation_look(op));
+    return require_control(op);
 }
 
 enum status
@@ -234,6 +273,7 @@ operation_take_turn(struct operation *op, const char *subject)
     const char *own = pool_format("%s %s (%s@%s)", op->verb, subject, op->user, op->own);
     struct err e = {0};
 
+    op->subject = pool_format("%s", subject);
     for (;;) {
         const char *holder = lease_holder(op->o.cib, op->snapshot.at_s);
 
@@ -264,7 +304,7 @@ operation_end_turn(struct operation *op)
     if (lease_release(&op->lease, &e) < 0) {
         TELL(op, "the constraints of this command end by themselves within %d s (%s)",
              "このコマンドの制約は %d 秒以内に自動的に失効します (%s)", LEASE_S,
-             translated(op, &e));
+             operation_error(op, &e));
     }
 }
 

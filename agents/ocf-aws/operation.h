@@ -15,6 +15,7 @@ struct operation {
     struct terminal *t;
     const struct call *call;
     const char *verb;
+    const char *subject; /* of its turn */
     const char *user;
     struct deadline deadline; /* by --timeout; also ends at SIGINT and SIGTERM */
     struct lease lease;
@@ -53,6 +54,9 @@ void operation_tell(struct operation *op, const char *line);
 /*! \brief Print an error, and whether anything was changed. */
 enum status operation_give_up(struct operation *op, const char *why);
 
+/*! \brief Return the text of an error in the operator's language. */
+const char *operation_error(const struct operation *op, const struct err *e);
+
 /*! \brief Give up if \p rc is negative. */
 enum status operation_expect(struct operation *op, int rc, const struct err *e);
 
@@ -70,6 +74,15 @@ enum status operation_wait(struct operation *op, const char *what);
 
 /*! \brief After a look: wait for the lease, take it, and look again. A dry run only waits. */
 enum status operation_take_turn(struct operation *op, const char *subject);
+
+/*! \brief Announce a change. It gets at least ten minutes, however long the command has waited. */
+enum status operation_begin(struct operation *op, const char *line);
+
+/*! \brief Pause, and look how far the cluster has got with a change. */
+enum status operation_follow(struct operation *op, uint64_t pause_ms);
+
+/*! \brief Return the first finding with an id, or NULL. */
+const struct finding *operation_finding(const struct operation *op, const char *id);
 
 /*! \brief Release the lease, if the command holds it. */
 void operation_end_turn(struct operation *op);

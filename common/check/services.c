@@ -5,6 +5,7 @@
 #include "base/array.h"
 #include "cluster/resources.h"
 #include "cluster/rules.h"
+#include "cluster/simulation.h"
 
 #include <sys/param.h>
 
@@ -328,6 +329,29 @@ service_active_node(const struct cib *c, const struct service *s)
         active = node;
     }
     return active;
+}
+
+bool
+service_runs_in(const struct xml_node *state, const struct service *s, const char *node)
+{
+    for (size_t i = 0; i < s->n_members; i++) {
+        if (simulation_instance(state, resource_id(s->members[i]),
+                                resource_is_promotable(s->members[i]), node) == NULL) {
+            return false;
+        }
+    }
+    return true;
+}
+
+bool
+service_is_replicated(const struct service *s)
+{
+    for (size_t i = 0; i < s->n_members; i++) {
+        if (resource_is_promotable(s->members[i])) {
+            return true;
+        }
+    }
+    return false;
 }
 
 bool

@@ -102,6 +102,12 @@ const struct xml_node *service_member_of_type(const struct cib *c, const struct 
 /*! \brief Return the node that runs all members, by the status section; "" if there is none. */
 const char *service_active_node(const struct cib *c, const struct service *s);
 
+/*! \brief Whether all members run on a node, or for NULL anywhere, in a state of a simulation. */
+bool service_runs_in(const struct xml_node *state, const struct service *s, const char *node);
+
+/*! \brief Whether a member is a promotable clone. */
+bool service_is_replicated(const struct service *s);
+
 /*! \brief Whether a finding is about a service or one of its resources. */
 bool service_is_subject(const struct cib *c, const struct service *s, const struct finding *f);
 

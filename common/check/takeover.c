@@ -6,6 +6,7 @@
 #include "base/array.h"
 #include "check/overview_steps.h"
 #include "cluster/fence_devices.h"
+#include "cluster/lease.h"
 #include "cluster/node_attribute.h"
 #include "cluster/resources.h"
 
@@ -126,18 +127,6 @@ simulate(const struct overview *o, const char *active, const char *standby, stru
     return simulation_run(&copy, o->deadline, ret, e);
 }
 
-static bool
-would_run(const struct simulation *result, const struct service *s, const char *node)
-{
-    for (size_t i = 0; i < s->n_members; i++) {
-        if (simulation_instance(result->after, resource_id(s->members[i]),
-                                resource_is_promotable(s->members[i]), node) == NULL) {
-            return false;
-        }
-    }
-    return true;
-}
-
 /* Return when a node has begun its last start of a resource, or 0. */
 static uint64_t
 started_s(const struct overview *o, const char *resource, const char *node)
@@ -206,13 +195,19 @@ find_ban(const struct overview *o, const struct service *s, const char *node)
     return NULL;
 }
 
-/* A switchover bans the former active database for a limited time, while it is repaired. */
-static bool
-is_rejoining(const struct overview *o, const struct service *s, const char *node)
+/* Return the command whose constraints hold a service in its place, or NULL. */
+static const char *
+holding_command(const struct overview *o, const struct service *s)
 {
-    return resource_is_promotable(s->main) && o->snapshot->at_s < s->changed_s + JOIN_S &&
-           xml_select(o->cib->root, "constraints/*[@id='cli-ban-%s-on-%s']/rule/date_expression",
-                      resource_id(resource_top(s->main)), node) != NULL;
+    for (size_t i = 0; i < s->n_members; i++) {
+        if (xml_select(o->cib->root,
+                       "constraints/*[starts-with(@id, '" LEASE_ID
+                       "')][@rsc='%s'][rule/@score='-INFINITY']",
+                       resource_id(resource_top(s->members[i]))) != NULL) {
+            return lease_holder(o->cib, o->snapshot->at_s);
+        }
+    }
+    return NULL;
 }
 
 /* Find out why the scheduler would not use a node. NULL means that the configuration says so. */
@@ -221,9 +216,9 @@ explain_refusal(struct overview *o, const struct service *s, const char *node)
 {
     const struct finding_kind *why = find(o, s, node, may_explain);
 
-    if (why == NULL && is_rejoining(o, s, node)) {
-        return FINDING(&o->findings, "standby-joining", "resource", resource_id(s->main), "node",
-                       node)
+    if (why == NULL && holding_command(o, s) != NULL) {
+        return FINDING(&o->findings, "operation-running", "resource", s->id, "node", node,
+                       "operation", holding_command(o, s))
             ->kind;
     }
     for (size_t i = 0; why == NULL && find_ban(o, s, node) == NULL && i < s->n_members; i++) {
@@ -263,7 +258,7 @@ judge(struct overview *o, const struct service *s, const char *node,
     struct standby b = {.node = node, .takeover = TAKEOVER_NO, .why = find(o, s, node, blocks)};
     const struct finding_kind *too_old = NULL;
 
-    if (result != NULL && !would_run(result, s, node) && is_excluded(o, s, node)) {
+    if (result != NULL && !service_runs_in(result->after, s, node) && is_excluded(o, s, node)) {
         b.why = explain_refusal(o, s, node);
         b.takeover = b.why == NULL ? TAKEOVER_NEVER : TAKEOVER_NO;
         return b;

@@ -26,6 +26,8 @@ NAMES = (
 _FAILOVERS = ("move", "move-back", "power-off", "isolate", "split", "volume")
 # EC2 may refuse the start of a Spot Instance for a while.
 _RESTART_S = 300
+# The exit code of ocf-aws for a change that has begun and failed.
+_INCOMPLETE = 2
 
 
 @dataclass(frozen=True)
@@ -43,9 +45,23 @@ def _move(trial: Trial) -> None:
     trial.expect_move()
 
 
-def planned_move(name: str, title: str) -> Case:
+def _switch_over(trial: Trial) -> None:
+    """The command refuses SAP and a service with a preferred node, and earlier versions lack it."""
+    words = ("ocf-aws", "switchover", trial.service.name, "--to", trial.standby.name, "--force")
+    code, said = trial.active.machine.call(
+        faults.operate, *words, timeout_s=trial.cluster.timeout_s
+    )
+    if code == _INCOMPLETE:
+        raise Broken(said)
+    if code != 0:
+        trial.result.note(tr("moved by standby mode instead: {refusal}", refusal=said))
+        trial.active.machine.call(faults.standby)
+    trial.expect_move()
+
+
+def planned_move(name: str, title: str, play: Callable[[Trial], None] = _move) -> Case:
     promise = tr("Another node serves the clients. No action fails, and no node is fenced.")
-    return Case(name, title, promise, _move)
+    return Case(name, title, promise, play)
 
 
 def inapplicable(name: str) -> Case:
@@ -216,7 +232,7 @@ def plan(
 
 
 def _in_one_cluster(cluster: Cluster, service: Service, fis_role: str | None) -> Iterator[Case]:
-    yield planned_move("move", tr("Planned move"))
+    yield planned_move("move", tr("Planned move"), _switch_over)
     yield planned_move("move-back", tr("Planned move back"))
     yield from _of_resources(service)
 

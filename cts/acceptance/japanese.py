@@ -35,6 +35,7 @@ JAPANESE = {
         "{who}は、サーバーが先に接続を閉じたため、測定できませんでした"
     ),
     "{who} learned of the loss after {seconds:.1f} s": "{who}は、{seconds:.1f} 秒後に切断を検知しました",
+    "moved by standby mode instead: {refusal}": "代わりにスタンバイモードで切り替えました: {refusal}",
     "Planned move": "計画切り替え",
     "Planned move back": "計画切り替え (切り戻し)",
     "Active node powered off by EC2": "EC2 による稼働系ノードの電源断",

@@ -3,32 +3,25 @@
 
 from harness import pcsd
 
-from truth.services import POSTGRESQL, Service
+from truth.services import Service
 from truth.site import FIRST_NODES, HEALTHY_S, Site
 
 NEW_NODE = "n3"
 
 
 def switch_over(site: Site, service: Service) -> None:
-    active = site.require_active(service)
-    (standby,) = set(FIRST_NODES) - {active}
-    if service is POSTGRESQL:
-        site.operator.run(active, "/usr/libexec/ocf-aws/postgresql", "switchover", standby)
-    else:
-        site.operator.run(active, "pcs", "resource", "move", service.name, standby)
+    site.operator.run(FIRST_NODES[0], "ocf-aws", "switchover", service.name)
 
 
 def patch(site: Site, node: str) -> None:
     """docs/operate/operations.md, with a reboot. The cluster starts at boot."""
     run = site.operator.run
-    run(node, "pcs", "node", "standby", node, "--wait")
-    run(node, "pcs", "cluster", "stop")
+    run(node, "ocf-aws", "drain")
     with site.power:
         site.lab.kill(node)
         site.lab.repair()
     run(node, "timeout", str(HEALTHY_S), "systemctl", "is-system-running", "--wait")
-    run(node, "pcs", "cluster", "start", "--wait")
-    run(node, "pcs", "node", "unstandby", node)
+    run(node, "ocf-aws", "undrain")
 
 
 def prepare_node(site: Site, services: list[Service]) -> None:

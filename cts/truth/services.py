@@ -4,6 +4,10 @@
 from dataclasses import dataclass
 from pathlib import Path
 
+from harness.closed_network import CLIENTS
+from harness.setup import Operator
+from lab.handle import Lab
+
 ON_NODES = Path(__file__).with_name("node")
 USER = "www-data"
 
@@ -92,6 +96,21 @@ class Service:
             "dir": self.directory,
             "user": self.user,
         }
+
+    @property
+    def url(self) -> str:
+        return f"http://{self.address}:{self.port}/"
+
+    def install_on(self, lab: Lab, node: str) -> None:
+        assignments = (f"{name}={value}" for name, value in self.variables.items())
+        lab.exec(node, "env", *assignments, "sh", "-ec", self.install)
+
+    def protect(self, operator: Operator) -> None:
+        for node in operator.nodes:
+            self.install_on(operator.lab, node)
+        operator.protect(
+            self.name, "xml", *self.options, f"--ip={self.address}", f"--clients={CLIENTS}"
+        )
 
 
 OWN = Service(

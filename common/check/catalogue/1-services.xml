@@ -49,8 +49,13 @@
     <cause-ja>target-role が Stopped のため、{resource} は停止しています</cause-ja>
     <remedy>enable it when the work on it has ended</remedy>
     <remedy-ja>作業が終わったら有効にする</remedy-ja>
-    <command>pcs resource enable {resource}</command>
-    <crmsh>crm resource start {resource}</crmsh>
+    <command>ocf-aws start {resource}</command>
+  </finding>
+  <finding id="operation-running" scope="resource" severity="warning" failover="suspended">
+    <cause>a command keeps {resource} from {node}: {operation}</cause>
+    <cause-ja>実行中のコマンドにより、{node} は {resource} を引き継ぎません: {operation}</cause-ja>
+    <remedy>wait for its end; if it was killed, its constraints end within 40 seconds</remedy>
+    <remedy-ja>終了を待つ。コマンドが強制終了された場合、その制約は 40 秒以内に失効する</remedy-ja>
   </finding>
   <finding id="service-awaits-ticket" scope="resource" severity="note">
     <cause>{service} waits for the ticket {ticket}, which this site does not have</cause>

@@ -28,10 +28,9 @@
   <finding id="node-in-standby" scope="node" severity="warning" failover="suspended">
     <cause>{node} is in standby mode, so it takes no service</cause>
     <cause-ja>{node} はスタンバイモードのため、サービスを引き継ぎません</cause-ja>
-    <remedy>end that when the work on it has ended, and start the cluster there if it is off</remedy>
-    <remedy-ja>作業が終わったら解除する。クラスターが停止していれば起動する</remedy-ja>
-    <command>pcs node unstandby {node}</command>
-    <crmsh>crm node online {node}</crmsh>
+    <remedy>run this on that node when the work on it has ended</remedy>
+    <remedy-ja>作業が終わったら、そのノードで次のコマンドを実行する</remedy-ja>
+    <command>ocf-aws undrain {node}</command>
   </finding>
   <finding id="node-in-maintenance" scope="node" severity="warning" failover="suspended">
     <cause>{node} is in maintenance mode, so its resources are neither monitored nor recovered</cause>

@@ -8,7 +8,7 @@ import time
 import urllib.parse
 import uuid
 from functools import partial
-from typing import Any, Dict, List
+from typing import Any, Dict, List, Tuple
 
 from acceptance.remote import aws, node, processes, recovery
 from acceptance.remote.commands import Failed, attempt, run
@@ -47,6 +47,12 @@ def standby() -> None:
     attribute = ("crm_attribute", "--node", name, "--name", "standby", "--lifetime", "reboot")
     recovery.later(partial(run, *attribute, "--delete"))
     run(*attribute, "--update", "on")
+
+
+def operate(*argv: str) -> Tuple[int, str]:
+    """Run a command of ocf-aws, which removes its own constraints. Its output becomes one line."""
+    code, output = attempt(*argv, timeout_s=recovery.timeout_s())
+    return code, " ".join(output.split())
 
 
 def stop_cluster() -> None:

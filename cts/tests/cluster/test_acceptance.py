@@ -234,11 +234,11 @@ class TestInterruptions:
         assert "The test has ended early: interrupted" in run.report()
 
     def test_case_that_is_interrupted_in_its_recovery_has_not_passed(self, workstation):
-        run = workstation.start(*DISRUPT, "--case=move")
+        run = workstation.start(*DISRUPT, "--case=move-back")
         run.read_until("restoring:")
         run.process.send_signal(signal.SIGINT)
         assert run.finish() == 130
-        assert run.verdicts() == {"web: Planned move": "skipped"}
+        assert run.verdicts() == {"web: Planned move back": "skipped"}
 
     @pytest.mark.parametrize("machines", [["client"], ["client", "n1", "n2"]], ids="+".join)
     def test_case_is_played_again_when_a_tunnel_ends(self, workstation, machines):
@@ -255,7 +255,7 @@ class TestInterruptions:
 
     def test_connection_that_falls_silent(self, workstation):
         lab = workstation.lab
-        run = workstation.start(*DISRUPT, "--case=move")
+        run = workstation.start(*DISRUPT, "--case=move-back")
         run.read_until("[1/1]")
         in_standby = "./nodes/node[@standby='true']"
         until(lambda: lab.cluster().find(in_standby) is not None, 60, "a node to be in standby")

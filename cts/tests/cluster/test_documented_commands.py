@@ -145,26 +145,6 @@ def test_virtual_ip_address(watch: Watch) -> None:
     assert watch.answered_by == ["n1"]
 
 
-@pytest.mark.parametrize("reboots", [False, True], ids=["without-reboot", "with-reboot"])
-def test_patching_and_upgrading_a_node(watch: Watch, reboots: bool) -> None:
-    lab = watch.lab
-    stop, libraries, start = commands("docs/operate/operations.md", "Patching and upgrading a node")
-    run(lab, "n1", stop)
-    watch.wait_served_by("n2")
-    assert lab.exec("n1", "pidof", "pacemakerd", "corosync", check=False).stdout == ""
-    assert run(lab, "n1", f"! {libraries}") == ""
-    if reboots:
-        # A node of the lab has no command `reboot`.
-        Ec2(lab).call("RebootInstances", InstanceIds=[instance(lab, "n1")])
-        watch.wait_online()
-        pcsd.start(lab, "n1")
-    run(lab, "n1", start)
-    lab.exec("n2", "crm_resource", "--wait")
-    assert lab.online(CLUSTER) == {"n1", "n2"}
-    assert watch.answered_by == ["n1", "n2"]
-    assert watch.fenced == []
-
-
 def test_upgrade_without_moving_the_service(watch: Watch, tmp_path: Path) -> None:
     """The client loses no request."""
     lab, record = watch.lab, tmp_path / "patient.jsonl"

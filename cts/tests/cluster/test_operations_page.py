@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""The switchover, the full stop and the removal in docs/operate/operations.md, run from the page.
+"""The switchover, the patch, the full stop and the removal in docs/operate/operations.md, run from the page.
 
 test_documented_commands.py runs the page's other commands.
 """
@@ -64,6 +64,14 @@ def test_planned_switchover(watch: Watch) -> None:
     assert watch.fenced == []
 
 
+def test_patching_and_release(watch: Watch) -> None:
+    for title in ("Patching and upgrading a node", "Releasing an application"):
+        run(watch.lab, "n1", *commands("docs/operate/operations.md", title))
+        watch.wait_served_by("n2")
+    assert watch.answered_by == ["n1", "n2"]
+    assert watch.fenced == []
+
+
 def test_stopping_and_starting_everything(watch: Watch) -> None:
     """The service does not fail over while the cluster stops."""
     lab = watch.lab
@@ -71,6 +79,7 @@ def test_stopping_and_starting_everything(watch: Watch) -> None:
     run(lab, "n1", stop)
     check_nothing_runs(lab)
     assert watch.answered_by == ["n1"]
+    lab.start_cluster("n2")
     run(lab, "n1", start)
     watch.wait_served(SETTLE_S)
     status.wait_for(lab, "n1", None)

@@ -11,7 +11,7 @@ from lab.state import REPOSITORY
 
 PROGRAM = BUILD / "bin" / "ocf-aws"
 FOLDER = REPOSITORY / "agents" / "ocf-aws"
-OPTION = re.compile(r"--[a-z]+")
+OPTION = re.compile(r"--[a-z-]+")
 COMPLETE = """
     . "$0"
     COMP_WORDS=("$@") COMP_CWORD=$(($# - 1))
@@ -30,7 +30,7 @@ def completions(*words: str) -> set[str]:
 
 
 def commands() -> set[str]:
-    return set(re.findall("^  ([a-z]+) ", output(PROGRAM, "--help"), re.MULTILINE))
+    return set(re.findall("^  ([a-z][a-z-]+) ", output(PROGRAM, "--help"), re.MULTILINE))
 
 
 def options() -> set[str]:
@@ -42,7 +42,7 @@ def test_manual_page_describes_all_commands_and_options(name: str) -> None:
     text = (FOLDER / name).read_text().replace(r"\-", "-")
     terms = "\n".join(re.findall(r"^\.TP\n\.\w+ (.*)", text, re.MULTILINE))
     assert set(OPTION.findall(terms)) == options()
-    assert set(re.findall("^[a-z]+$", terms, re.MULTILINE)) == commands()
+    assert set(re.findall("^(?!aws-)[a-z][a-z-]+$", terms, re.MULTILINE)) == commands()
 
 
 def test_completion_has_all_commands_and_options() -> None:
@@ -61,8 +61,8 @@ def test_completion_has_all_options_of_setup() -> None:
     ("words", "expected"),
     [
         (["-v", "ch"], {"check"}),
-        (["--from", "=", "check", "st"], {"status"}),
-        (["-v", "s"], {"status"}),
+        (["--from", "=", "check", "stat"], {"status"}),
+        (["-v", "se"], set()),
         (["setup", "--name", "shop", "--check-"], {"--check-port", "--check-url"}),
         (["setup", "--data", ""], {"none", "disk", "replication"}),
         (["setup", "--service", "sy"], {"systemd:"}),

@@ -318,15 +318,21 @@ def test_ban_of_a_fence_device_shows_before_the_nodes_report_it() -> None:
     assert answer["services"][0]["failover"] == "no"
 
 
-@pytest.mark.parametrize(("seconds", "expected"), [(0, "standby-joining"), (125, "no-standby")])
-def test_ban_of_a_switchover_is_a_passing_state(seconds: int, expected: str) -> None:
-    ban = """<rsc_location id="cli-ban-db-clone-on-n2" rsc="db-clone" role="Started">
-      <rule id="r" score="-INFINITY" boolean-op="and">
-        <expression id="e" attribute="#uname" operation="eq" value="n2" type="string"/>
-        <date_expression id="d" operation="lt" end="2999-01-01 00:00:00Z"/>
+@pytest.mark.parametrize(("seconds", "expected"), [(0, "operation-running"), (45, "no-standby")])
+def test_ban_of_a_command_is_a_passing_state(seconds: int, expected: str) -> None:
+    """The scheduler has the real time, so the ban of this record must not end."""
+    end = int(snapshot("postgresql-named").get("at")) + 40
+    lease = f"""<cluster_property_set id="ocf-aws-operation">
+      <nvpair id="ocf-aws-operation-holder" name="ocf-aws-operation" value="switchover db (root@n2)"/>
+      <nvpair id="ocf-aws-operation-end" name="ocf-aws-operation-end" value="{end}"/>
+      </cluster_property_set>"""
+    ban = """<rsc_location id="ocf-aws-operation-1" rsc="db-clone"><rule id="r" score="-INFINITY">
+        <expression id="e" attribute="#uname" operation="eq" value="n2"/>
+        <date_expression id="d" operation="lt" end="2999-01-01T00:00:00Z"/>
       </rule></rsc_location>"""
-    found = problems(judged(changed("postgresql-named", add(CONSTRAINTS, ban), later(seconds))))
-    assert set(found) & {"standby-joining", "no-standby"} == {expected}
+    changes = add(".//crm_config", lease), add(CONSTRAINTS, ban), later(seconds)
+    found = problems(judged(changed("postgresql-named", *changes)))
+    assert set(found) & {"operation-running", "no-standby"} == {expected}
 
 
 def test_cause_names_a_database_as_its_user_does() -> None:

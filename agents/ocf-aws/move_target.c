@@ -1,0 +1,160 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Decide whether a service may be moved now, and to which node. */
+#include "base/text.h"
+#include "cluster/resources.h"
+#include "move.h"
+
+/* These findings end by themselves, or turn into others. */
+static bool
+is_passing(const struct finding *f)
+{
+    return finding_is(f, "service-moving") || finding_is(f, "standby-joining") ||
+           finding_is(f, "standby-connecting") || finding_is(f, "database-starting") ||
+           finding_is(f, "commits-resuming") || finding_is(f, "node-joining") ||
+           finding_is(f, "node-leaving");
+}
+
+static bool
+is_at_rest(const struct overview *o, const char *service)
+{
+    const struct service *s =
+        service == NULL ? NULL : services_named(o->cib, &o->services, service);
+
+    for (const struct finding *f = o->findings.items; f < o->findings.items + o->findings.n; f++) {
+        if (is_passing(f) &&
+            (s == NULL || f->kind->scope == SCOPE_NODE || service_is_subject(o->cib, s, f))) {
+            return false;
+        }
+    }
+    return true;
+}
+
+enum status
+move_await_rest(struct operation *op, const char *service)
+{
+    while (!is_at_rest(&op->o, service)) {
+        STEP(operation_wait(op, TEXT(op, "the cluster to settle", "クラスターの安定")));
+    }
+    return STATUS_OK;
+}
+
+static enum status
+refuse_own_procedure(struct operation *op, const struct service *s, const struct xml_node *member)
+{
+    const struct cib *c = op->o.cib;
+    const char *type = resource_agent(c, member, "type");
+    const char *disk = resource_parameter(c, member, "drbd_resource", "'");
+
+    if (text_begins_with(type, "SAPHana")) {
+        return GIVE_UP(
+            op,
+            "%s is SAP HANA. Follow the takeover procedure of your distribution: "
+            "SAPHanaSR_maintenance_examples(7) on SLES, "
+            "or pcs resource move --promoted on RHEL. See set-up/sap-hana.md#takeover",
+            "%s は SAP HANA です。ディストリビューションのテイクオーバー手順 (SLES は "
+            "SAPHanaSR_maintenance_examples(7)、"
+            "RHEL は pcs resource move --promoted) に従ってください。参照: ja/set-up/sap-hana.md",
+            s->name);
+    }
+    if (strcmp(type, "SAPInstance") == 0) {
+        return GIVE_UP(
+            op,
+            "%s is an SAP instance. Move it with its locks by SAP's procedure: sapcontrol -nr "
+            "NUMBER -function HAFailoverToNode NODE. "
+            "See set-up/sap-ascs-ers.md#moving-ascs",
+            "%s は SAP インスタンスです。ロックを引き継ぐため、SAP の手順で移動してください: "
+            "sapcontrol -nr NUMBER -function HAFailoverToNode NODE。"
+            "参照: ja/set-up/sap-ascs-ers.md",
+            s->name);
+    }
+    if (strchr(disk, '\'') == NULL &&
+        xml_select(c->resources, REMOTE_COPIES "//*[@name='mirror'][@value='%s']", disk) != NULL) {
+        return GIVE_UP(op,
+                       "%s is mirrored to another region. Move it with ocf-aws release, and then "
+                       "ocf-aws take-over on the other node",
+                       "%s は他のリージョンにミラーリングされています。ocf-aws release "
+                       "の後、相手ノードで ocf-aws take-over を実行してください",
+                       s->name);
+    }
+    return STATUS_OK;
+}
+
+enum status
+move_require_movable(struct operation *op, const struct service *s)
+{
+    for (size_t i = 0; i < s->n_members; i++) {
+        STEP(refuse_own_procedure(op, s, s->members[i]));
+    }
+    if (s->state != SERVICE_RUNNING) {
+        operation_explain(op, s, NULL);
+        return GIVE_UP(op, "%s is not running", "%s は稼働していません", s->name);
+    }
+    return STATUS_OK;
+}
+
+/* A node that is known to be unable gets no service, whatever the options say. */
+static const char *
+objection(const struct operation *op, const struct service *s, const struct standby *b)
+{
+    if (b->takeover == TAKEOVER_NO) {
+        return TEXT(op, "%s cannot take over %s [%s]", "%s は %s を引き継げません [%s]", b->node,
+                    s->name, b->why->id);
+    }
+    if (b->takeover == TAKEOVER_UNKNOWN && op->call->option[OPTION_FORCE] == NULL) {
+        return TEXT(
+            op,
+            "it is unknown whether %s can take over %s [%s]; to try it all the same, add --force",
+            "%s が %s を引き継げるかどうかは不明です [%s]。それでも試す場合は --force "
+            "を指定してください",
+            b->node, s->name, b->why->id);
+    }
+    return NULL;
+}
+
+static const char *
+try_target(struct operation *op, const struct service *s, const struct standby *b, bool must_stay,
+           struct move *ret)
+{
+    const char *why = objection(op, s, b);
+
+    why = why == NULL ? move_plan(op, s, b->node, ret) : why;
+    why = why == NULL && must_stay ? move_would_return(op, s, b->node) : why;
+    if (why == NULL && b->takeover == TAKEOVER_NEVER) {
+        why =
+            TEXT(op, "%s is no standby of %s", "%s は %s の待機系ではありません", b->node, s->name);
+    }
+    if (why == NULL && b->takeover == TAKEOVER_YES) {
+        TELL(op, "%s can take over %s", "%s は %s を引き継げます", b->node, s->name);
+    } else if (why == NULL) {
+        TELL(op, "%s may be unable to take over %s [%s]; going on, as --force says",
+             "%s は %s を引き継げないおそれがあります [%s]。--force により続行します", b->node,
+             s->name, b->why->id);
+    }
+    return why;
+}
+
+enum status
+move_choose(struct operation *op, const struct service *s, const char *wanted, bool must_stay,
+            struct move *ret)
+{
+    const char *reasons = NULL;
+
+    STEP(move_require_movable(op, s));
+    for (unsigned verdict = TAKEOVER_YES; verdict <= TAKEOVER_NEVER; verdict++) {
+        for (const struct standby *b = s->standbys; b < s->standbys + s->n_standbys; b++) {
+            const char *why = NULL;
+
+            if (b->takeover != verdict || (wanted != NULL && strcmp(wanted, b->node) != 0)) {
+                continue;
+            }
+            why = try_target(op, s, b, must_stay, ret);
+            if (why == NULL) {
+                return STATUS_OK;
+            }
+            reasons = reasons == NULL ? why : pool_format("%s\n%s", reasons, why);
+        }
+    }
+    operation_explain(op, s, NULL);
+    return reasons == NULL ? GIVE_UP(op, "%s has no standby", "%s には待機系がありません", s->name)
+                           : operation_give_up(op, reasons);
+}

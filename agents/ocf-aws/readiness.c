@@ -1,0 +1,59 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Wait until a node can take over. */
+#include "move.h"
+
+/* Within this time a node has checked itself again, so a finding that stays is no old one. */
+#define LASTING_MS 60000
+
+const struct service *
+readiness_lacking(const struct operation *op, const char *node, const char *service)
+{
+    enum takeover accepted =
+        op->call->option[OPTION_FORCE] == NULL ? TAKEOVER_YES : TAKEOVER_UNKNOWN;
+
+    for (const struct service *s = op->o.services.items;
+         s < op->o.services.items + op->o.services.n; s++) {
+        const struct standby *b = service_standby(s, node);
+
+        if ((service == NULL || strcmp(service, s->id) == 0) &&
+            (s->state == SERVICE_MOVING || s->state == SERVICE_DOWN ||
+             (b != NULL && b->takeover > accepted && b->takeover != TAKEOVER_NEVER))) {
+            return s;
+        }
+    }
+    return NULL;
+}
+
+/* A disk may need hours to catch up, so only --timeout ends that wait. */
+static bool
+is_under_way(const struct operation *op, const struct service *s, const struct standby *b)
+{
+    if (b == NULL) {
+        return s->destination[0] != '\0';
+    }
+    return b->why == catalogue_find("standby-joining") ||
+           b->why == catalogue_find("standby-connecting") ||
+           b->why == catalogue_find("node-joining") ||
+           b->why == catalogue_find("operation-running") ||
+           (b->why == catalogue_find("standby-not-promotable") &&
+            service_member_of_type(op->o.cib, s, "drbd") != NULL);
+}
+
+enum status
+readiness_await(struct operation *op, const char *node, const char *service)
+{
+    struct deadline patience = operation_limit(op, LASTING_MS);
+
+    for (const struct service *s = NULL; (s = readiness_lacking(op, node, service)) != NULL;) {
+        patience = is_under_way(op, s, service_standby(s, node)) ? operation_limit(op, LASTING_MS)
+                                                                 : patience;
+        if (deadline_left_ms(patience) == 0) {
+            operation_explain(op, s, NULL);
+            return GIVE_UP(op, "%s is not ready to take over %s",
+                           "%s は %s を引き継げる状態ではありません", node, s->name);
+        }
+        STEP(operation_wait(
+            op, TEXT(op, "%s to be ready to take over", "%s の引き継ぎ準備の完了", node)));
+    }
+    return STATUS_OK;
+}

@@ -1,0 +1,104 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Ask a service again and again, as a client would. */
+#include "stopwatch.h"
+
+#include "check/service_checks.h"
+#include "pool.h"
+
+#include <sys/eventfd.h>
+#include <sys/param.h>
+
+#define PAUSE_MS 100
+#define FIRST_MS 8000
+
+/* A packet that follows the old route is lost, and TCP would repeat it only after a second. */
+#define CONNECT_MS 300
+
+static void *
+keep_asking(void *stopwatch)
+{
+    struct stopwatch *w = stopwatch;
+    enum ask_result result = ASK_ANSWERED;
+
+    do {
+        /* A server that has just started may be slower than it was. */
+        const struct deadline d = deadline_in(
+            &clock_system, NULL, result == ASK_NO_REPLY ? FIRST_MS : w->patience_ms, w->end_fd);
+        uint64_t asked_ms = deadline_now_ms(d);
+        struct question q = {0};
+
+        (void)pthread_mutex_lock(&w->mutex);
+        q = w->question;
+        (void)pthread_mutex_unlock(&w->mutex);
+        result = ask_service(&q, d).result;
+        if (result == ASK_ANSWERED) {
+            (void)pthread_mutex_lock(&w->mutex);
+            w->longest_ms = MAX(w->longest_ms, asked_ms - w->asked_ms);
+            w->asked_ms = asked_ms;
+            (void)pthread_mutex_unlock(&w->mutex);
+        }
+    } while (deadline_sleep(deadline_in(&clock_system, NULL, FIRST_MS, w->end_fd), PAUSE_MS) !=
+             -ERR_CANCELLED);
+    return NULL;
+}
+
+void
+stopwatch_start(struct stopwatch *w, const struct cib *c, const struct service *s,
+                struct deadline d)
+{
+    const struct entrance p = entrance_of(c, s, s->active);
+    struct answer first = {0};
+
+    *w = (struct stopwatch){.question = {.protocol = p.protocol,
+                                         .port = p.port,
+                                         .url = p.url == NULL ? NULL : pool_format("%s", p.url)},
+                            .mutex = PTHREAD_MUTEX_INITIALIZER};
+    w->follows_node = !addr_parse(p.host, &w->question.address);
+    if (!entrance_may_be_asked(&p) ||
+        (w->follows_node && !service_node_address(s->active, d, &w->question.address))) {
+        return;
+    }
+    w->asked_ms = deadline_now_ms(d);
+    first = ask_service(&w->question, deadline_cap(d, FIRST_MS));
+    w->question.avoids_login = first.rejects_login;
+    w->patience_ms = CONNECT_MS + 2 * (deadline_now_ms(d) - w->asked_ms);
+    w->end_fd = first.result == ASK_ANSWERED ? eventfd(0, EFD_CLOEXEC) : -1;
+    w->is_running = w->end_fd >= 0 && pthread_create(&w->thread, NULL, keep_asking, w) == 0;
+    if (!w->is_running) {
+        base_close_p(&w->end_fd);
+    }
+}
+
+void
+stopwatch_follow(struct stopwatch *w, const char *node, struct deadline d)
+{
+    struct addr address = {0};
+
+    if (w->is_running && w->follows_node && service_node_address(node, d, &address)) {
+        (void)pthread_mutex_lock(&w->mutex);
+        w->question.address = address;
+        (void)pthread_mutex_unlock(&w->mutex);
+    }
+}
+
+bool
+stopwatch_has_answer(struct stopwatch *w, uint64_t since_ms)
+{
+    bool has_one = false;
+
+    (void)pthread_mutex_lock(&w->mutex);
+    has_one = w->asked_ms >= since_ms;
+    (void)pthread_mutex_unlock(&w->mutex);
+    return has_one;
+}
+
+void
+stopwatch_done(struct stopwatch *w)
+{
+    if (w->is_running) {
+        (void)eventfd_write(w->end_fd, 1);
+        (void)pthread_join(w->thread, NULL);
+        base_close_p(&w->end_fd);
+        w->is_running = false;
+    }
+}

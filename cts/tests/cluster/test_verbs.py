@@ -1,0 +1,215 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""switchover, drain, undrain, stop and start when something is wrong, on an own service."""
+
+import contextlib
+import itertools
+import signal
+
+import pytest
+from harness import setup, status, verbs
+from harness.manual import commands
+from harness.verbs import INCOMPLETE, REFUSED, WRONG_CALL
+from lab import client
+from lab.state import until
+from truth.services import OWN
+
+pytestmark = pytest.mark.long
+
+PAGE = "docs/operate/operations.md"
+# Each step of a command is a change of the CIB. The renewals of its lease are none.
+KILLER = """#!/bin/sh
+/usr/sbin/cibadmin "$@" || exit
+case $* in
+*holder* | *'#uname'* | *'<nodes>'* | *'<resources>'* | --delete-all*token*) echo >>/tmp/killer/steps ;;
+*) exit 0 ;;
+esac
+[ "$(wc -l </tmp/killer/steps)" != "$STEP" ] || kill -s "$SIGNAL" $PPID
+"""
+
+
+@pytest.fixture(scope="module")
+def protected(agents, worker_id):
+    with verbs.formed(f"verbs{worker_id}", setup.draw(), agents=agents) as operator:
+        OWN.protect(operator)
+        yield operator
+
+
+@pytest.fixture
+def operator(protected):
+    status.wait_for(protected.lab, protected.nodes[0], None)
+    before = protected.section("constraints")
+    yield protected
+    assert not protected.has_leftovers()
+    assert protected.section("constraints") == before
+
+
+@contextlib.contextmanager
+def broken(operator, node, command):
+    operator.run(node, "sh", "-c", command)
+    try:
+        yield
+    finally:
+        OWN.install_on(operator.lab, node)
+        operator.run(node, "crm_resource", "--cleanup")
+        operator.attempt(node, "ocf-aws", "check", "--repaired")
+
+
+def asking(operator, tmp_path):
+    return operator.lab.asking(OWN.url, tmp_path / "requests", timeout_s=5, interval_s=0.2)
+
+
+def outages(tmp_path):
+    found = [each.seconds for each in client.outages(client.read(tmp_path / "requests"))]
+    print("outages in seconds:", found)
+    return len(found)
+
+
+def signalled(operator, node, step, name, *words):
+    """Run a command that gets a signal after one of its steps, and return its exit code."""
+    prepare = 'mkdir -p /tmp/killer; cd /tmp/killer; : >steps; echo "$0" >cibadmin; chmod +x *'
+    operator.lab.exec(node, "sh", "-ec", prepare, KILLER)
+    line = f'STEP={step} SIGNAL={name} PATH=/tmp/killer:$PATH ocf-aws "$@"; exit $?'
+    return operator.attempt(node, "sh", "-c", line, "sh", *words).returncode
+
+
+def wait_expired(operator):
+    until(lambda: "ocf-aws-operation" not in operator.section("configuration"), 180, "the end", 2)
+
+
+def test_wrong_calls_and_dry_runs_change_nothing(operator):
+    (active, standby), before = operator.roles("shop"), operator.section("configuration")
+    assert "has: shop" in operator.verb(active, "switchover", "sh'op", code=WRONG_CALL)
+    assert standby in operator.verb(active, "switchover", "shop", "--to=n'9", code=WRONG_CALL)
+    assert standby in operator.verb(active, "drain", "n'9", code=WRONG_CALL)
+    assert f"start on {standby}" in operator.verb(standby, "switchover", "shop", "--dry-run")
+    assert f"start on {standby}" in operator.verb(active, "drain", "--dry-run")
+    assert "would stop" in operator.verb(active, "stop", "--all", "--dry-run")
+    assert "already" in operator.verb(standby, "switchover", "shop", "--to", active)
+    assert operator.section("configuration") == before
+    assert operator.roles("shop")[0] == active
+
+
+def test_visible_fault_of_the_standby_costs_no_request(operator, tmp_path):
+    active, standby = operator.roles("shop")
+    with broken(operator, standby, "rm /srv/shop/etc/app.conf"), asking(operator, tmp_path):
+        for words in (["switchover", "shop"], ["drain", "--force"]):
+            assert f"{standby} cannot take over" in operator.verb(active, *words, code=REFUSED)
+    assert outages(tmp_path) == 0
+
+
+def test_failed_start_returns_and_stays(operator, tmp_path):
+    active, standby = operator.roles("shop")
+    with asking(operator, tmp_path):
+        with broken(operator, standby, "echo corrupt >/srv/shop/etc/cache"):
+            said = operator.verb(standby, "switchover", "shop", code=INCOMPLETE)
+            assert f"shop runs on {active} and answers" in said
+        # The cluster has forgotten the failure, as after failure-timeout.
+        operator.run(active, "crm_resource", "--wait")
+    assert operator.roles("shop")[0] == active
+    assert outages(tmp_path) == 1
+
+
+def test_each_verb_on_two_nodes_at_once(operator):
+    _active, standby = operator.roles("shop")
+    assert sum("already" in said for said in operator.at_once("switchover", "shop")) == 1
+    operator.at_once("stop", "shop")
+    assert status.ask(operator.lab, standby).services["shop"]["state"] == "disabled"
+    operator.at_once("start", "shop")
+    assert operator.roles("shop")[0] == standby
+    operator.patch_all(lambda node: operator.verb(node, "drain"))
+    operator.at_once("undrain", standby)
+
+
+def test_last_node_is_not_drained(operator):
+    active, standby = operator.roles("shop")
+    operator.verb(active, "drain", standby)
+    assert "which is drained" in operator.verb(active, "drain", "--timeout=0", code=REFUSED)
+    operator.verb(active, "undrain", standby)
+    operator.run(active, "pcs", "node", "standby", standby, "--wait")
+    assert "cannot take over" in operator.verb(active, "drain", code=REFUSED)
+    operator.verb(standby, "undrain")
+
+
+def test_preferred_node(operator):
+    active, standby = operator.roles("shop")
+    prefer, forget = (
+        block.replace("n1", active).replace("web", "shop")
+        for block in commands(PAGE, "A preferred node")
+    )
+    operator.run(active, "sh", "-ec", prefer)
+    assert "would leave" in operator.verb(active, "switchover", "shop", code=REFUSED)
+    operator.verb(active, "drain")
+    assert setup.served_by(operator.lab, "client", OWN.url) == f"shop {standby}"
+    operator.verb(active, "undrain")
+    assert operator.roles("shop")[0] == active
+    operator.run(active, "sh", "-ec", forget)
+
+
+def test_release_on_the_standby_first(operator):
+    active, standby = operator.roles("shop")
+    release = ["sh", "-c", "echo '# 2.0' >>/srv/shop/bin/start"]
+    operator.run(standby, *release)
+    assert "[file-differs]" in operator.verb(active, "switchover", "shop", code=REFUSED)
+    operator.verb(active, "switchover", "shop", "--force")
+    operator.run(active, *release)
+    operator.verb(active, "check")
+    for node in operator.nodes:
+        OWN.install_on(operator.lab, node)
+
+
+def test_group_made_by_hand(operator):
+    """It has the highest stickiness, and the target-role that crmsh leaves."""
+    node = operator.nodes[0]
+    create = """
+    pcs resource create one ocf:heartbeat:Dummy meta target-role=Started --group own
+    pcs resource create two ocf:heartbeat:Dummy --group own
+    pcs resource meta own resource-stickiness=INFINITY --wait"""
+    operator.run(node, "sh", "-ec", create)
+    _active, standby = operator.roles("own")
+    assert "cannot ask it" in operator.verb(node, "switchover", "own")
+    operator.verb(node, "stop", "own")
+    operator.verb(node, "stop", "--all")
+    assert "own stays" in operator.verb(node, "start", "--all")
+    assert f"own runs on {standby}" in operator.verb(node, "start", "own")
+    operator.run(node, "pcs", "resource", "delete", "own")
+
+
+def test_interrupt_removes_the_constraints_at_once(operator):
+    assert signalled(operator, operator.nodes[0], 2, "INT", "switchover", "shop") == INCOMPLETE
+
+
+def test_lost_terminal_does_not_end_it(operator):
+    active, standby = operator.roles("shop")
+    assert signalled(operator, active, 2, "HUP", "switchover", "shop") == 0
+    assert operator.roles("shop")[0] == standby
+
+
+@pytest.mark.own_lab("killed")
+def test_target_is_lost_with_the_command(operator):
+    active, standby = operator.roles("shop")
+    signalled(operator, standby, 2, "KILL", "switchover", "shop")
+    operator.lab.kill(standby)
+    assert setup.served_by(operator.lab, "client", OWN.url) == f"shop {active}"
+    status.wait_for(operator.lab, active, None)
+    wait_expired(operator)
+
+
+@pytest.mark.own_lab("killed")
+@pytest.mark.parametrize("pair", ["switchover", "drain undrain", "stop start"])
+def test_killed_after_each_step(operator, pair):
+    """The same command, given again, finishes the work."""
+    for step in itertools.count(1):
+        active, standby = operator.roles("shop")
+        arguments = {"switchover": ["shop", "--to", standby], "stop start": ["shop"]}.get(pair, [])
+        codes = []
+        for verb in pair.split():
+            codes.append(signalled(operator, active, step, "KILL", verb, *arguments))
+            if pair != "stop start":
+                setup.served_by(operator.lab, "client", OWN.url)
+            operator.verb(active, verb, *arguments)
+        assert set(codes) <= {0, 128 + signal.SIGKILL}
+        assert operator.roles("shop")[0] == (active if pair == "stop start" else standby)
+        assert not operator.has_leftovers()
+        if not any(codes):
+            break
+    assert step > 3

@@ -1,0 +1,90 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""Switchovers, patching and a shutdown for each kind of service, while a client writes."""
+
+import os
+from pathlib import Path
+
+import pytest
+from harness import machines, setup, setup_job_server, verbs
+from harness.audit import switched
+from harness.closed_network import CLIENTS
+from harness.manual import commands
+from lab.machines import guest, seed
+from truth.services import NGINX, OWN
+
+pytestmark = pytest.mark.long
+
+SWITCHOVERS = int(os.environ.get("SWITCHOVERS", "10"))
+
+
+def routine(operator, names, patch=None):
+    constraints = operator.section("constraints")
+    for name in names:
+        operator.switch_over(name, SWITCHOVERS)
+    operator.patch_all(patch or operator.reboot)
+    places = [operator.roles(name) for name in names]
+    operator.verb(operator.nodes[0], "stop", names[0])
+    operator.verb(operator.nodes[1], "start", names[0])
+    operator.wait_well()
+    operator.shut_down_and_start()
+    operator.wait_well()
+    assert [operator.roles(name) for name in names] == places
+    assert operator.section("constraints") == constraints
+    assert not operator.has_leftovers()
+    assert switched(operator.lab, "StopInstances", 0) == []
+
+
+@pytest.mark.own_lab
+def test_own_service_and_nginx(agents):
+    with verbs.formed("routine", setup.draw(), agents=agents) as operator:
+        for service in (OWN, NGINX):
+            service.protect(operator)
+        ask = " && ".join(f"curl -sf -m 2 {each.url}" for each in (OWN, NGINX))
+        with verbs.writing(operator.lab, ask):
+            routine(operator, [OWN.name, NGINX.name])
+
+
+@pytest.mark.own_lab
+@pytest.mark.parametrize("nodes", [2, 3])
+def test_postgresql(nodes, agents):
+    drawn = setup.draw(nodes)
+    with verbs.formed(f"routine{nodes}", drawn, agents=agents) as operator:
+        options = f"--service postgresql --data replication --ip {drawn.ip} --clients {CLIENTS}"
+        operator.protect(drawn.name, "xml", *options.split())
+        write, read = setup.create_table(operator, f"{drawn.name}-vip", drawn.ip)
+        with verbs.writing(operator.lab, write):
+            routine(operator, [drawn.name])
+        assert setup.lost_writes(operator.lab, "client", read) == set()
+
+
+@pytest.mark.machines
+@pytest.mark.setup
+def test_replicated_disk():
+    """It also grows. A guest sees a larger volume only after a boot, so that comes with the patch."""
+    drawn = setup.draw()
+    with verbs.formed("routinedisk", drawn, machines=True) as operator:
+        lab = operator.lab
+
+        def patch(node):
+            os.truncate(guest.directory(lab.files, node) / guest.DATA, 2 * seed.DATA_BYTES)
+            operator.reboot(node)
+
+        for node in operator.nodes:
+            machines.copy(lab, Path(setup_job_server.__file__), node, "/opt/jobs.py")
+        options = f"""--service scripts --stop true --check-url http://localhost:8100/
+            --disk /dev/nvme1n1 --ip {drawn.ip} --clients {CLIENTS}"""
+        operator.protect(
+            "db", "xml", "--start=python3 /opt/jobs.py 8100 /srv/db &", *options.split()
+        )
+        curl = f"curl -sf --max-time 5 http://{drawn.ip}:8100"
+        with verbs.writing(lab, f"{curl}/$n -X PUT"):
+            routine(operator, ["db"], patch)
+            active, standby = operator.roles("db")
+            on_both, on_active = commands("docs/set-up/drbd.md", "Growing the disk")
+            machines.run(lab, on_both)
+            machines.run(lab, on_active, active)
+            operator.wait_well()
+            operator.verb(active, "switchover", "db")
+        size = lab.exec(standby, "df", "--output=size", "-B1", "/srv/db").stdout.split()[1]
+        assert int(size) > seed.DATA_BYTES
+        assert setup.lost_writes(lab, "client", f"{curl}/jobs") == set()
