@@ -104,11 +104,15 @@ check_loaded(const struct database_pair *p, struct findings *ret)
     const struct finding *active = database_fact(p->of_active, "database-times", NULL);
     const struct finding *own = database_fact(p->of_standby, "database-times", NULL);
 
-    if (active != NULL && own != NULL &&
-        finding_get_number(active, "loaded") >= finding_get_number(active, "edited") &&
-        finding_get_number(own, "loaded") < finding_get_number(active, "edited") &&
-        finding_get_number(own, "loaded") < finding_get_number(own, "edited")) {
+    if (active == NULL || own == NULL ||
+        finding_get_number(own, "loaded") >= finding_get_number(own, "edited")) {
+        return;
+    }
+    if (finding_get_number(active, "loaded") >= finding_get_number(active, "edited") &&
+        finding_get_number(own, "loaded") < finding_get_number(active, "edited")) {
         FINDING(ret, "standby-rules-not-loaded", "resource", p->resource, "node", p->standby);
+    } else {
+        FINDING(ret, "standby-rules-unknown", "resource", p->resource, "node", p->standby);
     }
 }
 

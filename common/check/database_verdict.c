@@ -109,7 +109,6 @@ is_starting(const struct overview *o, const char *id)
     return resource_is_promotable(resource) && database_is_known(o->cib, resource) &&
            simulation_instance(o->plan.after, id, false, NULL) != NULL &&
            xml_select(o->plan.before, "nodes/node[@online='false' or @unclean='true']") == NULL &&
-           xml_select(o->cib->status, "*/lrm/*/*[@id='%s']/*", id) != NULL &&
            xml_select(o->cib->status,
                       "*/lrm/*/*[@id='%s']/*[@operation='promote' or @operation='demote' or "
                       "@last-rc-change + %d <= %s or " HISTORY_IS_FAILURE "]",

@@ -209,6 +209,13 @@
     <remedy-ja>{node} で SELECT pg_reload_conf() を実行する</remedy-ja>
     <page>operate/postgresql.md#changing-settings</page>
   </finding>
+  <finding id="standby-rules-unknown" scope="resource" severity="unknown">
+    <cause>the access rules of {resource} on {node} were written after its last reload, so it is unknown which are in force</cause>
+    <cause-ja>{node} の {resource} は、最後のリロードの後にアクセスルールが書き換えられたため、有効なルールが不明です</cause-ja>
+    <remedy>run SELECT pg_reload_conf() on {node}</remedy>
+    <remedy-ja>{node} で SELECT pg_reload_conf() を実行する</remedy-ja>
+    <page>operate/postgresql.md#changing-settings</page>
+  </finding>
   <finding id="database-file-wrong" scope="resource" severity="warning">
     <cause>{resource} on {database} would not start again, because of an error at {place}</cause>
     <cause-ja>{place} に誤りがあるため、{database} の {resource} は再起動できません</cause-ja>

@@ -74,7 +74,7 @@
     <cause-ja>{node} のフェンスデバイスがありません</cause-ja>
     <remedy>run this command</remedy>
     <remedy-ja>次のコマンドを実行する</remedy-ja>
-    <command>pcs stonith create {device} fence_ec2_instance</command>
+    <command>pcs stonith create {device} fence_ec2_instance pcmk_reboot_timeout=@fencing_timeout@</command>
     <page>set-up/cluster.md#fencing</page>
   </finding>
   <finding id="map-names-no-node" scope="fencing" severity="error" exit="1">

@@ -132,10 +132,11 @@ wrong_maps_are_named_with_the_right_one(void **state)
          "ERROR: n1 has no fence device; a is for n1.corp.example, which is no node: pcs stonith "
          "update a "
          "pcmk_host_map=\"n1:" I1 "\"\n"},
-        {N2_IS_FINE,
-         "ERROR: n1 has no fence device: pcs stonith create fence fence_ec2_instance\n"},
+        {N2_IS_FINE, "ERROR: n1 has no fence device: pcs stonith create fence fence_ec2_instance "
+                     "pcmk_reboot_timeout=180s\n"},
         {DEVICE("fence", "fence_ec2_instance", PAIR("pcmk_host_map", "n2:" I2)),
-         "ERROR: n1 has no fence device: pcs stonith create fence-n1 fence_ec2_instance\n"},
+         "ERROR: n1 has no fence device: pcs stonith create fence-n1 fence_ec2_instance "
+         "pcmk_reboot_timeout=180s\n"},
         {DEVICE("a", "fence_ec2_instance", PAIR("pcmk_host_list", "n1")) N2_IS_FINE, ""},
         {DEVICE("fence", "fence_ec2_instance", "") REMOTE("r1"),
          "ERROR: r1 has no known instance in this VPC: pcs stonith update fence "
@@ -144,8 +145,10 @@ wrong_maps_are_named_with_the_right_one(void **state)
              DEVICE("fence", "fence_ec2_instance", PAIR("pcmk_host_map", "r1:" OLD)) REMOTE("r1"),
          ""},
         {DEVICE("fence", "fence_ec2_instance", PAIR("pcmk_host_map", "r1:" OLD)) REMOTE("r1"),
-         "ERROR: n1 has no fence device: pcs stonith create fence-n1 fence_ec2_instance\n"
-         "ERROR: n2 has no fence device: pcs stonith create fence-n2 fence_ec2_instance\n"},
+         "ERROR: n1 has no fence device: pcs stonith create fence-n1 fence_ec2_instance "
+         "pcmk_reboot_timeout=180s\n"
+         "ERROR: n2 has no fence device: pcs stonith create fence-n2 fence_ec2_instance "
+         "pcmk_reboot_timeout=180s\n"},
     };
     struct fake *f = *state;
 

@@ -197,3 +197,16 @@ def test_start_of_all_databases_passes_for_two_minutes(cluster: Cluster) -> None
     assert cluster.problems() == {"database-starting"}
     cluster.wait(120)
     assert cluster.problems() == {"none-promoted", "database-waits"}
+
+
+def test_new_database_passes_before_its_first_probe(cluster: Cluster) -> None:
+    for state in cluster.root.iter("node_state"):
+        for path in (".//lrm_resource[@id='db']", ".//nvpair[@name='master-db']"):
+            state.find(f"{path}/..").remove(state.find(path))
+    assert cluster.problems() == {"database-starting"}
+
+
+def test_rules_that_only_the_standby_has_edited_since_its_reload(cluster: Cluster) -> None:
+    times = cluster.fact(STANDBY, "changed")
+    times["edited"] = str(int(times["loaded"]) + 1)
+    assert cluster.verdict() == ({"standby-rules-unknown"}, "unknown")
