@@ -250,7 +250,7 @@ HOOKS             := agents/postgresql/hooks
 postgresql_parts   = $(patsubst %,agents/postgresql/%.sh,$1)
 POSTGRESQL_SHARED := state base common access commands/set-up facts/positions commands/rejoin facts/cluster \
                      facts/attributes facts/claims facts/volumes facts/restore hooks/guard \
-                     hooks/spare-wal commands/copy commands/resume commands
+                     hooks/lock hooks/spare-wal commands/copy commands/resume commands
 
 POSTGRESQL_SET_UP := commands/replace commands/import commands/prepare commands/switchover commands/migrate \
                      commands/secure commands/repair-role commands/plan

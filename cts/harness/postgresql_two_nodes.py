@@ -188,7 +188,7 @@ def _move_by_standby(lab: Lab, active: str, _others: list[str]) -> None:
 
 
 def _move_by_constraint(lab: Lab, active: str, others: list[str]) -> None:
-    # pcs reports a failure, because the former active database does not start as a standby.
+    # pcs may report a failure, because the demotion stops the former active database.
     lab.exec(active, "pcs", "resource", "move", CLONE, others[0], "--promoted", check=False)
     until(lambda: active_node(lab) == others[0], SETTLE_S, f"{others[0]} to be promoted", 1)
     attend(lab)

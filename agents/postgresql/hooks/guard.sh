@@ -224,6 +224,13 @@ guard() {
     rm -f "$permit" "$diverged"
     create_lock "$run/lock"
     exec 9>"$run/lock"
+    if [ "$agent" = pgsql ]; then
+        case ${OCF_RESKEY_CRM_meta_name-} in
+        start) in_turn unlock_if_following ;;
+        demote) in_turn undo_failed_promotion ;;
+        esac
+        return 0
+    fi
     case ${OCF_RESKEY_CRM_meta_notify_type-}-${OCF_RESKEY_CRM_meta_notify_operation-}:${OCF_RESKEY_CRM_meta_name-} in
     pre-promote:*) in_turn guard_before_promotion ;;
     -:promote) in_turn guard_promotion ;;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
  * Two nodes, with the real decisions, in every order of events. The functions follow
- * postgresql-psql, postgresql-alert, rejoin.sh, resume.sh and the agent pgsql.
+ * postgresql-psql, postgresql-alert, lock.sh, rejoin.sh, resume.sh and the agent pgsql.
  */
 #include "tests/harness.h"
 
@@ -66,6 +66,7 @@ enum mutation {
     NO_INTACT_IN_CLAIM,
     NO_FIRST_RECORD,
     NO_ACCEPTANCE,
+    NO_COMPARISON_AT_START,
 };
 
 static int mutation;
@@ -391,6 +392,30 @@ rejoin(struct world *w, int i)
     return boot(w, i);
 }
 
+/* The first step of a start. Any stop counts as a shutdown here, which allows more orders. */
+static bool
+unlock(struct world *w, int i)
+{
+    struct node *n = &w->nodes[i];
+
+    if (!is(w, i, STOPPED) || !n->disk.is_locked || n->disk.records == 0 || !is_managed(w)) {
+        return false;
+    }
+    if (is(w, !i, ACTIVE)) {
+        if (judge_rewind(w, i) != REWIND_NEEDLESS && mutation != NO_COMPARISON_AT_START) {
+            return false;
+        }
+        w->violated |=
+            wal_includes(w->nodes[!i].disk.records, n->disk.records) ? 0 : NODES_DIVERGED_FOLLOWS;
+        n->disk.committed_alone = 0;
+        n->disk.is_replicated = true;
+        n->memory.is_still_alone = n->is_given_up = false;
+    }
+    n->disk.recorded_end = n->disk.records;
+    n->disk.is_locked = false;
+    return true;
+}
+
 /* Make the first changes of resume, of which there are three. */
 static bool
 resume_partly(struct world *w, int i, bool is_forced, int n_changes)
@@ -492,6 +517,20 @@ stop(struct world *w, int i)
     }
     change_state(w, i, STOPPED);
     return true;
+}
+
+/* The database stops in its recovery, and the other one is no longer marked as outdated. */
+static bool
+fail_promotion(struct world *w, int i)
+{
+    struct node *n = &w->nodes[i];
+
+    if (!is(w, i, STANDBY) || active_of(w) != NONE || !is_managed(w) || !n->memory.is_synchronous) {
+        return false;
+    }
+    n->disk.is_locked = true;
+    w->nodes[!i].memory.is_outdated = !n->disk.is_replicated && !is(w, !i, OFF);
+    return stop(w, i);
 }
 
 static bool
@@ -606,7 +645,9 @@ try_events(struct search *s, const void *world)
         {"is monitored", monitor},
         {"is notified", notify},
         {"starts its database", start},
+        {"removes its lock file for a start", unlock},
         {"is promoted", promote},
+        {"fails its promotion", fail_promotion},
         {"rejoins, or is copied again", rejoin},
         {"runs rejoin, as at boot, and finds no active database", boot},
         {"resume", resume},
@@ -692,6 +733,8 @@ each_mutation_violates_its_property(void **state)
         {"without ids of volumes", one_restore, NO_VOLUME_IDS, NODES_COMMIT_LOST},
         {"without `no` in db-restored", forced, NO_INTACT_IN_CLAIM, NODES_COMMIT_LOST},
         {"with timelines known by number", forced, NO_FIRST_RECORD, NODES_DIVERGED_FOLLOWS},
+        {"with a start that compares nothing", faults, NO_COMPARISON_AT_START,
+         NODES_DIVERGED_FOLLOWS},
         {"with a resume that accepts no volume", restores, NO_ACCEPTANCE, NODES_NOT_SERVED},
     };
     uint32_t missed = 0;
