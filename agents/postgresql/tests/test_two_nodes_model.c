@@ -392,7 +392,7 @@ rejoin(struct world *w, int i)
     return boot(w, i);
 }
 
-/* The first step of a start. Any stop counts as a shutdown here, which allows more orders. */
+/* A start as far as lock.sh goes, and its alert. Any stop counts as a shutdown here. */
 static bool
 unlock(struct world *w, int i)
 {
@@ -413,6 +413,7 @@ unlock(struct world *w, int i)
     }
     n->disk.recorded_end = n->disk.records;
     n->disk.is_locked = false;
+    alert(w, i);
     return true;
 }
 
