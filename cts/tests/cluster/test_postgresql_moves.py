@@ -9,6 +9,7 @@ import pytest
 from harness.clusters import failures
 from harness.lab_names import lab_name
 from harness.postgresql_two_nodes import switch
+from harness.postgresql_version import programs
 from harness.replicated_postgresql import (
     CLONE,
     SETTLE_S,
@@ -22,6 +23,11 @@ from lab.state import LabError, until
 pytestmark = pytest.mark.long
 
 Cluster = tuple[Lab, Writer]
+BREAK_PROMOTION = r"""
+mkdir /srv/real; cp "$0/pg_ctl" /srv/real; ln -s "$0/postgres" /srv/real
+printf '#!/bin/sh\ncase $* in *promote) exit 1 ;; esac; exec /srv/real/pg_ctl "$@"' >/srv/broken
+chmod 755 /srv/broken; mount --bind /srv/broken "$0/pg_ctl"
+"""
 
 
 @pytest.fixture(scope="module", params=[2, 3])
@@ -109,11 +115,10 @@ def are_online(lab: Lab) -> bool:
 def test_other_database_is_promoted_after_a_failed_promotion(cluster: Cluster) -> None:
     lab, _writer = cluster
     active, standby = roles(lab)
-    # pg_ctl cannot create its signal file.
-    lab.exec(standby, "mkdir", "/srv/postgresql/promote")
+    lab.exec(standby, "sh", "-ec", BREAK_PROMOTION, programs())
     move(lab, active, standby)
     until(lambda: failures(lab), SETTLE_S, "the promotion to fail")
     change(lab, "--clear")
     assert server(cluster) != standby
-    lab.exec(standby, "rmdir", "/srv/postgresql/promote")
+    lab.exec(standby, "umount", f"{programs()}/pg_ctl")
     change(lab, "--cleanup")
