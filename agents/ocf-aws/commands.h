@@ -9,6 +9,7 @@
     X(status)                                                                                      \
     X(check)                                                                                       \
     X(switchover)                                                                                  \
+    X(switchover_unchecked)                                                                        \
     X(drain)                                                                                       \
     X(undrain)                                                                                     \
     X(stop)                                                                                        \

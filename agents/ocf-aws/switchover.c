@@ -78,3 +78,35 @@ const struct command command_switchover = {
     .options = TAKES(TO) | TAKES(DRY_RUN) | TAKES(FORCE) | TAKES(TIMEOUT),
     .run = run,
 };
+
+/* For `postgresql switchover`, which has its own checks, and works whatever `status` says. */
+static enum status
+switch_over_unchecked(struct operation *op)
+{
+    const char *to = op->call->option[OPTION_TO] == NULL ? "" : op->call->option[OPTION_TO];
+    const struct service *s = NULL;
+    const char *why = NULL;
+    struct move m = {0};
+
+    STEP(operation_look(op));
+    STEP(operation_node(op, to, &(const struct xml_node *){NULL}));
+    STEP(operation_service(op, op->call->argument, &s));
+    STEP(operation_take_turn(op, s->name));
+    STEP(operation_service(op, op->call->argument, &s));
+    why = move_plan(op, s, to, &m);
+    why = why == NULL ? move_would_return(op, s, to) : why;
+    return why == NULL ? move_run(op, &m) : operation_give_up(op, why);
+}
+
+static enum status
+run_unchecked(struct terminal *t, const struct call *call)
+{
+    return operation_run(t, call, "switchover", switch_over_unchecked);
+}
+
+const struct command command_switchover_unchecked = {
+    .name = "switchover-unchecked",
+    .argument = {"SERVICE", "サービス"},
+    .options = TAKES(TO) | TAKES(DRY_RUN),
+    .run = run_unchecked,
+};

@@ -63,11 +63,11 @@ def test_other_node_becomes_active(cluster: Cluster, is_named: bool) -> None:
     [
         ("pcs node standby {0} --wait", "pcs node unstandby {0}", "does not replicate"),
         ("pcs resource ban vip {0}", "pcs resource clear vip", "the cluster would"),
-        (f"pcs resource unmanage {CLONE}", f"pcs resource manage {CLONE}", "would not promote"),
+        (f"pcs resource unmanage {CLONE}", f"pcs resource manage {CLONE}", "would not run"),
         (
             f"pcs resource ban {CLONE} {{0}} --promoted",
             f"pcs resource clear {CLONE}",
-            "has left a constraint",
+            "see its constraints",
         ),
     ],
 )
