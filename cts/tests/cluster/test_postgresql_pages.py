@@ -205,8 +205,7 @@ def test_two_nodes(agents: Path, tmp_path: Path) -> None:
             # The notification of the standby's start withdraws HS:sync until the next monitor.
             lab.exec("n1", "crm_resource", "--wait", timeout_s=SETTLE_S)
             until(lambda: attribute(lab, "n2", "db-status") == "HS:sync", SETTLE_S, "HS:sync", 1)
-            (switchover,) = commands("docs/operate/postgresql.md", "Switchover")
-            assert "n2 is the active node" in run(lab, "n1", switchover)
+            assert "runs on n2" in run(lab, "n1", "ocf-aws switchover db --to n2")
             assert writer.losses("n2") == []
 
 
