@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-# .ci/run for each change, and one slice of the slow tests each night.
+# .ci/run for each change, and the thorough tests with one slice of the slow ones each night.
 # This file is linted, but has not run on a host yet.
 name: CI
 
@@ -16,7 +16,7 @@ permissions:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    timeout-minutes: 150
     # The lab needs namespaces, FUSE, loop devices, and a /run that is not on overlayfs.
     container:
       image: debian:12
@@ -38,7 +38,7 @@ jobs:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
       - if: github.event_name == 'schedule'
-        run: make check-slice
+        run: make -k check-thorough check-slice
       - if: failure()
         uses: actions/upload-artifact@v4
         with:

@@ -79,4 +79,5 @@ def test_tests_exist_and_are_selected():
 
 def test_ci_runs_the_table_and_all_tests_that_are_not_slow():
     lines = (REPOSITORY / ".ci" / "run").read_text().splitlines()
-    assert {"set -eu", "make lint", "make check", "make check-thorough", *IN_CI} <= set(lines)
+    assert {"set -eu", "make lint", "make check", *IN_CI} <= set(lines)
+    assert "check-thorough" in (REPOSITORY / ".github/workflows/ci.yml").read_text()
