@@ -15,6 +15,7 @@
 #define DEFAULT_TIMEOUT "30min"
 #define LOOK_MS         30000
 #define WORK_MS         600000
+#define LONG_PAUSE_MS   5000
 #define PAUSE_MS        1000
 
 /* The operator's connection may end when an address moves, so SIGHUP and SIGPIPE are ignored. */
@@ -203,8 +204,11 @@ operation_wait(struct operation *op, const char *what)
     if (deadline_left_ms(op->deadline) > PAUSE_MS && strcmp(what, op->awaited) != 0) {
         TELL(op, "waiting for %s", "%sを待っています", what);
         op->awaited = what;
+        op->n_pauses = 0;
     }
-    rc = deadline_sleep(op->deadline, PAUSE_MS);
+    /* A look takes much of a small node's processor, and a wait may last for hours. */
+    op->n_pauses++;
+    rc = deadline_sleep(op->deadline, MIN(op->n_pauses * PAUSE_MS, LONG_PAUSE_MS));
     if (rc == -ERR_DEADLINE) {
         return GIVE_UP(op, "--timeout has passed while waiting for %s",
                        "%sを待つ間に --timeout の時間が過ぎました", what);

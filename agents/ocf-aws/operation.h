@@ -23,6 +23,7 @@ struct operation {
     bool is_dry_run;
     bool has_changed; /* from then on, a failure is no refusal */
     const char *awaited;
+    uint64_t n_pauses; /* for what is awaited */
     /* Each look replaces these, with all pointers into them. */
     struct snapshot snapshot;
     struct overview o;
