@@ -250,6 +250,26 @@ is_excluded(const struct overview *o, const struct service *s, const char *node)
     return true;
 }
 
+/* The scheduler would start and promote a replica by the score that it had before it stopped. */
+static const struct finding_kind *
+check_running(struct overview *o, const struct service *s, const char *node)
+{
+    for (size_t i = 0; i < s->n_members; i++) {
+        const char *id = resource_id(s->members[i]);
+
+        if (resource_is_promotable(s->members[i]) && !placement_is_on(o, id, node) &&
+            simulation_instance(o->plan.after, id, false, node) != NULL) {
+            const struct finding_kind *why = find(o, s, node, may_explain);
+
+            return why != NULL
+                       ? why
+                       : FINDING(&o->findings, "standby-joining", "resource", id, "node", node)
+                             ->kind;
+        }
+    }
+    return NULL;
+}
+
 /* `result` is NULL if the scheduler could not be asked. */
 static struct standby
 judge(struct overview *o, const struct service *s, const char *node,
@@ -263,6 +283,7 @@ judge(struct overview *o, const struct service *s, const char *node,
         b.takeover = b.why == NULL ? TAKEOVER_NEVER : TAKEOVER_NO;
         return b;
     }
+    b.why = b.why != NULL ? b.why : check_running(o, s, node);
     if (b.why != NULL) {
         return b;
     }

@@ -77,7 +77,7 @@ def test_tests_exist_and_are_selected():
     assert collected("not machines and not skip and not xfail", on_debian13) == set(on_debian13)
 
 
-def test_ci_runs_the_table_and_all_tests_that_are_not_slow():
+def test_ci_runs_the_table_and_each_night_the_thorough_tests():
     lines = (REPOSITORY / ".ci" / "run").read_text().splitlines()
     assert {"set -eu", "make lint", "make check", *IN_CI} <= set(lines)
     assert "check-thorough" in (REPOSITORY / ".github/workflows/ci.yml").read_text()
