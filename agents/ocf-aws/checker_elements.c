@@ -36,7 +36,7 @@ static const struct element {
     {"op", "resource template", "name", PLANNED "interval timeout role level on-fail enabled"},
     {"variant", "resource", "id", PLANNED "join"},
     {"when", "location variant", "attribute is", "if each value"},
-    {"location", "part", "id", PLANNED "resource score role join"},
+    {"location", "part", "id", PLANNED "resource score role join discovery"},
     {"colocation", "part", "id", PLANNED "resource with with-role score"},
     {"order", "part", "id", PLANNED "first first-action then then-action kind symmetrical"},
     {"ticket", "part", "id", PLANNED "resource ticket loss-policy"},

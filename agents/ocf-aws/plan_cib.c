@@ -188,7 +188,7 @@ add_constraint(struct writer *w, const struct xml_node *n)
 
     mark_own(w, n);
     if (plan_is(n, "location")) {
-        OPEN(w, "rsc_location", "id", id, "rsc", resource);
+        OPEN(w, "rsc_location", "id", id, "rsc", resource, "resource-discovery", A(n, "discovery"));
         add_rule(w, n, id, A(n, "score"));
         close_tag(w, "rsc_location");
     } else if (plan_is(n, "colocation")) {

@@ -126,7 +126,9 @@ add_constraint(struct buf *b, const struct xml_node *n)
     const char *role = A(n, "with-role");
 
     if (plan_is(n, "location")) {
-        BUF_CAT(b, "\n\nlocation ", id, " ", resource, NEXT_LINE, " rule");
+        BUF_CAT(b, "\n\nlocation ", id, " ", resource);
+        add_option(b, "resource-discovery", A(n, "discovery"));
+        buf_adds(b, NEXT_LINE " rule");
         add_option(b, "$role", A(n, "role"));
         BUF_CAT(b, " ", score_of(n), ":");
         add_terms(b, n);

@@ -185,7 +185,8 @@ add_location(struct buf *b, const struct xml_node *n)
     }
     CALL(b, "add_rule", buf_str(&expression));
     buf_adds(b, NEXT_LINE);
-    WORDS(b, A(n, "resource"), "rule", option("constraint-id", n, "id"), option("role", n, "role"),
+    WORDS(b, A(n, "resource"), "rule", option("constraint-id", n, "id"),
+          option("resource-discovery", n, "discovery"), option("role", n, "role"),
           option("score", n, "score"));
 }
 

@@ -64,6 +64,12 @@
     en="--fencing {fencing}: fencing serves the whole cluster, so the scripts do not replace it. Change it by pcs or crmsh as in the manual, and then run setup with --without fencing."
     ja="--fencing {fencing}: フェンシングはクラスター全体で共有するため、スクリプトでは変更しません。マニュアルに従って pcs または crmsh で変更してから、--without fencing を付けて setup を実行してください。"/>
 
+  <set name="data_nodes" value="{recorded_nodes}" if="data=disk|replication"/>
+  <set name="data_nodes" cib="resources//primitive[@id='db']/*/nvpair[@name='node_list']" if="data=replication !recorded_nodes"/>
+  <refuse each="n,a in nodes" if="installed data_nodes !data_nodes.{n}"
+    en="{name} replicates its data between {data_nodes}, and cannot take in the node {n}. Remove that node from the cluster; see &quot;Adding a node&quot; in the manual."
+    ja="{name} のデータは {data_nodes} の間で複製されており、ノード {n} は追加できません。そのノードをクラスターから削除してください。詳しくはマニュアルの「ノードの追加」を参照してください。"/>
+
   <!-- After a node was replaced. -->
   <refuse each="n,i in recorded_instances" if="installed !typed.instances instances.{n} !instances.{n}={i}"
     en="The node {n} is now {i}, and no longer {instances.{n}}; give --instances again."
