@@ -28,7 +28,7 @@ With a cluster in each of two regions:
   take-over [--force]      make this region the active one; --force gives up commits that it lacks
   discard                  give up the data of this node, and copy the active database
 
-The settings are in $settings.
+The settings are in $settings. For everyday work, see: ocf-aws --help
 E
 }
 
@@ -40,7 +40,7 @@ usage() {
 # read_settings [FILE]
 read_settings() {
     if [ ! -e "${1-$settings}" ]; then
-        ! is_copy "$copy" || fail "This node still uses $copy. Run that instead, or: $0 migrate"
+        ! is_copy "$copy" || fail "This node still uses $copy. Run that instead, or: $(verb repair)"
         fail "There is no $settings. Run the node.sh that ocf-aws setup writes."
     fi
     # shellcheck source=/dev/null
@@ -69,13 +69,24 @@ read_password() {
     esac
 }
 
+resume_and_wait() {
+    has_quorum || unchanged "The cluster does not run on this node, or has no quorum. See: ocf-aws status"
+    if [ "$(active_node)" != "$(own_name)" ]; then
+        manages_database || unchanged "The database or a node is in maintenance mode. End that first."
+        resume "$1"
+        await "No database is promoted" has_promoted
+        settle
+    fi
+    echo "$(active_node) is the active node"
+}
+
 case $#:${1-} in
 1:--help | 1:help)
     help
     exit 0
     ;;
 1:prepare | 1:hand-over | [12]:switchover | 1:rejoin | 2:standby | [12]:resume | 1:migrate | [34]:copy-data) ;;
-1:secure | 2:reserve-socket | 1:is-restored | 1:check-role | 1:repair-role) ;;
+1:repair | 1:secure | 2:reserve-socket | 1:is-restored | 1:check-role | 1:repair-role) ;;
 1:release | 1:take-over | 1:discard | 1:may-serve) ;;
 2:release | 2:take-over) [ "$2" = --force ] || usage ;;
 3:plan | 4:can-import | 1:can-hand-over) ;;
@@ -83,8 +94,12 @@ case $#:${1-} in
 *) usage ;;
 esac
 [ "$(id -u)" = 0 ] || fail "Run $0 as root."
-case $1 in can-import | copy-data | migrate | reserve-socket) ;; plan) read_settings "$2" ;; *) read_settings ;; esac
-case $1 in prepare | secure | can-hand-over | hand-over | first | standby | discard) read_password ;; esac
+# The verbs of ocf-aws do more than the commands with their names.
+if is_verb; then
+    case $1 in rejoin | discard) set -- make-standby "$1" ;; esac
+fi
+case $1 in can-import | copy-data | migrate | repair | reserve-socket) ;; plan) read_settings "$2" ;; *) read_settings ;; esac
+case $1 in prepare | secure | can-hand-over | hand-over | first | standby | make-standby | discard) read_password ;; esac
 case $1 in
 release | take-over | discard | is-new | begin | may-serve | probe | watch | unwatch)
     [ -n "$remote" ] || fail "$1 is for two regions, but $settings has no remote=."
@@ -94,12 +109,12 @@ resume | standby)
     ;;
 esac
 # A cleaner of /tmp may have removed the link to the socket.
-case $1 in guard | watch | rejoin)
+case $1 in guard | watch | rejoin | make-standby)
     [ -L /tmp/.s.PGSQL.5432 ] || [ ! -e /etc/tmpfiles.d/ocf-aws-postgresql-5432.conf ] || (reserve_socket 5432) ||
         echo "the link to the socket in /tmp is missing" >&2
     ;;
 esac
-[ "$1" != rejoin ] || (complete_socket_move) || echo "the socket is not in /tmp; run: $0 secure" >&2
+[ "$1" != rejoin ] || (complete_socket_move) || echo "the socket is not in /tmp; run: $(verb repair)" >&2
 case $1 in
 prepare) prepare ;;
 plan) plan "$3" ;;
@@ -108,6 +123,9 @@ can-hand-over) can_hand_over ;;
 hand-over) hand_over ;;
 switchover) switchover "${2-}" ;;
 migrate) migrate ;;
+repair) repair ;;
+make-standby) make_standby "$2" ;;
+resume) if is_verb; then resume_and_wait "${2-}"; else resume "${2-}"; fi ;;
 secure) secure ;;
 is-restored) compare_volumes && echo "$restored" ;;
 check-role) check_role ;;
@@ -123,6 +141,6 @@ may-serve) may_serve ;;
 probe) probe ;;
 watch) watch ;;
 unwatch) unwatch ;;
-rejoin) if [ -n "$remote" ]; then rejoin_region 2>&1; else run_command rejoin; fi ;;
+rejoin) rejoin_before_cluster 2>&1 ;; # corosync.service of Debian discards standard error
 *) run_command "$@" ;;
 esac

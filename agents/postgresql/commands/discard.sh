@@ -1,6 +1,11 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # --- discard --------------------------------------------------------------------------------------
 
+refuse_foreign() {
+    unchanged "The active database on $source is not a copy of this one. To replace this one all the same, move" \
+        "$data away, and run discard again."
+}
+
 judge_discard() {
     find_source
     here='here silent' shared=''
@@ -13,11 +18,9 @@ judge_discard() {
     verdict=$(decide may-discard own="$here" source="$described" shared="$shared")
     case $verdict in
     yes) ;;
-    loss) is_empty "$data" || echo "this node may have commits that the database on $source lacks; they are erased" ;;
-    foreign)
-        unchanged "The active database on $source is not a copy of this one. To replace this one all the same, move" \
-            "$data away, and run discard again."
-        ;;
+    loss) is_empty "$data" || has_got consent ||
+        echo "this node may have commits that the database on $source lacks; they are erased" ;;
+    foreign) refuse_foreign ;;
     latest) unchanged "This node has taken over from the database on $source, and has later commits. See: ocf-aws status" ;;
     *) unchanged "No active database answers, so this may be the only data." ;;
     esac
@@ -36,6 +39,7 @@ discard() {
     if cluster_runs; then read_ticket; elif [ -e "$data/$lineage" ]; then own_lineage=$(read_lineage); fi
     [ -e "$passive" ] || unchanged "The cluster runs the database of this node."
     judge_discard
+    is_empty "$data" || need consent name_erased
     stop_moved_copy
     replace_data "$source"
     echo "this node has a new copy of the database on $source"

@@ -68,7 +68,7 @@ configure_pgsqlms() {
 # The cluster would restart both databases for these changes. It does not if it finds them running with the
 # new parameters, so they are probed again while they are in maintenance.
 configure_pgsql() {
-    trap 'echo "The resource db-clone may be in maintenance. Do not end that; run again: $0 migrate" >&2' EXIT
+    trap 'echo "The resource db-clone may be in maintenance. Do not end that; run again: $(verb repair)" >&2' EXIT
     trap 'exit 1' HUP INT TERM
     cibadmin --modify --xml-text '<clone id="db-clone"><meta_attributes id="db-clone-migrate" score="INFINITY">
         <nvpair id="db-clone-migrate-maintenance" name="maintenance" value="true"/></meta_attributes></clone>'
@@ -86,9 +86,10 @@ migrate() {
     run_alone
     is_copy "$copy" || [ -e "$settings" ] || fail "There is nothing to migrate: this node has no $copy."
     if ! cluster_runs || ! is_managed; then
-        fail "Nothing was changed. migrate needs the running cluster with the resource db; start it on this node."
+        fail "Nothing was changed. The migration needs the running cluster with the resource db; start it on this node."
     fi
     if is_copy "$copy"; then take_settings; fi
+    begin_changes
     read_settings
     name=$(own_name)
     [ "$agent" != pgsqlms ] || install_guard
@@ -104,7 +105,7 @@ migrate() {
             return 0
         fi
         settle
-        [ -n "$(active_node)" ] || fail "No database is active, so the resource db is unchanged. Run migrate again later."
+        [ -n "$(active_node)" ] || fail "No database is active, so the resource db is unchanged. Run this again later."
         "configure_$agent"
         settle
     fi

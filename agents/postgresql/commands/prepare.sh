@@ -29,7 +29,7 @@ write_file() {
 run_alone() {
     create_lock /run/ocf-aws-postgresql.lock
     exec 8>/run/ocf-aws-postgresql.lock
-    flock --nonblock 8 || fail "Another command of $0 is running on this node. Wait until it has ended."
+    flock --nonblock 8 || fail "Another command for the database is running on this node. Wait until it has ended."
 }
 
 install_drop_in() {
@@ -138,7 +138,7 @@ require_no_rejection() {
     case $1 in
     *"authentication failed"* | *pg_hba.conf*)
         fail "The database of another node refuses this one. $password_file must be the same on all nodes," \
-            "and nodes=, remote= or sources= there must have the address of this one; see $0 secure: $1"
+            "and nodes=, remote= or sources= there must have the address of this one; see $(verb repair): $1"
         ;;
     esac
 }
@@ -266,7 +266,7 @@ prepare() {
         echo "$name has its data, and the cluster runs the database"
     elif [ -e "$before_hand_over" ]; then
         start_first
-        echo "the database runs on $name; prepare the other nodes, and then run here: $0 hand-over"
+        echo "the database runs on $name; run node.sh on the other nodes, and then cluster.sh here"
     elif is_first || [ -n "$replica" ]; then
         echo "the database on $name is ready for the cluster"
     else
@@ -280,12 +280,12 @@ require_all_copies() {
     missing=$(standby_slots | while read -r node slot; do
         echo "$slots" | grep -qxF "$slot" || printf ' %s' "$node"
     done)
-    [ -z "$missing" ] || fail "The database has not been copied to$missing. Run there: $0 prepare"
+    [ -z "$missing" ] || fail "The database has not been copied to$missing. Run node.sh there."
 }
 
 check_hand_over() {
     is_first || fail "hand-over is for the first node, ${nodes%%=*}. Run it there."
-    ! is_empty "$data" || fail "There is no database in $data. Run on each node: $0 prepare"
+    ! is_empty "$data" || fail "There is no database in $data. Run node.sh on each node."
     require_prepared
 }
 

@@ -131,7 +131,7 @@ wait_for_free_connection() {
     limit=$(($(date +%s) + promotion_s)) told=''
     until has_free_connection; do
         [ "$(date +%s)" -le "$limit" ] || fail "The data is not rewound, because the active database has no free" \
-            "connection. End some of its sessions, and run: $0 rejoin"
+            "connection. End some of its sessions, and run: $(verb rejoin)"
         [ -n "$told" ] || echo "waiting for a free connection of the active database"
         told=yes
         sleep 1
@@ -152,7 +152,7 @@ rewind() {
     wait_for_free_connection
     # A failure of the trial leaves the data usable.
     output=$(as_postgres "$programs/pg_rewind" -D "$data" --source-server="$(primary)" --dry-run 2>&1) ||
-        fail "$output" "If this persists, save $data and any tablespaces, empty them, and run: $0 standby ADDRESS-OF-THE-ACTIVE-NODE"
+        fail "$output" "If this persists, save $data and any tablespaces, and run: $(verb discard)"
     run_pg_rewind
 }
 
@@ -187,7 +187,7 @@ save_data() {
         as_postgres find "$copy" -mindepth 1 -delete
         rmdir "$copy"
         fail "The data is not rewound, because it cannot be saved in $copy. Save it and any tablespaces elsewhere," \
-            "empty $data, and run: $0 standby ADDRESS-OF-THE-ACTIVE-NODE"
+            "and run: $(verb discard)"
     fi
     as_postgres sync --file-system "$copy"
     echo "it is not known which commits were acknowledged, so the data is saved in $copy"
@@ -210,14 +210,14 @@ follow_primary() {
         ;;
     *)
         fail "This database may have acknowledged commits that the active one lacks. Save $data and any tablespaces," \
-            "empty them, and run: $0 standby ADDRESS-OF-THE-ACTIVE-NODE"
+            "and run: $(verb discard)"
         ;;
     esac
 }
 
 require_usable_data() {
-    [ ! -e "$rewinding" ] || fail "The data is unusable, because pg_rewind has not finished." \
-        "Empty $data, and run: $0 standby ADDRESS-OF-THE-ACTIVE-NODE"
+    [ ! -e "$rewinding" ] || fail "The data is unusable, because a new copy or pg_rewind has not finished." \
+        "Run: $(verb discard)"
 }
 
 # A copy that has not been started yet needs no repair.

@@ -20,7 +20,7 @@ judge_release() {
     done
     is_running || databases="$name silent"
     verdict=$(decide may-release force="$(whether [ -n "$1" ])" managed="$managed" replicates="$replicates" databases="$databases")
-    anyway="To stop the database all the same, run: $0 release --force"
+    anyway="To stop the database all the same, run: $(verb release) --force"
     case $verdict in
     yes\ *) ;;
     copy\ *) unchanged "The other region does not replicate, or has paused its replay; see ocf-aws status there. $anyway" ;;
@@ -34,14 +34,15 @@ release() {
     ! manages_database || managed=yes
     read_ticket
     [ -z "$ticket_state" ] || judge_release "$1"
+    begin_changes
     [ -z "$ticket_element" ] || revoke
     # Until then the cluster stops nothing, and the other region would take this database for active.
     if [ -n "$(unclean_node)" ] && [ ! -e "$passive" ]; then
         ! is_running || stop_database
         echo "the database of $name is stopped, but $(unclean_node) is not fenced; when you know that it is off, run" \
-            "in the other region: $0 take-over --force"
+            "in the other region: $(verb take-over) --force"
         return 0
     fi
     await "The database has not stopped" is_released
-    echo "this region is not active; run on a node of the region that is to take over: $0 take-over"
+    echo "this region is not active; run on a node of the region that is to take over: $(verb take-over)"
 }

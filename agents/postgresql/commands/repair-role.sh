@@ -21,6 +21,7 @@ repair_role() {
     # The standbys use this file, even if the operator has changed $password_file.
     password=$(as_postgres sed -n '/^\*:\*:\*:replicator:/{s///; s/\\\(.\)/\1/g; p; q}' "$own/pgpass")
     [ -n "$password" ] || fail "Nothing was changed. $own/pgpass has no password of replicator. Copy it from another node."
+    begin_changes
     create_replicator
     said=$(check_role)
     [ "$said" = usable ] || fail "The role replicator is still $said. Check $data/pg_hba.conf."

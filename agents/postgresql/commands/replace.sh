@@ -73,13 +73,13 @@ occupied() {
 }
 
 retire_data() {
-    stop_passive
+    if [ -e "$passive" ]; then stop_passive; else begin_replacing; fi
     [ ! -e "$data" ] || mv -T "$data" "$discarded"
     sync "$(dirname "$data")"
     erase_tablespaces "$discarded"
 }
 
-# replace_data ADDRESS: give up the data of a passive node for a copy of the database at an address.
+# replace_data ADDRESS: give up the data of a passive node or a stopped standby for a copy of the database at an address.
 # The old database keeps its state, and goes on running, for as long as there is room for both. After an
 # interruption, $data is the old data, the new data, or absent. Do not call this within a condition.
 replace_data() {
@@ -89,6 +89,7 @@ replace_data() {
     mounted=$(findmnt --list --noheadings --output TARGET | awk -v data="$data/" 'index($0, data) == 1')
     [ -z "$mounted" ] || fail "The data is unchanged, because $mounted is a mount point inside it. Unmount that."
     measure_origin "$1"
+    begin_changes
     erase_directory "$discarded"
     erase_directory "$incomplete"
     each_tablespace check_tablespace
@@ -96,7 +97,7 @@ replace_data() {
     lack=$(echo "$needed" | lacking_room)
     if [ -n "$lack" ]; then
         lack=$({ echo "$needed" && occupied; } | lacking_room)
-        [ -z "$lack" ] || fail "The data is unchanged, because the copy would not fit in its place:$lack Enlarge the volume."
+        [ -z "$lack" ] || fail "The data is unchanged, because the copy would not fit in its place. Enlarge the volume:$lack"
         echo "there is no room for both, so the old data is erased before the copy is made"
         retire_data
         erase_directory "$discarded"
@@ -104,7 +105,7 @@ replace_data() {
     make_directory "$incomplete"
     fetch_database "$1" "$incomplete"
     retire_data
-    mark_copied
+    [ ! -e "$passive" ] || mark_copied
     complete_data adopt_fetched
     erase_directory "$discarded"
 }

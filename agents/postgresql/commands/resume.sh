@@ -3,9 +3,9 @@
 
 refuse() {
     [ -z "${remote-}" ] || fail "This database may lack commits: $1. Start the other node. If it is lost for good, run" \
-        "\"$0 release --force\" here, and then take-over in the region whose data is newer; see ocf-aws status in both."
+        "\"$(verb release) --force\" here, and then take-over in the region whose data is newer; see ocf-aws status in both."
     fail "This database may lack commits: $1. Start the other nodes, and run resume on the one with" \
-        "the newest data. If that is lost for good, accept the loss with: $0 resume --force"
+        "the newest data. If that is lost for good, accept the loss with: $(verb resume) --force"
 }
 
 # Returns whether a tablespace was restored alone. The WAL and the lineage do not show that.
@@ -23,10 +23,14 @@ require_untorn() {
 }
 
 resume_pgsqlms() {
-    is_running || fail "The database is not running. Let the cluster start it: pcs resource cleanup db"
+    is_running || fail "The database is not running. Let the cluster start it: crm_resource --cleanup --resource db"
     report_position
-    [ "$1" != --force ] || publish "$attr_forced" "$name" "$end"
+    if [ "$1" = --force ]; then
+        begin_changes
+        publish "$attr_forced" "$name" "$end"
+    fi
     judge || refuse "$reason"
+    begin_changes
     set_score "$name" 1000
 }
 
@@ -49,6 +53,7 @@ require_all_commits() {
 resume_pgsql() {
     record_end
     [ "$1" = --force ] || require_all_commits
+    begin_changes
     accept_volumes || exit
     for node in $nodes; do
         if is_own "${node#*=}"; then status=LATEST; else status=DISCONNECT; fi
@@ -70,5 +75,7 @@ resume() {
     name=$(own_name)
     # Between regions only a grant may give up commits, because two histories in one epoch cannot be compared.
     [ -z "${remote-}" ] || set -- ''
+    [ -z "$1" ] || need consent echo "This promotes the database of $name, and gives up all commits that only other" \
+        "nodes have. Make sure that each node that does not answer is off."
     "resume_$agent" "$1"
 }

@@ -12,7 +12,7 @@ require_admitted_source() {
         # An IPv6 address has several spellings, which ip compares.
         admitted_addresses | xargs -n 1 ip -o address show to | grep -qF " $from/" ||
             fail "This node reaches $peer from $from, which may not replicate. On all nodes, add that address to" \
-                "sources= in $settings, and run: $0 secure"
+                "sources= in $settings, and run: $(verb repair)"
     done
 }
 
@@ -80,6 +80,7 @@ secure() {
         require_no_other_user
         require_loadable_rules
     fi
+    begin_changes
     missing=''
     if [ -n "$remote" ] && [ ! -e "$data/$tls_required" ]; then
         offer_tls
@@ -92,5 +93,5 @@ secure() {
     if is_running; then reload_rules; else move_socket; fi
     echo "the role replicator is admitted only from $(admitted_addresses | xargs)"
     [ -z "$missing" ] || echo "TLS is not required yet; run this command on$missing, and then here again"
-    [ -n "$(socket_setting)" ] || echo "the socket is still in /tmp; run this command again while the node is in standby mode"
+    [ -n "$(socket_setting)" ] || echo "the socket is still in /tmp; to move it, run while this node is a standby: $(verb rejoin)"
 }

@@ -4,7 +4,8 @@
 # the copy again. If it ends after it, that monitor does the rest.
 
 unchanged() {
-    fail "Nothing was changed." "$@"
+    has_got ban || set -- "Nothing was changed." "$@"
+    fail "$@"
 }
 
 time_text() {
@@ -63,14 +64,14 @@ warn_of_silence() {
 }
 
 refuse_takeover() {
-    forcing="$0 take-over --force"
+    forcing="$(verb take-over) --force"
     warn_of_silence >&2
     case $1 in
     remote:silent)
         unchanged "$address does not answer: the other region may still be active, and may have commits that this one" \
             "lacks. If it serves nobody, accept the loss with: $forcing"
         ;;
-    remote:active) unchanged "The other region is active. First run there: $0 release" ;;
+    remote:active) unchanged "The other region is active. First run there: $(verb release)" ;;
     remote:newer) unchanged "$address has commits that this node lacks. Run take-over there, or accept the loss with: $forcing" ;;
     *:diverged)
         unchanged "This node and $address each have commits that the other lacks. The data that you do not choose is" \
@@ -79,7 +80,7 @@ refuse_takeover() {
     *:unreadable)
         unchanged "The database on $address accepts connections, but does not say whether it is active. Its log has the" \
             "reason. Correct that, or stop that node. If a dump has changed the role replicator, put the three other" \
-            "nodes in standby mode, take over with --force, and run: $0 repair-role"
+            "nodes in standby mode, take over with --force, and run: $(verb repair)"
         ;;
     sibling:newer) unchanged "The other node of this region has newer data. Run take-over there." ;;
     sibling:active) unchanged "The database on the other node of this region has not stopped. See: ocf-aws status" ;;
@@ -118,6 +119,18 @@ name_loss() {
     silent) echo "$2 does not answer; commits that only it has are given up, and stay there" ;;
     *) echo "$2 has commits that this node lacks; they are given up, and stay there" ;;
     esac
+}
+
+name_losses() {
+    name_loss "$of_remote" "$address"
+    warn_of_silence
+    name_loss "$of_sibling" "${sibling%% *}"
+    [ "$verdict" = yes ] || echo "this node has all commits of the other region up to $(time_text "$complete_s")"
+}
+
+name_risk() {
+    name_losses
+    echo "Go on only if the other region serves nobody."
 }
 
 grant() {
@@ -241,18 +254,16 @@ take_grant() {
     [ ! -e "$passive" ] || [ -z "$own_lineage" ] || [ -e "$rewinding" ] || is_running || hindered_or_start
     read_own_data
     judge_takeover "$1"
+    [ "$verdict" = yes ] || need consent name_risk
     # A node that takes over does not answer. Of two that try at once, at least one therefore gives up.
     answering=$(echo "$far" | awk '$2 != "silent" { print $1 " silent" }') has_stopped=yes
     stop_passive
     judge_takeover "$1"
     [ -z "$answering" ] || ! echo "$far" | grep -qxF "$answering" ||
         unchanged "The other region has just stopped answering, and may be taking over. See there: ocf-aws status"
-    if [ -z "${2-}" ]; then
-        name_loss "$of_remote" "$address"
-        warn_of_silence
-        name_loss "$of_sibling" "${sibling%% *}"
-        [ "$verdict" = yes ] || echo "this node has all commits of the other region up to $(time_text "$complete_s")"
-    fi
+    [ "$verdict" = yes ] || need consent name_risk
+    [ -n "${2-}" ] || name_losses
+    begin_changes
     grant
     trap - EXIT
     conclude_takeover
@@ -291,10 +302,11 @@ take_over() {
         unchanged "This region is active already. See: ocf-aws status"
     elif ! may_be_member; then
         unchanged "This region has the ticket, but not for the data of this node. Start the other node. If that does" \
-            "not help, first run: $0 release --force"
+            "not help, first run: $(verb release) --force"
     fi
     exec 7>&-
-    echo "this region has the ticket, and its cluster promotes a database even if this command ends; to cancel: $0 release --force"
+    begin_changes
+    echo "this region has the ticket, and its cluster promotes a database even if this command ends; to cancel: $(verb release) --force"
     await "No database is promoted" is_promoted_under_grant
     settle
     [ -n "${2-}" ] || require_started_ways
@@ -328,7 +340,7 @@ begin() {
     has_new_lineage || return 0
     await "The new database does not start" is_passive_and_usable
     if ! was_never_granted; then
-        echo "this region stays passive, because its database may have served before; to make it the active one, run: $0 take-over"
+        echo "this region stays passive, because its database may have served before; to make it the active one, run: $(verb take-over)"
         return 0
     fi
     located=$(locate_clients) elsewhere=unknown
@@ -336,6 +348,6 @@ begin() {
     [ -z "$import" ] || located=$(echo "$located" | sed '\|/Z[0-9A-Z]* |d')
     case $located in *elsewhere*) elsewhere=yes ;; esac
     require_first_region "$elsewhere" "Remove the service here, and run ocf-aws setup with --replica. \
-To give the clients to the new database all the same, run: $0 take-over --force"
+To give the clients to the new database all the same, run: $(verb take-over) --force"
     take_over --force quietly
 }

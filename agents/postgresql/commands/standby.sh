@@ -1,0 +1,240 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+# --- ocf-aws rejoin and ocf-aws discard -----------------------------------------------------------
+# ocf-aws keeps the database stopped by a ban that expires if it dies. That suffices while the data is intact.
+# While the data is being changed, the constraint of bar_start() holds it too, which does not expire.
+
+# This file exists while the data directory is exchanged.
+replacing=$own/replacing
+
+# Excludes the repair that runs before the cluster starts. The arguments are options of flock.
+hold_data() {
+    create_lock /run/ocf-aws-postgresql-data.lock
+    exec 6>/run/ocf-aws-postgresql-data.lock
+    flock "$@" 6
+}
+
+is_half_made() {
+    [ -e "$rewinding" ] || { [ -e "$replacing" ] && [ ! -e "$data/PG_VERSION" ]; }
+}
+
+rejoin_before_cluster() {
+    hold_data
+    # The agent pgsqlms would have the node fenced.
+    if [ "$agent" = pgsqlms ] && [ -e "$replacing" ] && is_half_made; then
+        fail "A new copy of the database was interrupted. Run: $(verb discard)"
+    fi
+    if [ -n "$remote" ]; then rejoin_region 6>&-; else rejoin 6>&-; fi
+}
+
+# --- keeping the database stopped
+
+has_left_cluster() {
+    located=$(crm_resource --resource db-clone --locate --quiet 2>/dev/null) || return 1
+    ! echo "$located" | grep -qxF "$name"
+}
+
+last_start() {
+    [ ! -e "$data/postmaster.opts" ] || stat --format=%y "$data/postmaster.opts"
+}
+
+stop_standby() {
+    if [ "$in_cluster" = yes ]; then
+        need turn
+        need ban echo "stopping the database of $name"
+        await "The database has not stopped" has_left_cluster
+        settle
+        # An interrupted repair may have left its recovery running.
+        ! is_running || stop_database
+    fi
+    started=$(last_start)
+}
+
+# The agent pgsqlms would have the node fenced for a database that has crashed.
+is_startable() {
+    [ -e "$data/PG_VERSION" ] && ! is_half_made && ! is_running || return 1
+    [ "$agent" = pgsql ] || is_new_copy || control_state | grep -q '^shut down'
+}
+
+unbar() {
+    [ "$in_cluster" = no ] || cibadmin --delete-all --force --xpath "//rsc_location[@id='$bar']"
+}
+
+bar_start() {
+    begin_changes
+    [ "$in_cluster" = yes ] || return 0
+    trap 'data=${data%".$staging"}; ! is_startable || unbar' EXIT
+    trap 'exit 1' INT TERM PIPE
+    cibadmin --modify --scope constraints --xml-text "<constraints><rsc_location id=\"$bar\" rsc=\"db-clone\"
+        node=\"$name\" score=\"-INFINITY\" resource-discovery=\"never\"/></constraints>"
+    settle
+    # A standby that has run meanwhile has confirmed commits which the new copy lacks.
+    [ ! -e "$data" ] || [ "$(last_start)" = "$started" ] || fail "The database was started meanwhile. Run this again."
+}
+
+begin_replacing() {
+    bar_start
+    create_durably "$replacing"
+}
+
+hand_back() {
+    rm -f "$replacing"
+    [ -e "$drop_in" ] || install_drop_in
+    trap - EXIT
+    unbar
+    if [ "$in_cluster" = yes ]; then
+        crm_resource --resource db --node "$name" --refresh --force >/dev/null
+        need start
+    fi
+    echo "the database of $name is ready; start the cluster on this node"
+}
+
+# --- the checks
+
+# streams yes|no: returns whether the standby of this node, or that of another one, receives WAL.
+streams() {
+    for node in $nodes; do
+        [ "$(whether is_own "${node#*=}")" = "$1" ] && [ "${node#*=}" != "$source" ] || continue
+        [ "$(ask "${node#*=}" -c 'SELECT count(*) FROM pg_stat_wal_receiver' 2>/dev/null)" != 1 ] || return 0
+    done
+    return 1
+}
+
+# Sets $source to the address of the active database, or to nothing and $silence to the reason.
+examine_standby() {
+    run_alone
+    hold_data --nonblock || unchanged "The database of this node is being repaired. See: ocf-aws status"
+    in_cluster=$(whether cluster_runs) bar=db-unfinished-on-$name source=''
+    if { is_running && [ ! -e "$data/standby.signal" ]; } || { [ "$in_cluster" = yes ] && [ "$(active_node)" = "$name" ]; }; then
+        unchanged "$name has the active database. Run this on a standby."
+    fi
+    if [ "$in_cluster" = yes ]; then
+        manages_database || unchanged "The database or a node is in maintenance mode. End that first."
+        [ -z "$(unclean_node)" ] || unchanged "The cluster is waiting for the fencing of $(unclean_node). See: ocf-aws status"
+    elif is_running || corosync-cfgtool -s >/dev/null 2>&1; then
+        unchanged "The database or Corosync runs on this node, but Pacemaker does not answer. Start the cluster here."
+    fi
+    ! silence=$(ask_primary 'SELECT host(inet_server_addr())' 2>&1) || source=$(echo "$silence" | tail -n 1)
+    if [ "$agent" = pgsqlms ] && ! has_got ban && streams yes && ! streams no; then
+        unchanged "$name is the only standby that replicates, so commits would wait. First bring the other one back."
+    fi
+}
+
+require_source() {
+    [ -n "$source" ] || unchanged "No active database answers, so this may be the only data. See: ocf-aws status
+$silence"
+}
+
+# Damaged data has no identifier.
+require_same_database() {
+    ours=$(system_identifier 2>/dev/null)
+    theirs=$(ask_primary 'SELECT system_identifier FROM pg_control_system()')
+    [ "${ours:-$theirs}" = "$theirs" ] || refuse_foreign
+}
+
+is_synchronous() {
+    ! has_left_cluster || fail "The cluster has stopped the database of $name. See: ocf-aws status"
+    [ "$(sql 'SELECT status FROM pg_stat_wal_receiver' 2>/dev/null)" = streaming ] || return 1
+    [ "$agent" = pgsqlms ] || [ "$(value "$attr_status" "$name")" = HS:sync ]
+}
+
+# The active database removes old WAL, without which a standby would try for ever.
+require_wal() {
+    ! is_new_copy || return 0
+    end=$(wal_end) size=$(control 'Bytes per WAL segment')
+    segment=$(printf %08X%08X $((0x${end#*-} >> 32)) $(((0x${end#*-} & 0xFFFFFFFF) / size)))
+    kept=$(ask_primary "SELECT min(substr(name, 9) COLLATE \"C\") <= '$segment'
+        FROM pg_ls_dir('pg_wal', false, false) name WHERE name ~ '^[0-9A-F]{24}\$'")
+    [ "$kept" = t ] || [ -n "$(setting restore_command)" ] ||
+        fail "The active database no longer has the WAL that this one needs. Run: $(verb discard)"
+}
+
+await_standby() {
+    settle
+    failures=$(crm_failcount --query --quiet --resource db --node "$name")
+    if [ "$failures" = 0 ] && has_left_cluster; then
+        echo "the database of $name is ready, and starts when standby mode or a ban ends; see: ocf-aws status"
+    elif has_promoted; then
+        echo "waiting for $name to catch up"
+        await "The database does not replicate" is_synchronous
+        echo "$name is a standby, and replicates from $(active_node)"
+    else
+        fail "No database is active. See: ocf-aws status"
+    fi
+}
+
+# --- the commands
+
+name_erased() {
+    echo "This erases the database in $data on $name, with its tablespaces, and copies that on $source."
+    echo "Any commits and settings that only $name has are lost."
+}
+
+# A mount point or a link cannot be renamed.
+copy_in_place() {
+    measure_origin "$source"
+    each_tablespace check_tablespace
+    begin_replacing
+    [ "$agent" = pgsqlms ] || create_durably "$lock"
+    create_durably "$rewinding"
+    erase_tablespaces "$data"
+    find "$data/" -xdev -mindepth 1 -delete
+    copy_database "$source"
+    sync_set_up
+}
+
+# The copy begins after the stop, so that it has every commit that this standby has confirmed.
+copy_standby() {
+    require_source
+    require_same_database
+    is_empty "$data" || need consent name_erased
+    stop_standby
+    echo "copying the database on $source"
+    [ "$agent" = pgsqlms ] || empty_files_of_agent
+    if [ -L "$data" ] || mountpoint -q "$data"; then copy_in_place; else replace_data "$source"; fi
+    hand_back
+}
+
+# The socket of an earlier version moves once the operator has restricted the access.
+protect_socket() {
+    if is_restricted && [ -z "$(socket_setting)" ]; then move_socket; else complete_socket_move; fi
+}
+
+repair_standby() {
+    require_usable_data
+    # The other nodes may be waiting for a database that an interrupted command has barred.
+    [ "$in_cluster" = no ] || [ -n "$(find_in_cib "//rsc_location[@id='$bar']")" ] || require_source
+    stop_standby
+    bar_start
+    remove_stale_locks
+    protect_socket
+    "rejoin_$agent" 6>&- 8>&-
+    [ -z "$source" ] || require_wal
+    hand_back
+}
+
+restart_passive() {
+    hold_watch --wait 60 || unchanged "The database of this node is being repaired. See: ocf-aws status"
+    require_usable_data
+    ! is_empty "$data" || unchanged "There is no database in $data. Run: $(verb discard)"
+    begin_changes
+    stop_passive
+    protect_socket
+    rejoin_region
+}
+
+# make_standby rejoin|discard
+make_standby() {
+    name=$(own_name)
+    if has_got start; then
+        await_standby
+    elif is_empty "$data" && [ ! -e "$own/pgpass" ]; then
+        # This instance has replaced a lost one.
+        begin_changes
+        prepare
+    elif [ -e "$passive" ] || { [ -n "$remote" ] && ! cluster_runs && ! is_running; }; then
+        if [ "$1" = discard ]; then discard; else restart_passive; fi
+    else
+        examine_standby
+        if [ "$1" = discard ] || is_empty "$data"; then copy_standby; else repair_standby; fi
+    fi
+}
