@@ -248,12 +248,13 @@ all: $(LIBEXEC) $(WRAPPERS) $(COPIES) $(READY) $(B)/scenarios.made
 
 HOOKS             := agents/postgresql/hooks
 postgresql_parts   = $(patsubst %,agents/postgresql/%.sh,$1)
-POSTGRESQL_SHARED := state base common access commands/set-up facts/positions commands/rejoin facts/cluster \
+POSTGRESQL_SHARED := state base common dialogue access commands/set-up facts/positions commands/rejoin facts/cluster \
                      facts/attributes facts/claims facts/volumes facts/restore hooks/guard \
                      hooks/lock hooks/spare-wal commands/copy commands/resume commands
 
 POSTGRESQL_SET_UP := commands/replace commands/import commands/prepare commands/switchover commands/migrate \
-                     commands/secure commands/repair-role commands/plan
+                     commands/secure commands/repair-role commands/plan commands/standby commands/confine \
+                     commands/repair
 
 POSTGRESQL_REGIONS := facts/regions facts/heartbeat facts/databases facts/clients hooks/serve hooks/watch \
                       hooks/passive commands/take-over commands/release commands/discard
@@ -284,12 +285,13 @@ $(B)/joined/%: $(HOOKS)/% $(call postgresql_parts,state base)
 	@mkdir -p $(@D)
 	$(INSERT_PARTS)
 
-$(B)/joined/mirror: agents/drbd/facts.sh agents/drbd/clock.sh
+$(B)/joined/mirror: agents/drbd/facts.sh agents/drbd/clock.sh $(call postgresql_parts,dialogue commands/confine)
 $(B)/joined/%: agents/drbd/% agents/drbd/restore.sh $(call postgresql_parts,facts/volumes)
 	@mkdir -p $(@D)
 	$(INSERT_PARTS)
 
 $(COPIES): EDITS := -e '/ocf-aws.postgresql-/!s|/usr/libexec/ocf-aws/postgresql\>|/srv/postgresql-node.sh|' \
+                    -e 's|ocf-aws resume db|/srv/postgresql-node.sh resume|' \
                     -e 's|^psql=.*|psql=/usr/lib/postgresql/15/bin/psql|'
 
 # Join the sources, and keep the licence line of the first one. A cluster may be running the old file.

@@ -27,6 +27,7 @@ enum option_id {
     OPTION_TIMEOUT,
     OPTION_FORCE,
     OPTION_YES,
+    OPTION_SECRET,
     OPTION_TEST,
     OPTION_HELP,
     OPTION_VERSION,

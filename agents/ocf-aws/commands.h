@@ -14,6 +14,12 @@
     X(undrain)                                                                                     \
     X(stop)                                                                                        \
     X(start)                                                                                       \
+    X(rejoin)                                                                                      \
+    X(discard)                                                                                     \
+    X(resume)                                                                                      \
+    X(release)                                                                                     \
+    X(take_over)                                                                                   \
+    X(repair)                                                                                      \
     X(explain)                                                                                     \
     X(report)
 

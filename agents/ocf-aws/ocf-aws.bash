@@ -53,9 +53,9 @@ _ocf_aws() {
         [[ -n $command ]] || words+=' --version'
         ;;
     :*)
-        words=$(awk '/^  [a-z]/ && $1 != "setup" { print $1 }' <<<"$help")
-        # No option may come before setup.
-        [[ $COMP_CWORD -gt 1 ]] || words+=' setup'
+        words=$(awk '/^  [a-z]/ && $1 != "setup" && $1 != "watchdog" { print $1 }' <<<"$help")
+        # No option may come before these.
+        [[ $COMP_CWORD -gt 1 ]] || words+=' setup watchdog'
         ;;
     explain:*) [[ -n $argument ]] || words=$("${1/#\~\//$HOME/}" explain 2>/dev/null | cut -d ' ' -f 1) ;;
     esac

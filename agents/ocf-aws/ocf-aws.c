@@ -86,6 +86,11 @@ static const struct {
                     "",
                     {"do not ask before data is erased or given up",
                      "データを消去または放棄する前に確認しない"}},
+    [OPTION_SECRET] = {"secret",
+                       "",
+                       "=FILE",
+                       {"give the disk the shared secret in this file",
+                        "このファイルの共有シークレットをディスクに設定する"}},
     [OPTION_TEST] = {"test", "", "", {"send a test message", "テストメッセージを送信する"}},
     [OPTION_HELP] = {"help", "-h,", "", {"this text", "この説明を表示する"}},
     [OPTION_VERSION] = {"version", "", "", {"the version of ocf-aws", "バージョンを表示する"}},
@@ -134,6 +139,10 @@ add_help(struct terminal *t)
         .name = "setup",
         .summary = {"write the scripts that protect a service; see: ocf-aws setup --help",
                     "サービスを保護するスクリプトを作成する (ocf-aws setup --help)"}};
+    static const struct command watchdog = {
+        .name = "watchdog",
+        .summary = {"set up sbd on this node, or show its timeouts",
+                    "このノードの sbd を設定する、またはそのタイムアウトを表示する"}};
 
     SAY(t,
         "Usage: ocf-aws COMMAND [OPTION]...\n"
@@ -141,6 +150,7 @@ add_help(struct terminal *t)
         "使い方: ocf-aws コマンド [オプション]...\n"
         "クライアントがサービスを利用できるか、今フェイルオーバーが成功するかを表示します。\n\n");
     add_command(t, &setup);
+    add_command(t, &watchdog);
     for (size_t i = 0; i < ARRAY_LEN(commands); i++) {
         if (commands[i]->summary[0] != NULL) {
             add_command(t, commands[i]);
@@ -260,6 +270,11 @@ run(struct terminal *t, int argc, char **argv)
     }
     if (argc > 1 && strcmp(argv[1], "setup-compare") == 0) {
         return run_with_parts(t, setup_compare, argv + 2);
+    }
+    if (argc > 1 && strcmp(argv[1], "watchdog") == 0) {
+        (void)execv(parts_find_program("watchdog"), argv + 1);
+        return FAIL(t, STATUS_UNKNOWN, "cannot run %s: %s", "%s を実行できません: %s", argv[1],
+                    strerror(errno));
     }
     if (read_options(t, argc, argv, &call) != STATUS_OK) {
         return STATUS_UNKNOWN;

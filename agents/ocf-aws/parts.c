@@ -87,9 +87,8 @@ look_up(const char *list, const char *key)
     return "";
 }
 
-/* Return the path of a program in /usr/libexec/ocf-aws, or in the build of this program. */
-static const char *
-find_program(const char *name)
+const char *
+parts_find_program(const char *name)
 {
     OCF_FREE char *own = realpath("/proc/self/exe", NULL);
     const char *slash = own == NULL ? NULL : strrchr(own, '/');
@@ -115,7 +114,7 @@ run(struct parts *p, const char *command)
     struct err e = {0};
     int rc = 0;
 
-    argv[0] = find_program(argv[0]);
+    argv[0] = parts_find_program(argv[0]);
     rc = program_run(argv, NULL, deadline_in(&clock_system, NULL, PROGRAM_MS, -1), &output, &e);
     if (rc != 0) {
         p->problem = pool_format("%s: %s", command, rc < 0 ? e.text : buf_str(&output));

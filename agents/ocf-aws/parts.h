@@ -64,4 +64,7 @@ const char *parts_text(const struct xml_node *n, enum language language);
 
 #define OCF_PARTS OCF_CLEANUP(parts_done)
 
+/*! \brief Return the path of a program in /usr/libexec/ocf-aws, or in the build of this one. */
+const char *parts_find_program(const char *name);
+
 #endif
