@@ -59,7 +59,7 @@ switchover() {
     fi
     [ "$current" = "$name" ] || fail "Nothing was changed. Run switchover on the active node, $current."
     role=$(check_role)
-    [ "$role" = usable ] || fail "Nothing was changed. The role replicator is $role. Run: $0 repair-role"
+    [ "$role" = usable ] || fail "Nothing was changed. The role replicator is $role. Run: $(verb repair)"
     # shellcheck disable=SC2086 # names of nodes
     choose_target ${1:-$standbys}
 

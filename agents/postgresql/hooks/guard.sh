@@ -42,7 +42,7 @@ judge() {
     restores=$(values "$attr_restored") || exit
     forced=$(value "$attr_forced" "$name") || exit
     verdict=$(decide_in_cluster may-promote positions="$positions" restored="$restores" forced="$forced") || exit
-    advice="; start all databases, or accept a loss with: $0 resume --force"
+    advice="; start all databases, or accept a loss with: $(verb resume) --force"
     case ${verdict%% *} in
     yes)
         withdraw "$attr_waiting" "$name"
@@ -54,9 +54,9 @@ judge() {
     restored)
         if echo "$restores" | grep -qv ' yes$'; then
             reason="its volume was restored, and may have another history"
-            advice="; if no other node is promoted, run on the one whose copy is to be kept: $0 resume --force"
+            advice="; if no other node is promoted, run on the one whose copy is to be kept: $(verb resume) --force"
         else
-            reason="all volumes were restored" advice="; to keep this copy, run here: $0 resume --force"
+            reason="all volumes were restored" advice="; to keep this copy, run here: $(verb resume) --force"
         fi
         ;;
     esac
@@ -128,7 +128,7 @@ admit_if_following() {
         admit
         return $?
         ;;
-    no) reason="has records that the active database lacks; run: $0 rejoin" ;;
+    no) reason="has records that the active database lacks; run: $(verb rejoin)" ;;
     unknown) reason="cannot reach the active database; check TCP 5432" ;;
     *) reason="cannot be compared with the active database; see the system log" ;;
     esac
