@@ -87,7 +87,9 @@ static void
 add_value(const struct finding *f, const char *name, bool is_time, enum place place,
           struct buf *ret)
 {
-    const char *value = finding_get(f, name);
+    /* The commands of ocf-aws take any resource of a service for its name. */
+    bool is_unnamed = strcmp(name, "service") == 0 && finding_get(f, name)[0] == '\0';
+    const char *value = finding_get(f, is_unnamed ? "resource" : name);
     uint64_t at_s = 0;
 
     if (f->n_values == 0) {

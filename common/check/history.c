@@ -52,7 +52,7 @@ history_reason(const struct xml_node *op)
     /* The agent pgsql advises to remove this file, which would start a diverged database. */
     if (strstr(reason, "/srv/postgresql-node/PGSQL.lock") != NULL) {
         return "the database must first be compared with the active one; run on its node: "
-               "/usr/libexec/ocf-aws/postgresql rejoin";
+               "ocf-aws rejoin db";
     }
     if (strstr(reason, "PGSQL.lock") != NULL) {
         return "the database may have diverged; copy it from the active one before it starts again";

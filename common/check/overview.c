@@ -140,6 +140,7 @@ overview_make(const struct snapshot *s, struct deadline d, struct overview *ret)
     databases_check(ret);
     remote_copy_check(ret);
     replicated_disk_check(ret);
+    data_nodes_check(ret);
     check_settings(ret);
     fencer_devices_check(ret);
     for (size_t i = 0; i < ret->services.n; i++) {

@@ -52,6 +52,9 @@ void remote_copy_check(struct overview *o);
 /*! \brief Report the DRBD disks that stay stopped after a restore. */
 void replicated_disk_check(struct overview *o);
 
+/*! \brief Report the nodes that have no copy of replicated data, or an unfinished one. */
+void data_nodes_check(struct overview *o);
+
 /*! \brief Find out which nodes could take over each service. */
 void takeover_check(struct overview *o);
 

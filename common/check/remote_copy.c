@@ -113,6 +113,7 @@ check_node(struct overview *o, const struct xml_node *resource, const char *node
     finding_set(f, "watcher", resource_id(resource));
     finding_set(f, "node", node);
     finding_set(f, "until", until);
+    /* No text has this value, but the JSON does. */
     finding_set(f, "command", buf_str(&program));
 }
 

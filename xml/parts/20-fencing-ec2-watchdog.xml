@@ -9,8 +9,8 @@
     ja="クラスターには、レベルのないフェンスデバイス {has_device} があります。先に削除するか、--fencing ec2 を指定してください。"/>
   <resource id="fence">
     <param name="next_level_after" value="{next_level_after}s" own="yes"
-      en="The time that EC2 gets, as given to `/usr/libexec/ocf-aws/watchdog`. A stop that EC2 has accepted goes on after it, and the agent then starts the instance."
-      ja="EC2 による停止を待つ時間で、`/usr/libexec/ocf-aws/watchdog` に指定した値と同じにする。EC2 が受け付けた停止はその後も続き、完了するとエージェントがインスタンスを起動する。"/>
+      en="The time that EC2 gets, as given to `ocf-aws watchdog`. A stop that EC2 has accepted goes on after it, and the agent then starts the instance."
+      ja="EC2 による停止を待つ時間で、`ocf-aws watchdog` に指定した値と同じにする。EC2 が受け付けた停止はその後も続き、完了するとエージェントがインスタンスを起動する。"/>
     <param name="pcmk_reboot_retries" value="1"
       en="By default Pacemaker runs a failed agent twice before it tries the next level."
       ja="既定値では、Pacemaker は失敗したエージェントを 2 回実行してから次のレベルに進む。"/>

@@ -11,11 +11,11 @@
     en="With three nodes or more, set `suicide`, or the service can run on two nodes. With two nodes and a quorum device, a node without quorum gets some seconds to end the service before it is reset."
     ja="3 ノード以上では、サービスの二重起動を防ぐために `suicide` にする。2 ノードとクォーラムデバイスの構成では、クォーラムを失ったノードは、リセットまでの数秒間にサービスを停止する。"/>
   <property name="stonith-watchdog-timeout" value="{sbd.stonith_watchdog_timeout}" own="yes"
-    en="A lost node counts as reset after this time. With less, the service can run on two nodes. For a token other than 3000, take the value from `/usr/libexec/ocf-aws/watchdog values`."
-    ja="応答しないノードは、この時間の後にリセット済みとみなす。短くすると、サービスが二重に起動するおそれがある。token が 3000 以外の場合は、`/usr/libexec/ocf-aws/watchdog values` の値にする。"/>
+    en="A lost node counts as reset after this time. With less, the service can run on two nodes. For a token other than 3000, take the value from `ocf-aws watchdog values`."
+    ja="応答しないノードは、この時間の後にリセット済みとみなす。短くすると、サービスが二重に起動するおそれがある。token が 3000 以外の場合は、`ocf-aws watchdog values` の値にする。"/>
   <property name="stonith-timeout" value="{sbd.stonith_timeout}" own="yes"
-    en="Each fencing level must end within this time. For a token other than 3000, take the value from `/usr/libexec/ocf-aws/watchdog values`."
-    ja="各フェンシングレベルの制限時間。token が 3000 以外の場合は、`/usr/libexec/ocf-aws/watchdog values` の値にする。"/>
+    en="Each fencing level must end within this time. For a token other than 3000, take the value from `ocf-aws watchdog values`."
+    ja="各フェンシングレベルの制限時間。token が 3000 以外の場合は、`ocf-aws watchdog values` の値にする。"/>
   <resource id="active" agent="ocf:heartbeat:Dummy" group="{group}" rank="10" if="node_count=2 !has_active"
     en="Creates the file by which the quorum device prefers the node with the service. It is the first of the group, so the file also exists while the service starts or stops. Three nodes do not need it."
     ja="クォーラムデバイスがサービスのあるノードを優先するためのファイルを作成する。サービスの起動中と停止中にもファイルがあるよう、グループの先頭に置く。3 ノードでは不要。">

@@ -25,15 +25,32 @@
   <finding id="standby-not-replicating" scope="resource" severity="warning" failover="impossible">
     <cause>the database of {node} runs, but does not replicate</cause>
     <cause-ja>{node} のデータベースは稼働していますが、レプリケーションしていません</cause-ja>
-    <remedy>check that TCP {port} is open between the nodes, and read the log of PostgreSQL on {node}; a standby that has missed too much needs a new copy</remedy>
-    <remedy-ja>ノード間で TCP {port} が通るかと、{node} の PostgreSQL のログを確認する。遅れすぎた待機系は再同期する</remedy-ja>
+    <remedy>check that TCP {port} is open between the nodes, and read the log of PostgreSQL on {node}; a standby that has missed too much needs "ocf-aws discard {service}"</remedy>
+    <remedy-ja>ノード間で TCP {port} が通るかと、{node} の PostgreSQL のログを確認する。遅れすぎた待機系は "ocf-aws discard {service}" で再同期する</remedy-ja>
     <page>operate/postgresql.md#a-fenced-node-comes-back</page>
+  </finding>
+  <finding id="database-unfinished" scope="resource" severity="warning" failover="impossible">
+    <cause>the database of {node} stays stopped, because its repair or new copy is not finished</cause>
+    <cause-ja>修復または再同期が完了していないため、{node} のデータベースは停止したままです</cause-ja>
+    <remedy>if that command has ended, run this on {node}; do not remove the constraint yourself</remedy>
+    <remedy-ja>そのコマンドが終了していれば、{node} で次のコマンドを実行する。制約は手動で削除しない</remedy-ja>
+    <command>ocf-aws rejoin {service}</command>
+    <page>operate/postgresql.md#make-a-node-a-standby</page>
+  </finding>
+  <finding id="database-third-node" scope="resource" severity="warning">
+    <cause>{resource} is made for two nodes; with the vote of {added}, one of them can start without the other, and may have old data</cause>
+    <cause-ja>{resource} は 2 ノード用です。{added} の票があると、データが古いかもしれないノードが、相手を待たずに起動できてしまいます</cause-ja>
+    <remedy>remove the added node; for three databases, set the service up again</remedy>
+    <remedy-ja>追加したノードを削除する。3 ノード構成にするには、サービスを再構築する</remedy-ja>
+    <command>pcs cluster node remove {added}</command>
+    <page>operate/changing.md#adding-a-node</page>
+    <crmsh>crm cluster remove {added}</crmsh>
   </finding>
   <finding id="database-restored" scope="resource" severity="warning" failover="impossible">
     <cause>{resource} on {node} has a restored volume, and cannot be promoted</cause>
     <cause-ja>{node} の {resource} はボリュームがリストアされているため、昇格できません</cause-ja>
-    <remedy>let it catch up as a standby; if only the volume of a tablespace was restored, copy the database again</remedy>
-    <remedy-ja>待機系として追い付くのを待つ。テーブル空間のボリュームだけをリストアした場合は、データベースを再同期する</remedy-ja>
+    <remedy>let it catch up as a standby; if only the volume of a tablespace was restored, run "ocf-aws discard {service}" there</remedy>
+    <remedy-ja>待機系として追い付くのを待つ。テーブル空間のボリュームだけをリストアした場合は、そのノードで "ocf-aws discard {service}" を実行する</remedy-ja>
     <page>operate/postgresql.md#a-restored-volume</page>
   </finding>
   <finding id="replication-role-broken" scope="resource" severity="error" failover="impossible">
@@ -41,7 +58,7 @@
     <cause-ja>ロール replicator を使えないため、{node} の {resource} は再接続できません: {error}</cause-ja>
     <remedy>a restored dump can cause this; run this command on the active node</remedy>
     <remedy-ja>ダンプのリストアが原因のことがある。稼働系ノードで次のコマンドを実行する</remedy-ja>
-    <command>/usr/libexec/ocf-aws/postgresql repair-role</command>
+    <command>ocf-aws repair {service}</command>
     <page>operate/postgresql.md#backups</page>
   </finding>
   <finding id="replication-open" scope="resource" severity="note">
@@ -49,7 +66,7 @@
     <cause-ja>{resource} は、全データを読めるロール replicator の接続をクライアントのネットワークからも許可しています</cause-ja>
     <remedy>admit only the nodes, with this command on each of them; the database goes on running</remedy>
     <remedy-ja>各ノードで次のコマンドを実行し、ノードだけを許可する。データベースは停止しない</remedy-ja>
-    <command>/usr/libexec/ocf-aws/postgresql secure</command>
+    <command>ocf-aws repair {service}</command>
     <page>operate/postgresql.md#restrict-access</page>
   </finding>
   <finding id="replication-unencrypted" scope="resource" severity="note">
@@ -57,7 +74,7 @@
     <cause-ja>{resource} は、リージョン間のレプリケーションに TLS を要求していません</cause-ja>
     <remedy>run this command on all four nodes, and then once more on each; the database goes on running</remedy>
     <remedy-ja>4 ノードすべてで次のコマンドを実行し、その後もう一度ずつ実行する。データベースは停止しない</remedy-ja>
-    <command>/usr/libexec/ocf-aws/postgresql secure</command>
+    <command>ocf-aws repair {service}</command>
     <page>operate/postgresql.md#restrict-access</page>
   </finding>
   <finding id="socket-unprotected" scope="resource" severity="note">

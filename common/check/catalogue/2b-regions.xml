@@ -3,9 +3,9 @@
   <finding id="copy-follows" scope="resource" severity="note">
     <cause>{node} replicates from the active region, and has all data up to {until}; it takes over only at your command</cause>
     <cause-ja>{node} は稼働中のリージョンからレプリケーション中で、{until} までのデータがそろっています。引き継ぎは手動です</cause-ja>
-    <remedy>nothing; for a planned move, run "{command} release" in the active region, and then this on {node}</remedy>
-    <remedy-ja>不要。計画切り替えでは、稼働中のリージョンで "{command} release" を実行してから、{node} で次のコマンドを実行する</remedy-ja>
-    <command>{command} take-over</command>
+    <remedy>nothing; for a planned move, run "ocf-aws release {service}" in the active region, and then this on {node}</remedy>
+    <remedy-ja>不要。計画切り替えでは、稼働中のリージョンで "ocf-aws release {service}" を実行してから、{node} で次のコマンドを実行する</remedy-ja>
+    <command>ocf-aws take-over {service}</command>
     <page>operate/disaster-recovery.md#a-planned-move</page>
   </finding>
   <finding id="region-silent" scope="resource" severity="error">
@@ -13,7 +13,7 @@
     <cause-ja>もう一方のリージョンが応答しません。{node} には {until} までのデータがそろっており、引き継ぐと相手のそれ以降の書き込みは失われます</cause-ja>
     <remedy>a region that is only cut off goes on writing, so first make sure that it serves nobody; then run this on {node}</remedy>
     <remedy-ja>通信が切れただけのリージョンは書き込みを続けるため、まず相手がサービスを提供していないことを確かめる。その後、{node} で次のコマンドを実行する</remedy-ja>
-    <command>{command} take-over --force</command>
+    <command>ocf-aws take-over {service} --force</command>
     <details>If the other region returns before you decide, nothing is lost.</details>
     <details-ja>判断する前に相手のリージョンが復旧すれば、データは失われません。</details-ja>
     <page>operate/disaster-recovery.md#a-region-is-lost</page>
@@ -21,22 +21,22 @@
   <finding id="region-superseded" scope="resource" severity="error">
     <cause>the other region has taken over, and does not answer; {node} lacks all that it has written since</cause>
     <cause-ja>もう一方のリージョンが引き継ぎ済みで、応答しません。{node} には、引き継ぎ後の書き込みがまったくありません</cause-ja>
-    <remedy>repair the link or that region; only if it is lost for good, go back to the old data with "{command} take-over --force"</remedy>
-    <remedy-ja>通信経路または相手のリージョンを復旧する。復旧の見込みがない場合に限り、"{command} take-over --force" で古いデータに戻す</remedy-ja>
+    <remedy>repair the link or that region; only if it is lost for good, go back to the old data with "ocf-aws take-over {service} --force"</remedy>
+    <remedy-ja>通信経路または相手のリージョンを復旧する。復旧の見込みがない場合に限り、"ocf-aws take-over {service} --force" で古いデータに戻す</remedy-ja>
     <page>operate/disaster-recovery.md#the-way-back</page>
   </finding>
   <finding id="active-region-outdated" scope="resource" severity="error">
     <cause>the active database lacks commits that {node} has from a later takeover</cause>
     <cause-ja>稼働中のデータベースには、その後の引き継ぎで {node} に書き込まれたコミットがありません</cause-ja>
-    <remedy>that database stops at its next monitor; if it does not, end maintenance mode in its region, and run "{command} release --force" there</remedy>
-    <remedy-ja>そのデータベースは次の監視で停止する。停止しなければ、そのリージョンでメンテナンスモードを解除し、"{command} release --force" を実行する</remedy-ja>
+    <remedy>that database stops at its next monitor; if it does not, end maintenance mode in its region, and run "ocf-aws release {service} --force" there</remedy>
+    <remedy-ja>そのデータベースは次の監視で停止する。停止しなければ、そのリージョンでメンテナンスモードを解除し、"ocf-aws release {service} --force" を実行する</remedy-ja>
     <page>operate/disaster-recovery.md#the-way-back</page>
   </finding>
   <finding id="copy-awaits-promotion" scope="resource" severity="warning">
     <cause>this region has the ticket, and the copy on {node} waits for the database of the other node</cause>
     <cause-ja>このリージョンにはチケットがあり、{node} の複製は、もう一方のノードのデータベースを待っています</cause-ja>
-    <remedy>wait during a takeover, or start the other node; if no database is promoted, run "{command} release --force", and then take over again</remedy>
-    <remedy-ja>引き継ぎ中であれば待つ。もう一方のノードが停止していれば起動する。それでも昇格しなければ、"{command} release --force" を実行してから、引き継ぎをやり直す</remedy-ja>
+    <remedy>wait during a takeover, or start the other node; if no database is promoted, run "ocf-aws release {service} --force", and then take over again</remedy>
+    <remedy-ja>引き継ぎ中であれば待つ。もう一方のノードが停止していれば起動する。それでも昇格しなければ、"ocf-aws release {service} --force" を実行してから、引き継ぎをやり直す</remedy-ja>
     <page>operate/disaster-recovery.md#a-planned-move</page>
   </finding>
   <finding id="no-region-active" scope="resource" severity="error">
@@ -44,7 +44,7 @@
     <cause-ja>稼働中のリージョンがありません。{node} のデータの最終書き込みは {until} です</cause-ja>
     <remedy>run this in the region that is to serve; it refuses if it would lose data</remedy>
     <remedy-ja>サービスを動かすリージョンで次のコマンドを実行する。データを失う場合、コマンドは実行を拒否する</remedy-ja>
-    <command>{command} take-over</command>
+    <command>ocf-aws take-over {service}</command>
     <details>This is so in the middle of a planned move, and after all nodes of the active region were off.</details>
     <details-ja>計画切り替えの途中と、稼働中のリージョンの全ノードが停止した後に、この状態になります。</details-ja>
     <page>operate/disaster-recovery.md#a-planned-move</page>
@@ -59,15 +59,15 @@
   <finding id="copy-behind" scope="resource" severity="warning">
     <cause>the copy on {node} is behind; it has all data up to {until}</cause>
     <cause-ja>{node} の複製が遅れています。{until} までのデータはそろっています</cause-ja>
-    <remedy>wait if this time advances; otherwise read the syslog and the log of the database on {node}; one that has missed too much needs "{command} discard"</remedy>
-    <remedy-ja>この時刻が進んでいれば待つ。進まなければ {node} の syslog とデータベースのログを確認する。遅れすぎたデータベースには "{command} discard" が必要</remedy-ja>
+    <remedy>wait if this time advances; otherwise read the syslog and the log of the database on {node}; one that has missed too much needs "ocf-aws discard {service}"</remedy>
+    <remedy-ja>この時刻が進んでいれば待つ。進まなければ {node} の syslog とデータベースのログを確認する。遅れすぎたデータベースには "ocf-aws discard {service}" が必要</remedy-ja>
     <page>operate/disaster-recovery.md</page>
   </finding>
   <finding id="copy-unusable" scope="resource" severity="warning">
     <cause>the copy on {node} is unusable and will not be promoted: it is stopped, or in the middle of a resync</cause>
     <cause-ja>{node} の複製は停止中または再同期の途中で、使用できません。昇格もされません</cause-ja>
-    <remedy>keep the active region running until the resync has ended; if a copy or a rewind of PostgreSQL was interrupted, run "{command} discard" on {node}</remedy>
-    <remedy-ja>再同期が終わるまで、稼働中のリージョンを停止しない。PostgreSQL のコピーや巻き戻しが中断した場合は、{node} で "{command} discard" を実行する</remedy-ja>
+    <remedy>keep the active region running until the resync has ended; if a copy or a rewind of PostgreSQL was interrupted, run "ocf-aws discard {service}" on {node}</remedy>
+    <remedy-ja>再同期が終わるまで、稼働中のリージョンを停止しない。PostgreSQL のコピーや巻き戻しが中断した場合は、{node} で "ocf-aws discard {service}" を実行する</remedy-ja>
     <page>operate/disaster-recovery.md</page>
   </finding>
   <finding id="mirror-interrupted" scope="resource" severity="warning">
@@ -84,7 +84,7 @@
     <cause-ja>{node} はサービスを提供していません。稼働中のリージョンにない可能性のある、{until} ごろまでのデータを保持しています</cause-ja>
     <remedy>save what you need; then run this on {node}, which erases its data and copies that of the active region</remedy>
     <remedy-ja>必要なデータを退避してから、{node} で次のコマンドを実行する。このノードのデータは消去され、稼働中のリージョンから複製される</remedy-ja>
-    <command>{command} discard</command>
+    <command>ocf-aws discard {service}</command>
     <page>operate/disaster-recovery.md#the-way-back</page>
   </finding>
   <finding id="copy-unknown" scope="resource" severity="unknown">

@@ -162,7 +162,7 @@
     <cause-ja>{resource} はコピーした {file} に依存しており、アップグレードでは修正されません。0.2.0 のコピーはコミットを失うことがあります</cause-ja>
     <remedy>change to the installed programs on each node; the database goes on running</remedy>
     <remedy-ja>各ノードで、インストール済みのプログラムに移行する。データベースは停止しない</remedy-ja>
-    <command>/usr/libexec/ocf-aws/postgresql migrate</command>
+    <command>ocf-aws repair {service}</command>
     <page>operate/postgresql.md#update-the-scripts</page>
   </finding>
   <finding id="scripts-half-migrated" scope="resource" severity="warning">
@@ -170,7 +170,7 @@
     <cause-ja>インストール済みのプログラムへの移行が完了していません。{resource} の {parameter} が以前の値のままです</cause-ja>
     <remedy>run the migration on each node; the last one changes the resource</remedy>
     <remedy-ja>各ノードで移行を実行する。最後のノードでリソースが変更される</remedy-ja>
-    <command>/usr/libexec/ocf-aws/postgresql migrate</command>
+    <command>ocf-aws repair {service}</command>
     <page>operate/postgresql.md#update-the-scripts</page>
   </finding>
   <finding id="nfs-clients-kept-locally" scope="resource" severity="error">
@@ -207,17 +207,25 @@
   <finding id="disk-restored" scope="resource" severity="error" failover="impossible">
     <cause>the disk of {node} stays stopped: {volume} is not the volume that it had, and may have old data from a snapshot</cause>
     <cause-ja>{node} のディスクは停止したままです。{volume} は以前のボリュームと異なり、スナップショットの古いデータの可能性があります</cause-ja>
-    <remedy>if no node serves, first run "/usr/libexec/ocf-aws/mirror {disk} take-over --force" on the node whose data you want; then run this on the node that does not serve, which erases its data and copies the other disk</remedy>
-    <remedy-ja>どのノードでもサービスが動いていなければ、まず残したいデータのあるノードで "/usr/libexec/ocf-aws/mirror {disk} take-over --force" を実行する。その後、サービスが動いていない方のノードで次のコマンドを実行する。そのノードのデータは消去され、相手から複製される</remedy-ja>
-    <command>/usr/libexec/ocf-aws/mirror {disk} discard</command>
+    <remedy>if no node serves, first run "ocf-aws resume {disk} --force" on the node whose data you want; then run this on the node that does not serve, which erases its data and copies the other disk</remedy>
+    <remedy-ja>どのノードでもサービスが動いていなければ、まず残したいデータのあるノードで "ocf-aws resume {disk} --force" を実行する。その後、サービスが動いていない方のノードで次のコマンドを実行する。そのノードのデータは消去され、相手から複製される</remedy-ja>
+    <command>ocf-aws discard {disk}</command>
     <page>set-up/drbd.md#a-restored-volume</page>
+  </finding>
+  <finding id="data-not-confined" scope="resource" severity="warning">
+    <cause>{resource} is not kept from an added node, which has no copy of the data</cause>
+    <cause-ja>{resource} は、データを持たない追加ノードでも起動される設定になっています</cause-ja>
+    <remedy>run this on a node that has the data</remedy>
+    <remedy-ja>データのあるノードで次のコマンドを実行する</remedy-ja>
+    <command>ocf-aws repair {service}</command>
+    <page>operate/changing.md#adding-a-node</page>
   </finding>
   <finding id="disk-kept" scope="resource" severity="warning" failover="impossible">
     <cause>the disk of {node} stays stopped with its data, because the data of the other node was chosen</cause>
     <cause-ja>相手ノードのデータが選ばれたため、{node} のディスクはデータを保持したまま停止しています</cause-ja>
     <remedy>save what you need; then run this on {node}, which erases its data and copies the other disk</remedy>
     <remedy-ja>必要なデータを退避してから、{node} で次のコマンドを実行する。このノードのデータは消去され、相手から複製される</remedy-ja>
-    <command>/usr/libexec/ocf-aws/mirror {disk} discard</command>
+    <command>ocf-aws discard {disk}</command>
     <page>set-up/drbd.md#a-restored-volume</page>
   </finding>
   <finding id="disk-restore-unnoticed" scope="resource" severity="note">
@@ -230,15 +238,15 @@
   <finding id="disk-without-secret" scope="resource" severity="note">
     <cause>{resource} has no shared secret, so DRBD accepts any peer with the address of the other node</cause>
     <cause-ja>{resource} には共有シークレットがなく、DRBD は相手ノードのアドレスからの接続をすべて受け入れます</cause-ja>
-    <remedy>give both nodes a secret with /usr/libexec/ocf-aws/drbd-secret; the service keeps running</remedy>
-    <remedy-ja>/usr/libexec/ocf-aws/drbd-secret で両ノードにシークレットを設定する。サービスは停止しない</remedy-ja>
+    <remedy>give both nodes a secret with "ocf-aws repair {service} --secret=FILE"; the service keeps running</remedy>
+    <remedy-ja>"ocf-aws repair {service} --secret=FILE" で両ノードにシークレットを設定する。サービスは停止しない</remedy-ja>
     <page>set-up/drbd.md#disks-of-earlier-versions</page>
   </finding>
   <finding id="mirror-disconnected" scope="resource" severity="warning">
     <cause>the other node answers, but the mirror does not replicate; {node} has all data up to {until}</cause>
     <cause-ja>相手ノードは応答しますが、ミラーは複製されていません。{node} には {until} までのデータがそろっています</cause-ja>
-    <remedy>repair the connection of DRBD, or the other node; only if its disk is lost, accept the loss with "{command} take-over --force" on {node}</remedy>
-    <remedy-ja>DRBD の接続または相手ノードを復旧する。相手のディスクが失われた場合に限り、{node} で "{command} take-over --force" を実行して損失を受け入れる</remedy-ja>
+    <remedy>repair the connection of DRBD, or the other node; only if its disk is lost, accept the loss with "ocf-aws take-over {service} --force" on {node}</remedy>
+    <remedy-ja>DRBD の接続または相手ノードを復旧する。相手のディスクが失われた場合に限り、{node} で "ocf-aws take-over {service} --force" を実行して損失を受け入れる</remedy-ja>
     <page>operate/disaster-recovery.md</page>
   </finding>
   <finding id="mirror-time-paused" scope="resource" severity="note">
