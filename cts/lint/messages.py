@@ -49,7 +49,18 @@ SHELL_MESSAGE = re.compile(
     r"""(?:\b(?:reason|advice)="|"ocf-exit-reason:|\brefuse (?:"\$OCF_\w+" )?")([^"\n]*)"""
 )
 SHELL_FILES = ("postgresql/hooks/*", "drbd/drbd", "remote-copy/remote-copy")
-SHELL_VARIABLE = re.compile(r"\$(\w+|\{[^}]*\})")
+SHELL_VARIABLE = re.compile(r"\$(\w+|\{[^}]*\}|\(verb \w+\))")
+VERB_MESSAGE = re.compile(
+    r'\b(?:(?:fail|unchanged|echo|await|refuse|cancel_takeover) (?:"%s" )?|(?:hindrance|anyway|loss)=)'
+    r'"((?:\\"|[^"\n\\])*)'
+)
+NO_SENTENCE = re.compile(r"^(host=|unusable:|usage:|unix_socket|drbd-secret:)")
+_COMMANDS = """confine copy discard migrate rejoin release repair repair-role replace resume secure
+    standby take-over"""
+VERB_FILES = (
+    *(f"agents/postgresql/commands/{name}.sh" for name in _COMMANDS.split()),
+    *(f"agents/drbd/{name}" for name in ("mirror", "facts.sh", "drbd-secret")),
+)
 
 
 def c_strings(source: str) -> Iterator[tuple[str, list[str]]]:
@@ -90,6 +101,16 @@ def shell_messages(source: str) -> Iterator[str]:
             yield text
 
 
+def verb_messages(source: str) -> Iterator[str]:
+    """Yield the sentences of a program whose output a command for data shows."""
+    source = re.sub(r'" \\\n\s*"', " ", source).replace("\\\n", "")
+    source = SHELL_VARIABLE.sub("%s", re.sub(r"\$\([^()]*\)|\$\*", "%s", source))
+    for found in VERB_MESSAGE.findall(source):
+        for sentence in re.split(r"\.(?: |$)", found.replace('\\"', '"')):
+            if WORDS.search(sentence) and not NO_SENTENCE.search(sentence):
+                yield sentence
+
+
 def messages() -> dict[str, str]:
     """Return all texts that need a translation, each with a file that has it."""
     found: dict[str, str] = {}
@@ -101,6 +122,8 @@ def messages() -> dict[str, str]:
         for path in sorted((REPOSITORY / "agents").glob(pattern)):
             name = str(path.relative_to(REPOSITORY))
             found |= dict.fromkeys(shell_messages(path.read_text()), name)
+    for name in VERB_FILES:
+        found |= dict.fromkeys(verb_messages((REPOSITORY / name).read_text()), name)
     return found
 
 
