@@ -5,6 +5,7 @@ The operator does what docs/operate/postgresql.md says, and never gives a comman
 that accepts the loss of commits.
 """
 
+import re
 import subprocess
 import time
 import xml.etree.ElementTree as ET
@@ -21,7 +22,7 @@ from chaos.postgresql_cluster import address, answer, is_idle, view
 RECOVERY_S = 300
 # How long an idle cluster may leave something undone before the operator acts.
 _PATIENCE_S = 20
-_ADVICE_TO_COPY = "standby ADDRESS-OF-THE-ACTIVE-NODE"
+_ADVICE_TO_COPY = re.compile("ocf-aws discard|standby ADDRESS-OF-THE-ACTIVE-NODE")
 _STREAMING = "SELECT application_name FROM pg_stat_replication WHERE state = 'streaming'"
 
 
@@ -121,7 +122,7 @@ class Operator:
             self._lab.exec(node, "systemctl", "start", "pacemaker", timeout_s=RECOVERY_S)
         except LabError as error:
             # A copy would hide a start that fails for no good reason.
-            if active is None or _ADVICE_TO_COPY not in str(error):
+            if active is None or not _ADVICE_TO_COPY.search(str(error)):
                 raise
             self._note(f"operator: {error}")
             self._act(f"copy the database to {node}")

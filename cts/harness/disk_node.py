@@ -6,6 +6,7 @@ The stand-ins answer as DRBD 8.4 does, and log the calls that change something.
 
 import os
 import re
+import shutil
 import subprocess
 import xml.etree.ElementTree as ET
 from pathlib import Path
@@ -53,6 +54,8 @@ class DiskNode:
             text = self.relocated((BUILD / path).read_text())
             self.write(f"usr/libexec/ocf-aws/{Path(path).name}", text).chmod(0o755)
         (root / "usr/libexec/ocf-aws/decide").symlink_to(BUILD / "libexec/decide")
+        # It calls the programs that are installed beside it.
+        shutil.copy(BUILD / "bin/ocf-aws", self.write("usr/bin/ocf-aws", ""))
         self.write("resource.d/linbit/drbd", '#!/bin/sh\necho "linbit $1" >>calls').chmod(0o755)
         for path in (
             "proc/drbd",
@@ -94,6 +97,7 @@ class DiskNode:
             argv,
             cwd=self.root,
             env=environment,
+            stdin=subprocess.DEVNULL,
             capture_output=True,
             text=True,
             timeout=120,

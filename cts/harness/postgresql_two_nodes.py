@@ -40,15 +40,16 @@ RECOVERY_S = 480
 
 
 def follow(lab: Lab, node: str, title: str) -> str:
-    """Run the commands of a section of the page, which are written for n1, on a node."""
-    (other,) = (member for name, member in lab.topology.nodes.items() if name != node)
-    block = manual.commands(PAGE, title)[0]
-    return manual.run(lab, node, block.replace("n1", node).replace("10.0.4.10", other.enis[0].ip))
+    """Run the command of a section of the page, and agree to what it gives up."""
+    return manual.run(lab, node, f"{manual.commands(PAGE, title)[0].strip()} --yes")
 
 
 def rejoin(lab: Lab, node: str) -> None:
     """Make the database of a node a standby, with a new copy if the script asks for one."""
-    if "is not repaired" in follow(lab, node, "Make a node a standby"):
+    command = manual.commands(PAGE, "Make a node a standby")[0].split()
+    done = lab.exec(node, *command, check=False, timeout_s=RECOVERY_S)
+    if done.returncode != 0:
+        assert "ocf-aws discard" in done.stderr, done.stderr
         follow(lab, node, "Copy the database again")
 
 

@@ -143,7 +143,7 @@ class Site:
         """
         for node, finding in self.findings(wanted).items():
             done = self.lab.exec(
-                node, "sh", "-c", finding["command"], check=False, timeout_s=WAIT_S
+                node, "sh", "-c", f"{finding['command']} --yes", check=False, timeout_s=WAIT_S
             )
             if done.returncode == 0:
                 return complete_until(finding) - time.time() + time.monotonic()
@@ -152,7 +152,7 @@ class Site:
 
     def discard(self) -> None:
         for node, finding in self.findings("unreplicated-data-kept").items():
-            self.lab.exec(node, "sh", "-c", finding["command"], timeout_s=WAIT_S)
+            self.lab.exec(node, "sh", "-c", f"{finding['command']} --yes", timeout_s=WAIT_S)
 
     def switch(self, how: str, machines: list[str]) -> None:
         for name in machines:

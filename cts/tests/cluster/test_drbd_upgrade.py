@@ -101,7 +101,7 @@ def test_active_node_is_lost_and_comes_back_from_a_snapshot(operator, lost_rows)
     setup.wait_formed(lab)
     remedy = status.wait_for(lab, heir, "disk-restored").finding("disk-restored")["command"]
     assert lab.exec(heir, "drbdadm", "cstate", "db").stdout == "WFConnection\n"
-    run(lab, remedy, active)
+    run(lab, f"{remedy} --yes", active)
     wait_in_sync(lab)
 
 
@@ -116,7 +116,8 @@ def test_one_command_chooses_among_two_restored_volumes(operator, lost_rows):
     setup.wait_formed(lab)
     status.wait_for(lab, chosen, "disk-restored")
     assert "only data" in lab.exec(active, *MIRROR.split(), "discard", check=False).stderr
-    run(lab, f"{MIRROR} take-over --force", chosen)
+    run(lab, "ocf-aws resume db --force --yes", chosen)
     assert lost_rows() == 0
     run(lab, f"{MIRROR} discard", active)
     wait_in_sync(lab)
+    run(lab, "ocf-aws rejoin db", active)

@@ -296,7 +296,7 @@ class TestThreeNodes:
             with until_it_boots(lab, active):
                 lab.kill(active)
             lab.kill(active)
-        three.wait_refusal(slow, "resume --force")
+        three.wait_refusal(slow, "resume db --force")
         lab.exec(slow, SCRIPT, "resume", "--force")
         until(lambda: active_node(lab) == slow, SETTLE_S, f"{slow} to be promoted", 1)
         refused = lab.exec(quick, SCRIPT, "rejoin", check=False)

@@ -70,9 +70,10 @@ def test_copies_of_the_release_are_migrated_while_a_client_writes(
             assert f"still uses {COPY}" in lab.exec(first, SCRIPT, "resume", check=False).stderr
             assert f"same command on: {' '.join(others)}" in manual.run(lab, first, migrate)
             assert findings(lab, first) == {"scripts-half-migrated"}
-            for node in [*others, first]:
+            for node in others:
                 manual.run(lab, node, migrate)
                 writer.wait_write()
+            lab.exec(first, SCRIPT, "migrate")
             assert [findings(lab, node) for node in lab.topology.nodes] == [set()] * nodes
             assert (wait_healthy(lab), start_times(lab)) == (first, started)
             assert failures(lab) == []

@@ -52,13 +52,13 @@ def test_replicated_database_is_secured_under_a_writer(agents, tmp_path, count):
             ALTER DATABASE template1 SET search_path = public, pg_catalog'""")
 
         def move_socket(node):
-            run(lab, node.name, commands(PAGE, "Protect the socket")[0].replace("n1", node.name))
+            run(lab, node.name, commands(PAGE, "Make a node a standby")[0])
             wait_healthy(lab)
 
         with writing(lab, tmp_path / "client.jsonl") as writer:
             wait_for_notes(lab, OPEN, SOCKET)
             for node in nodes:
-                run(lab, node.name, commands(PAGE, "Restrict access")[0])
+                run(lab, node.name, commands(PAGE, "Restrict access")[0].strip() + " --yes")
             wait_for_notes(lab, SOCKET)
             for node in others:
                 move_socket(node)
@@ -70,7 +70,7 @@ def test_replicated_database_is_secured_under_a_writer(agents, tmp_path, count):
             active.sql("ALTER ROLE replicator PASSWORD 'of-another-cluster'")
             found = status.ask(lab, "n1", "check")
             assert "would work" not in active.attempt("ocf-aws status").stdout
-            assert "repair-role" in active.refusal(f"{SCRIPT} switchover")
+            assert "ocf-aws repair" in active.refusal(f"{SCRIPT} switchover")
             active.sh(found.finding("replication-role-broken")["command"])
             assert writer.observe("active node killed").lost == []
 
@@ -86,6 +86,11 @@ def test_socket_of_a_single_database_is_moved(agents):
                 psql={programs}/psql pgdata=/srv/data socketdir=/tmp --wait""")
         wait_for_notes(lab, SOCKET)
         assert "Stop it first" in node.refusal(f"{SCRIPT} reserve-socket 5432")
-        run_by_prompt(lab, commands(PAGE, "The socket of a replicated disk")[0])
+        run_by_prompt(
+            lab,
+            commands(PAGE, "The socket of a replicated disk")[0].replace(
+                "repair db", "repair db-postgres"
+            ),
+        )
         wait_for_notes(lab)
         assert node.sql("SHOW unix_socket_directories") == "/run/postgresql"

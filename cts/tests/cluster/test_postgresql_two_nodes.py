@@ -126,6 +126,7 @@ def test_data_of_an_interrupted_rewind_is_copied_again(cluster: Cluster) -> None
         assert "pg_rewind has not finished" in lab.exec(active, SCRIPT, "rejoin").stdout
         until(lambda: active in lab.online(), SETTLE_S, f"{active} to be online", 1)
         two_nodes.follow(lab, active, "Copy the database again")
+        lab.exec(active, "pcs", "node", "unstandby", active)
 
     result = cluster[1].observe("interrupted rewind", interrupt)
     assert result.lost == []

@@ -2,6 +2,7 @@
 """System 8: two nodes of PostgreSQL in each of two regions. Each test leaves all four replicating."""
 
 import random
+import re
 import time
 from concurrent.futures import ThreadPoolExecutor
 
@@ -161,7 +162,7 @@ def test_regions_that_lose_each_other_do_not_both_accept_writes(scene):
     for finding in far.findings("region-silent").values():
         assert "only cut off goes on writing" in finding["remedy"]
         assert (
-            finding["command"]
+            re.sub(r"take-over \S+", "take-over db", finding["command"])
             in commands("docs/operate/disaster-recovery.md", "A region is lost")[0]
         )
     status.record(lab, far.nodes[0], "region-silent")
@@ -187,7 +188,10 @@ def test_region_is_lost_with_its_api_and_the_way_back(scene):
     lab.heal()
     home.switch("on", home.machines)
     kept = home.findings("unreplicated-data-kept")[active]
-    assert kept["command"] in commands("docs/operate/disaster-recovery.md", "The way back")[0]
+    assert (
+        re.sub(r"\S+$", "db", kept["command"])
+        in commands("docs/operate/disaster-recovery.md", "The way back")[0]
+    )
     status.record(lab, active, "region-returned")
     assert not lost & scene.missing(active)
     as_client = (

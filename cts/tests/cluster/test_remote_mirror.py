@@ -112,7 +112,7 @@ def test_asynchronous_mirror_fails_over_only_by_command(tmp_path):
         assert written < promised("region-silent") < cut
         assert "does not answer" in refusal(osaka, "take-over")
         assert {one.node for one in history.active_periods(lab, f"{name}-postgres")} == {tokyo}
-        run(lab, status.ask(lab, osaka).finding("region-silent")["command"], osaka)
+        run(lab, status.ask(lab, osaka).finding("region-silent")["command"] + " --yes", osaka)
         wait_served_by(lab, osaka)
         assert rows(lab) == ["replicated"]
         ask(lab, "INSERT INTO t VALUES ('in-osaka')")
@@ -127,7 +127,7 @@ def test_asynchronous_mirror_fails_over_only_by_command(tmp_path):
         run(lab, "grep -rq only-in-tokyo /mnt/postgresql/pg_wal", tokyo)
         assert "Unmount" in refusal(tokyo, "discard")
         run(lab, f"drbdadm pause-sync {name}", osaka)
-        run(lab, f"umount /mnt; {kept.finding('unreplicated-data-kept')['command']}", tokyo)
+        run(lab, f"umount /mnt; {kept.finding('unreplicated-data-kept')['command']} --yes", tokyo)
         resync = ["drbdadm", "dstate", name]
         until(lambda: "Inconsistent" in lab.exec(osaka, *resync).stdout, SETTLE_S, "the resync", 3)
         status.wait_for(lab, osaka, "copy-unusable")

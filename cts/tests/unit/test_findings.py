@@ -41,7 +41,7 @@ ELEMENTS = {
     "page",
 }
 SET_FROM_AN_ERROR = {"error", "advice", "command", "short"}
-SET_BY_CALLERS = {"resource"}
+SET_BY_CALLERS = {"resource", "service"}
 
 
 class Use(NamedTuple):

@@ -182,6 +182,71 @@ def test_time_is_not_written_through_a_file_of_the_user(node, plant):
         clock.unlink()
 
 
+# --- the verbs of ocf-aws ------------------------------------------------------------------------
+
+as_root = pytest.mark.skipif(os.geteuid() != 0, reason="the verbs need root")
+
+
+def verb(node, words, code=0, answer=None):
+    """With an answer, the command has a terminal. A refusal must change nothing."""
+    line = f"usr/bin/ocf-aws {words}"
+    if answer is not None:
+        line = f"echo {answer} | script -qec '{line}' /dev/null"
+    before = node.cib.read_text()
+    node.calls()
+    said = node.run("sh", "-c", line, code=code)
+    assert code != 1 or (node.cib.read_text(), node.calls()) == (before, "")
+    return said
+
+
+@as_root
+def test_verb_asks_before_it_declares_the_other_node_off(node):
+    node.lose_other()
+    node.drbd("Secondary")
+    assert "ocf-aws take-over db --force" in verb(node, "take-over db --yes", 1)
+    said = verb(node, "take-over db --force", 1)
+    assert "n1 has written after 2026-12-31" in said and "add --yes" in said
+    verb(node, "take-over db --force", 1, answer="no")
+    node.tool("crm_resource", PROMOTE)
+    verb(node, "take-over db --force", answer="yes")
+    assert marks(node) == ["kept", "active"]
+
+
+@as_root
+def test_verb_erases_a_restored_disk_only_with_consent(node):
+    assert "replicates from n1" in verb(node, "rejoin db")
+    node.drbd(None)
+    agent(node, "start")
+    node.attach("vol-0000000b")
+    assert "ocf-aws discard db" in verb(node, "rejoin db", 1)
+    assert "This erases the disk" in verb(node, "discard db", 1)
+    said = node.run("env", "LANG=ja_JP.UTF-8", "usr/bin/ocf-aws", "discard", "db", code=1)
+    assert "消去し、n1 からコピーします。" in said
+    verb(node, "discard db --yes")
+    assert "create-md" in node.calls()
+    verb(node, "discard db --yes", 1)
+
+
+@as_root
+def test_exit_code_of_a_verb_tells_whether_it_has_begun(node):
+    assert "the cluster has: db" in verb(node, "release shop", 3)
+    assert "leave out --force" in verb(node, "release db --force", 1)
+    assert "has not stopped" in verb(node, "release db", 2)
+
+
+@pytest.mark.parametrize("is_old", [False, pytest.param(True, marks=as_root)])
+def test_added_node_gets_no_disk(node, is_old):
+    if is_old:
+        added = "//rsc_location[@resource-discovery] | //nvpair[@name='clone-max']"
+        node.run("cibadmin", "--delete-all", "--force", "--xpath", added)
+        verb(node, "repair db")
+    node.run("cibadmin", "--create", "--scope=nodes", "--xml-text", '<node id="3" uname="n3"/>')
+    node.simulate("--node-up=n3")
+    used = ET.parse(node.cib).iterfind("status/*[@uname='n3']//lrm_resource")
+    assert {one.get("id") for one in used} & {"health", "db-drbd", "db-volume"} == {"health"}
+    assert node.run("crm_mon", "--output-as=xml").count('<resource id="db-drbd"') == 2
+
+
 # --- the agent -----------------------------------------------------------------------------------
 
 

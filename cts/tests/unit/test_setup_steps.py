@@ -108,7 +108,7 @@ def test_original_that_has_changed_is_offered_beside_its_left_copy(steps, start)
         ("", "yes", "called begin"),
         ("", "no", "nothing to change"),
         ("node=b", "yes", "run this on a"),
-        ("configured=''", "no", "postgresql take-over"),
+        ("configured=''", "no", "ocf-aws take-over db"),
     ],
 )
 def test_first_region_is_activated_whenever_its_database_is_new(steps, situation, is_new, said):

@@ -331,7 +331,7 @@ def test_advice_to_remove_the_lock_file_is_replaced() -> None:
     count = '<nvpair id="f" name="fail-count-db#start_0" value="INFINITY"/>'
     add(f"{node}/transient_attributes/*", count)(root)
     shown = status(ET.tostring(root, encoding="unicode"), "--json").stdout
-    assert ("PGSQL.lock" in shown, "postgresql rejoin" in shown) == (False, True)
+    assert ("PGSQL.lock" in shown, "ocf-aws rejoin db" in shown) == (False, True)
 
 
 @pytest.mark.parametrize("kept", [(), ("fence_ec2_instance", "instance-health")])

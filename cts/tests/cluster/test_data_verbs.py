@@ -1,0 +1,75 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""`ocf-aws rejoin` and `discard` for PostgreSQL, while a client writes."""
+
+import pytest
+from harness import status
+from harness.lab_names import lab_name
+from harness.postgresql_alone import Node
+from harness.replicated_postgresql import load, prepare, three_zones, wait_healthy, writing
+from lab.state import until
+
+pytestmark = pytest.mark.long
+
+# The command and its program die when the old data is gone, and the new data is not in its place.
+KILLED = r"""mkdir -p /srv/bin
+cat >/srv/bin/mv <<'END'
+#!/bin/sh
+/bin/mv "$@" || exit
+case $* in *discarded) kill -KILL $PPID $(ps -o ppid= $PPID) ;; esac
+END
+chmod -R 755 /srv/bin
+PATH=/srv/bin:$PATH ocf-aws discard db --yes
+"""
+
+
+@pytest.fixture(scope="module", params=[2, 3])
+def cluster(request, agents, tmp_path_factory):
+    with three_zones(lab_name(f"pgverbs{request.param}"), request.param, agents=agents) as lab:
+        prepare(lab)
+        load(lab)
+        with writing(lab, tmp_path_factory.mktemp("client") / "record.jsonl") as writer:
+            yield lab, writer
+
+
+@pytest.fixture
+def nodes(cluster):
+    """The active node, and then the standbys."""
+    lab, writer = cluster
+    active = wait_healthy(lab)
+    yield [Node(lab, name) for name in sorted(lab.topology.nodes, key=active.__ne__)]
+    assert wait_healthy(lab) == active
+    writer.wait_write()
+    assert writer.losses(active) == []
+    assert lab.cluster().find(".//fence_event") is None
+    left = lab.exec(active, "cibadmin", "--query", "--scope=constraints").stdout
+    assert "unfinished" not in left and "ocf-aws-operation" not in left
+
+
+def test_standby_is_restarted_but_not_erased_unasked(nodes):
+    active, standby, *_ = nodes
+    for command in ("rejoin db", "discard db --yes"):
+        assert "has the active database" in active.refusal(f"ocf-aws {command}")
+    assert "active already" in standby.refusal("ocf-aws resume db --force --yes")
+    standby.sh("touch /srv/postgresql/mine")
+    assert "add --yes" in standby.refusal("ocf-aws discard db </dev/null")
+    assert f"replicates from {active.name}" in standby.sh("PGPORT=1 ocf-aws rejoin db")
+    standby.sh("rm /srv/postgresql/mine")
+
+
+def test_half_made_copy_stays_stopped_when_the_ban_expires(nodes):
+    active, standby, *others = nodes
+    standby.refusal(KILLED)
+    for other in others:
+        assert "only standby that replicates" in other.refusal("ocf-aws rejoin db")
+    expired = "[ $(date +%s) -gt $(crm_attribute -Gq --name ocf-aws-operation-end) ]"
+    until(lambda: active.attempt(expired).returncode == 0, status.SETTLE_S, "the ban to expire", 3)
+    active.sh(f"crm_resource --refresh --resource db --node {standby.name}; crm_resource --wait")
+    assert active.lab.cluster().find(f".//failure[@node='{standby.name}'][@task='start']") is None
+    standby.sh(status.ask(active.lab, active.name).finding("database-unfinished")["command"])
+
+
+def test_copy_is_made_while_the_cluster_is_stopped_on_the_node(nodes):
+    standby = nodes[1]
+    standby.sh("systemctl stop pacemaker corosync; touch /srv/postgresql/mine")
+    assert "start the cluster" in standby.sh("ocf-aws discard db --yes")
+    standby.sh("test ! -e /srv/postgresql/mine; systemctl start corosync pacemaker")
