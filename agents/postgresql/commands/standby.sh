@@ -93,7 +93,7 @@ hand_back() {
 # streams yes|no: returns whether the standby of this node, or that of another one, receives WAL.
 streams() {
     for node in $nodes; do
-        [ "$(whether is_own "${node#*=}")" = "$1" ] && [ "${node#*=}" != "$source" ] || continue
+        [ "$(whether is_own "${node#*=}")" = "$1" ] || continue
         [ "$(ask "${node#*=}" -c 'SELECT count(*) FROM pg_stat_wal_receiver' 2>/dev/null)" != 1 ] || return 0
     done
     return 1
@@ -103,7 +103,7 @@ streams() {
 examine_standby() {
     run_alone
     hold_data --nonblock || unchanged "The database of this node is being repaired. See: ocf-aws status"
-    in_cluster=$(whether cluster_runs) bar=db-unfinished-on-$name source=''
+    source=''
     if { is_running && [ ! -e "$data/standby.signal" ]; } || { [ "$in_cluster" = yes ] && [ "$(active_node)" = "$name" ]; }; then
         unchanged "$name has the active database. Run this on a standby."
     fi
@@ -225,14 +225,16 @@ restart_passive() {
 # make_standby rejoin|discard
 make_standby() {
     name=$(own_name)
+    in_cluster=$(whether cluster_runs) bar=db-unfinished-on-$name
     if has_got start; then
         await_standby
     elif is_empty "$data" && [ ! -e "$own/pgpass" ]; then
         # This instance has replaced a lost one.
         begin_changes
         prepare
-    elif [ -e "$passive" ] || { [ -n "$remote" ] && ! cluster_runs && ! is_running; }; then
+    elif [ -e "$passive" ] || { [ "$1" = rejoin ] && [ -n "$remote" ] && [ "$in_cluster" = no ] && ! is_running; }; then
         if [ "$1" = discard ]; then discard; else restart_passive; fi
+        unbar
     else
         examine_standby
         if [ "$1" = discard ] || is_empty "$data"; then copy_standby; else repair_standby; fi

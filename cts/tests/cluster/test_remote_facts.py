@@ -7,6 +7,7 @@ import pytest
 from harness.lab_names import lab_name
 from harness.postgresql_alone import Node, inside
 from harness.replicated_postgresql import (
+    SCENARIOS,
     SCRIPT,
     SETTLE_S,
     configure,
@@ -279,6 +280,15 @@ def test_late_read_of_a_new_route_is_no_evidence(pair):
         location=here clock=1700000010; record_reached
         location=elsewhere; for clock in 1700000015 1700000040; do clients_left_now; done"""
     assert pair[0].sh(inside(script)).split() == ["unknown", "yes"]
+
+
+def test_verbs_work_on_a_passive_node_without_its_cluster(pair):
+    active, copy = pair
+    copy.sh(f"cp {SCENARIOS}/postgresql-two-nodes.xml /var/lib/pacemaker/cib/cib.xml")
+    assert "add --yes" in copy.refusal("ocf-aws discard db </dev/null")
+    assert f"new copy of the database on {active.address}" in copy.sh("ocf-aws discard db --yes")
+    assert "the cluster compares" in copy.sh("ocf-aws rejoin db")
+    copy.sh("rm /var/lib/pacemaker/cib/cib.xml")
 
 
 def test_advice_about_a_foreign_database_leads_to_a_copy(pair):

@@ -47,7 +47,7 @@ def test_manual_page_describes_all_commands_and_options(name: str) -> None:
 
 def test_completion_has_all_commands_and_options() -> None:
     assert completions("") == commands()
-    others = commands() - {"setup"}
+    others = commands() - {"setup", "watchdog"}
     assert completions("-").union(*(completions(name, "-") for name in others)) == options()
 
 
