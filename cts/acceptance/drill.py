@@ -46,7 +46,11 @@ def _move(trial: Trial, program: list[str], source: Machine, target: Machine) ->
         _wait_well(trial, machine)
     for machine, command in ((source, "release"), (target, "take-over")):
         trial.progress(f"{machine.host}: {command}")
-        machine.call(commands.run, *program, command, timeout_s=commands.TIMEOUT_S)
+        # Nodes with 0.3.0 have only the program.
+        has_verb = "take-over" in machine.call(commands.run, "ocf-aws", "--help")
+        service = "db" if program == DATABASE else program[1]
+        words = ["ocf-aws", command, service] if has_verb else [*program, command]
+        machine.call(commands.run, *words, timeout_s=commands.TIMEOUT_S)
     moved, steady_s = time.monotonic(), STEADY_S + trial.service.ttl_s
     trial.wait(lambda: trial.record.is_answered(moved, steady_s), tr("the service to answer again"))
     trial.result.note(tr("{node} runs the service", node=target.host))
