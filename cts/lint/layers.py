@@ -11,7 +11,7 @@ from lint.csource import Finding, code_of, is_c, line_at
 
 # The layers of common/, the lowest first. Each may include itself and those before it. An agent may
 # include all of them and its own folder, but no other agent's.
-LAYERS = ("base", "aws", "cluster", "check", "ocf", "vip")
+LAYERS = ("base", "aws", "cluster", "check", "history", "ocf", "vip")
 
 # The folders of cts/ that each folder may import; tools/ and tests/ may import all.
 IMPORTS = {
