@@ -131,24 +131,6 @@ operator_end_attempts(struct fence *f)
     }
 }
 
-/*
- * Parse a time as Pacemaker prints it: "2026-12-31 23:59:59Z", also with a fraction of a second or
- * with " +09:00". Returns 0 for any other text.
- */
-static int64_t
-time_of(const char *text)
-{
-    struct tm tm = {0};
-    const char *rest = strptime(text, "%Y-%m-%d %H:%M:%S", &tm);
-    long east_s = 0;
-
-    if (rest == NULL || strptime(rest + strspn(rest, ".0123456789"), " %z", &tm) == NULL) {
-        return 0;
-    }
-    east_s = tm.tm_gmtoff; /* timegm() clears tm_gmtoff */
-    return timegm(&tm) - east_s;
-}
-
 /* Return when an operator last confirmed that the node is down, in seconds since 1970, or 0. */
 static int64_t
 last_confirmed_s(const char *node, struct deadline d)
@@ -165,7 +147,8 @@ last_confirmed_s(const char *node, struct deadline d)
     }
     events = xml_select_all(xml_root(x, NULL), "list/*[@delegate='a human']");
     for (size_t i = 0; events[i] != NULL; i++) {
-        last_s = MAX(last_s, time_of(cib_attribute(events[i], "completed")));
+        last_s =
+            MAX(last_s, (int64_t)(cib_time_ms(cib_attribute(events[i], "completed")) / MS_PER_S));
     }
     return last_s;
 }

@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Reports this node's health and readiness to the cluster. Four modules each answer a question:
+ * Reports this node's health and readiness to the cluster. Five modules each answer a question:
  *
  *   events.c             Has AWS announced that it will stop the instance?
  *   evacuation.c         If so, would the services still run if they left this node?
  *   reporting.c          Could this node take over the AWS resources of the cluster?
  *   reach.c              Do the virtual IP addresses of the cluster answer this node?
+ *   recording.c          Has anything happened that belongs in the history?
  */
 #include "base/log.h"
 #include "check/check.h"
@@ -14,6 +15,7 @@
 #include "events.h"
 #include "ocf/active_marker.h"
 #include "reach.h"
+#include "recording.h"
 #include "reporting.h"
 
 /* The metadata service answers within milliseconds. Do not wait for the whole monitor timeout. */
@@ -262,6 +264,7 @@ probe(struct ocf_ctx *ctx, struct ocf_probe *ret)
             (void)err_prefix(&ret->why, "not ready to take over");
             ret->state = OCF_DEGRADED;
         }
+        recording_run(ctx);
         return;
     }
     if (p->check_reach) {
@@ -272,6 +275,7 @@ probe(struct ocf_ctx *ctx, struct ocf_probe *ret)
     if (!is_quiet) {
         (void)reporting_renew(ctx, false, &ignored);
     }
+    recording_run(ctx);
 }
 
 static enum ocf_acquired

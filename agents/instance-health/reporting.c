@@ -21,6 +21,7 @@
  * the kinds of parts, so that an upgrade renews the report at once.
  */
 #define SEEN_KEY "report-seen-2"
+enum { ADMIN_EPOCH, EPOCH, EVENTS, REQUEST, NEXT, N_FIELDS };
 
 /*
  * Time limits for the checks. They must be short: AWS announces a Spot interruption only two
@@ -44,8 +45,8 @@
     "/node_state[@uname='%s']/transient_attributes/*/nvpair[@name='" HEALTH_ATTRIBUTE              \
     "'][@value='green']"
 
-static const char *
-own_name(void)
+const char *
+reporting_own_name(void)
 {
     const char *node = getenv("OCF_RESKEY_CRM_meta_on_node");
 
@@ -55,7 +56,6 @@ own_name(void)
 bool
 reporting_is_quiet(const struct ocf_ctx *ctx)
 {
-    enum { ADMIN_EPOCH, EPOCH, EVENTS, REQUEST, NEXT, N_FIELDS };
     OCF_BUF struct buf seen = BUF_INIT(CACHE_ENTRY_MAX);
     const char *text = ocf_entry_get(ctx, SEEN_KEY, &seen) ? buf_str(&seen) : "";
     char f[FIELDS_MAX][FIELD_MAX];
@@ -68,8 +68,20 @@ reporting_is_quiet(const struct ocf_ctx *ctx)
         return false;
     }
     (void)snprintf(xpath, sizeof(xpath), QUIET, f[ADMIN_EPOCH], f[EPOCH], f[EVENTS], f[REQUEST],
-                   own_name());
+                   reporting_own_name());
     return cib_ask(argv, deadline_cap(ctx->deadline, RESERVE_MS), NULL, NULL) == 0;
+}
+
+void
+reporting_sign(const struct ocf_ctx *ctx, struct buf *ret)
+{
+    OCF_BUF struct buf seen = BUF_INIT(CACHE_ENTRY_MAX);
+    const char *text = ocf_entry_get(ctx, SEEN_KEY, &seen) ? buf_str(&seen) : "";
+    char f[FIELDS_MAX][FIELD_MAX];
+
+    if (fields_next_line(&text, f) == N_FIELDS) {
+        BUF_CAT(ret, f[ADMIN_EPOCH], " ", f[EPOCH], " ", f[EVENTS], " ");
+    }
 }
 
 static void
@@ -91,7 +103,7 @@ renew_and_publish(struct ocf_ctx *ctx, const struct cib *c, bool is_for_all, str
     uint64_t left_ms = deadline_left_ms(ctx->deadline);
     const struct deadline d =
         deadline_cap(ctx->deadline, left_ms > RESERVE_MS ? left_ms - RESERVE_MS : 0);
-    const struct renewal renewal = {c, own_name(), &ctx->client,
+    const struct renewal renewal = {c, reporting_own_name(), &ctx->client,
                                     deadline_cap(d, is_for_all ? ALL_MS : DUE_MS), is_for_all};
     OCF_BUF struct buf seen = BUF_INIT(CACHE_ENTRY_MAX);
     OCF_BUF struct buf text = BUF_INIT(CACHE_ENTRY_MAX);
@@ -132,7 +144,7 @@ reporting_renew(struct ocf_ctx *ctx, bool is_for_all, struct err *why)
     if (!is_for_all && resource_deep_interval_ms(&c, resource_find(&c, ctx->instance)) == 0) {
         return true;
     }
-    return readiness_show(&c, own_name(), &r, ctx->deadline, why);
+    return readiness_show(&c, reporting_own_name(), &r, ctx->deadline, why);
 }
 
 void
@@ -143,5 +155,5 @@ reporting_withdraw(const struct ocf_ctx *ctx)
     /* The stored report stays, because it has the failures on this node. */
     ocf_entry_drop(ctx, SEEN_KEY);
     node_attribute_try(REPORT_ATTRIBUTE, NULL, d);
-    readiness_forget(own_name(), d);
+    readiness_forget(reporting_own_name(), d);
 }

@@ -30,4 +30,10 @@ bool reporting_renew(struct ocf_ctx *ctx, bool is_for_all, struct err *why);
 /*! \brief Withdraw the report and these attributes. Errors are only logged. */
 void reporting_withdraw(const struct ocf_ctx *ctx);
 
+/*! \brief Return the name of this node, or "" unless Pacemaker runs the action. */
+const char *reporting_own_name(void);
+
+/*! \brief Append a text that changes with the configuration, a start or a failure, as last read. */
+void reporting_sign(const struct ocf_ctx *ctx, struct buf *ret);
+
 #endif

@@ -1,20 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* Show an overview to programs. docs/operate/monitoring.md describes both forms: add to them, but
  * change nothing. */
+#include "base/json_text.h"
 #include "cluster/resources.h"
 #include "views.h"
-
-/* Append a text in quotes. JSON and the labels of Prometheus have the same escapes for these. */
-static void
-add_quoted(struct buf *b, const char *text)
-{
-    buf_adds(b, "\"");
-    for (; *text != '\0'; text++) {
-        buf_adds(b, *text == '"' || *text == '\\' ? "\\" : "");
-        buf_add(b, (unsigned char)*text < ' ' ? " " : text, 1);
-    }
-    buf_adds(b, "\"");
-}
 
 static const char *
 clients_name(const struct service *s)
@@ -37,49 +26,11 @@ static const char *const takeovers[] = {[TAKEOVER_YES] = "yes",
 
 /* --- JSON --- */
 
-/* Append a separator, unless the last character opens an object or an array. */
-static void
-separate(struct buf *b)
-{
-    buf_adds(b, b->len == 0 || strchr("{[", b->data[b->len - 1]) != NULL ? "" : ", ");
-}
-
-static void
-add_key(struct buf *b, const char *key)
-{
-    separate(b);
-    add_quoted(b, key);
-    buf_adds(b, ": ");
-}
-
-/* An empty text is null. */
-static void
-add_text(struct buf *b, const char *key, const char *text)
-{
-    add_key(b, key);
-    if (text[0] == '\0') {
-        buf_adds(b, "null");
-    } else {
-        add_quoted(b, text);
-    }
-}
-
 static void
 add_time(struct buf *b, const char *key, uint64_t at_s)
 {
-    add_key(b, key);
+    json_add_key(b, key);
     buf_adds(b, at_s == 0 ? "null" : NUMBER(at_s));
-}
-
-static void
-begin(struct buf *b, const char *key, const char *bracket)
-{
-    if (key == NULL) {
-        separate(b);
-    } else {
-        add_key(b, key);
-    }
-    buf_adds(b, bracket);
 }
 
 static void
@@ -93,34 +44,34 @@ add_service(struct buf *b, const struct overview *o, const struct service *s)
     OCF_BUF struct buf addresses = BUF_INIT(CIB_OUTPUT_MAX);
     char *rest = NULL;
 
-    begin(b, NULL, "{");
-    add_text(b, "name", s->name);
-    add_text(b, "state", states[s->state]);
-    add_text(b, "active", s->active);
-    add_text(b, "destination", s->destination);
-    add_text(b, "clients", clients_name(s));
-    add_text(b, "evidence", evidences[s->evidence.level]);
-    add_text(b, "observer", s->evidence.level == EVIDENCE_NONE ? "" : s->evidence.node);
-    add_text(b, "failover", s->state == SERVICE_RUNNING ? takeovers[service_takeover(s)] : "");
-    begin(b, "addresses", "[");
+    json_begin(b, NULL, "{");
+    json_add_text(b, "name", s->name);
+    json_add_text(b, "state", states[s->state]);
+    json_add_text(b, "active", s->active);
+    json_add_text(b, "destination", s->destination);
+    json_add_text(b, "clients", clients_name(s));
+    json_add_text(b, "evidence", evidences[s->evidence.level]);
+    json_add_text(b, "observer", s->evidence.level == EVIDENCE_NONE ? "" : s->evidence.node);
+    json_add_text(b, "failover", s->state == SERVICE_RUNNING ? takeovers[service_takeover(s)] : "");
+    json_begin(b, "addresses", "[");
     service_addresses(o->cib, s, &addresses);
     for (rest = addresses.data; rest != NULL;) {
-        separate(b);
-        add_quoted(b, strsep(&rest, " "));
+        json_separate(b);
+        json_add_quoted(b, strsep(&rest, " "));
     }
     buf_adds(b, "]");
-    begin(b, "resources", "[");
+    json_begin(b, "resources", "[");
     for (size_t i = 0; i < s->n_members; i++) {
-        separate(b);
-        add_quoted(b, resource_id(s->members[i]));
+        json_separate(b);
+        json_add_quoted(b, resource_id(s->members[i]));
     }
     buf_adds(b, "]");
-    begin(b, "standbys", "[");
+    json_begin(b, "standbys", "[");
     for (const struct standby *each = s->standbys; each < s->standbys + s->n_standbys; each++) {
-        begin(b, NULL, "{");
-        add_text(b, "node", each->node);
-        add_text(b, "takeover", takeovers[each->takeover]);
-        add_text(b, "finding", each->why == NULL ? "" : each->why->id);
+        json_begin(b, NULL, "{");
+        json_add_text(b, "node", each->node);
+        json_add_text(b, "takeover", takeovers[each->takeover]);
+        json_add_text(b, "finding", each->why == NULL ? "" : each->why->id);
         add_time(b, "checked", each->checked_s);
         add_time(b, "last_ran", each->ran_s);
         add_time(b, "watched_since", each->watched_s);
@@ -136,49 +87,51 @@ add_finding(struct terminal *t, const struct finding *f)
     static const char *const texts[] = {"cause", "remedy", "command"};
     struct buf *b = &t->text;
 
-    begin(b, NULL, "{");
-    add_text(b, "id", f->kind->id);
-    add_text(b, "severity", catalogue_severity_name(f->kind->severity));
-    add_text(b, "scope", catalogue_scope_name(f->kind->scope));
+    json_begin(b, NULL, "{");
+    json_add_text(b, "id", f->kind->id);
+    json_add_text(b, "severity", catalogue_severity_name(f->kind->severity));
+    json_add_text(b, "scope", catalogue_scope_name(f->kind->scope));
     for (size_t i = 0; i < ARRAY_LEN(subjects); i++) {
-        add_text(b, subjects[i], finding_get(f, subjects[i]));
+        json_add_text(b, subjects[i], finding_get(f, subjects[i]));
     }
     add_time(b, "since", finding_get_number(f, "since"));
     for (size_t i = 0; i < ARRAY_LEN(texts); i++) {
         OCF_BUF struct buf text = BUF_INIT(FINDING_TEXT_MAX);
 
         finding_text(f, texts[i], t->language, &text);
-        add_text(b, texts[i], buf_str(&text));
+        json_add_text(b, texts[i], buf_str(&text));
     }
-    begin(b, "values", "{");
+    json_begin(b, "values", "{");
     for (size_t i = 0; i < f->n_values; i++) {
-        add_text(b, f->values[i].name, f->values[i].text);
+        json_add_text(b, f->values[i].name, f->values[i].text);
     }
     buf_adds(b, "}}");
 }
 
 void
-view_json(struct terminal *t, const struct overview *o)
+view_json(struct terminal *t, const struct overview *o, const struct past *p)
 {
     struct buf *b = &t->text;
 
     buf_adds(b, "{");
-    add_text(b, "status", view_status_name(view_status_of(o)));
-    add_key(b, "code");
+    json_add_text(b, "status", view_status_name(view_status_of(o)));
+    json_add_key(b, "code");
     buf_adds(b, NUMBER(view_status_of(o)));
     add_time(b, "time", o->snapshot->at_s);
-    begin(b, "services", "[");
+    json_begin(b, "services", "[");
     for (size_t i = 0; i < o->services.n; i++) {
         add_service(b, o, &o->services.items[i]);
     }
     buf_adds(b, "]");
-    begin(b, "findings", "[");
+    json_begin(b, "findings", "[");
     for (const struct finding *f = o->findings.items; f < o->findings.items + o->findings.n; f++) {
         if (!finding_is(f, "fact")) {
             add_finding(t, f);
         }
     }
-    buf_adds(b, "]}\n");
+    buf_adds(b, "]");
+    past_view_last_json(t, p);
+    buf_adds(b, "}\n");
 }
 
 /* --- Prometheus --- */
@@ -198,7 +151,7 @@ add_sample(struct buf *b, const char *name, const char *const *labels, uint64_t 
     BUF_CAT(&series, "\nocf_aws_", name);
     for (size_t i = 0; labels[i] != NULL; i += 2) {
         BUF_CAT(&series, i == 0 ? "{" : ",", labels[i], "=");
-        add_quoted(&series, labels[i + 1]);
+        json_add_quoted(&series, labels[i + 1]);
     }
     buf_adds(&series, labels[0] == NULL ? " " : "} ");
     if (strstr(buf_str(b), buf_str(&series)) == NULL) {

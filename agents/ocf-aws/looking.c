@@ -37,7 +37,8 @@ explain(struct terminal *t, const struct call *call)
 }
 
 static int
-read_report(const char *path, struct snapshot *ret, struct err *e)
+read_report(const char *path, struct deadline d, struct snapshot *ret, struct past *ret_past,
+            struct err *e)
 {
     OCF_CLOSE int fd = open(path, O_RDONLY | O_CLOEXEC);
     OCF_BUF struct buf text = BUF_INIT(2 * CIB_OUTPUT_MAX);
@@ -46,29 +47,34 @@ read_report(const char *path, struct snapshot *ret, struct err *e)
     if (rc < 0) {
         return err_set(e, ERR_SYSTEM, "%s", strerror(rc == -ERR_SYSTEM ? errno : EFBIG));
     }
+    past_read(buf_str(&text), d, ret_past);
     return snapshot_parse(buf_str(&text), ret, e);
 }
 
 static enum status
-show(struct terminal *t, const struct call *call, enum purpose purpose, struct overview *o)
+show(struct terminal *t, const struct call *call, enum purpose purpose, struct overview *o,
+     struct past *p)
 {
     if (call->argument != NULL && o->plan.after != NULL && !overview_select(o, call->argument)) {
         return command_no_service(t, &o->services, call->argument);
     }
+    p->service =
+        call->argument != NULL && o->services.n == 1 ? o->services.items[0].name : call->argument;
     if (purpose == FOR_REPORT) {
-        view_support(t, o);
+        view_support(t, o, p);
         return STATUS_OK;
     }
     if (call->option[OPTION_BRIEF] != NULL) {
         view_brief(t, o);
     } else if (call->option[OPTION_JSON] != NULL) {
-        view_json(t, o);
+        view_json(t, o, p);
     } else if (call->option[OPTION_PROMETHEUS] != NULL) {
         view_prometheus(t, o);
     } else if (purpose == FOR_CHECK) {
         view_check(t, o, call->option[OPTION_VERBOSE] != NULL);
     } else {
         view_status(t, o, call->option[OPTION_VERBOSE] != NULL);
+        past_view_last(t, p);
     }
     return view_status_of(o);
 }
@@ -82,9 +88,10 @@ look(struct terminal *t, const struct call *call, enum purpose purpose)
     OCF_FINDINGS struct findings silent = {0};
     OCF_SNAPSHOT struct snapshot s = {0};
     OCF_OVERVIEW struct overview o = {.snapshot = &s, .cib = &s.cib, .deadline = d};
+    OCF_PAST struct past p = {0};
     struct err e = {0};
 
-    if (from != NULL && read_report(from, &s, &e) < 0) {
+    if (from != NULL && read_report(from, d, &s, &p, &e) < 0) {
         OCF_BUF struct buf why = BUF_INIT(FINDING_TEXT_MAX);
 
         translation_add(t->language, e.text, &why);
@@ -105,8 +112,12 @@ look(struct terminal *t, const struct call *call, enum purpose purpose)
         overview_make(&s, deadline_in(&clock_system, NULL, STATUS_MS, -1), &o);
         findings_merge(&o.findings, &silent);
     }
+    if (from == NULL && (s.cib.root != NULL || purpose == FOR_REPORT) &&
+        call->option[OPTION_BRIEF] == NULL && call->option[OPTION_PROMETHEUS] == NULL) {
+        past_read(NULL, deadline_in(&clock_system, NULL, STATUS_MS, -1), &p);
+    }
     finding_set_today((int64_t)s.at_s);
-    return show(t, call, purpose, &o);
+    return show(t, call, purpose, &o, &p);
 }
 
 static enum status

@@ -92,11 +92,13 @@ add_log(struct terminal *t)
 }
 
 static void
-add_sections(struct terminal *t, const struct overview *o)
+add_sections(struct terminal *t, const struct overview *o, const struct past *p)
 {
     BUF_CAT(&t->text, "ocf-aws ", version_text, "\n");
     add_title(t, "ocf-aws status");
     view_status(t, o, true);
+    add_title(t, "ocf-aws history");
+    past_view_all(t, p);
     add_output(t, o, (const char *const[]){"uname", "-a", NULL});
     add_output(t, o, (const char *const[]){"grep", "PRETTY_NAME", "/etc/os-release", NULL});
     add_output(t, o, (const char *const[]){"ip", "-brief", "address", NULL});
@@ -104,6 +106,8 @@ add_sections(struct terminal *t, const struct overview *o)
     add_output(t, o, (const char *const[]){"corosync-quorumtool", "-s", NULL});
     add_corosync(t);
     add_log(t);
+    add_title(t, "events");
+    past_view_record(t, p);
     if (o->cib->root != NULL) {
         add_title(t, "snapshot");
         snapshot_write(o->snapshot, &t->text);
@@ -111,12 +115,12 @@ add_sections(struct terminal *t, const struct overview *o)
 }
 
 void
-view_support(struct terminal *t, const struct overview *o)
+view_support(struct terminal *t, const struct overview *o, const struct past *p)
 {
     struct terminal unmasked = *t;
 
     unmasked.text = BUF_INIT_SECRET(t->text.max);
-    add_sections(&unmasked, o);
+    add_sections(&unmasked, o, p);
     masking_add(o->cib, buf_str(&unmasked.text), &t->text);
     t->text.overflowed = t->text.overflowed || unmasked.text.overflowed;
     buf_done(&unmasked.text);

@@ -3,6 +3,7 @@
 #define OCF_AWS_VIEWS_H
 
 #include "command.h"
+#include "past.h"
 
 /* The forms in which an overview is shown. Each appends to the text of the terminal. */
 
@@ -38,7 +39,7 @@ void view_links(struct terminal *t, const struct overview *o, const struct servi
 
 /* --- data_view.c --- */
 
-void view_json(struct terminal *t, const struct overview *o);
+void view_json(struct terminal *t, const struct overview *o, const struct past *p);
 
 /*! \brief The text format of Prometheus. */
 void view_prometheus(struct terminal *t, const struct overview *o);
@@ -46,6 +47,6 @@ void view_prometheus(struct terminal *t, const struct overview *o);
 /* --- support_view.c --- */
 
 /*! \brief All that a supporter needs, without secrets. */
-void view_support(struct terminal *t, const struct overview *o);
+void view_support(struct terminal *t, const struct overview *o, const struct past *p);
 
 #endif

@@ -59,6 +59,7 @@
  *   event-since AGENT RESOURCE     monotonic time in ms when instance-health last saw an event
  *   report AGENT RESOURCE          see check/report.h
  *   report-seen-2 AGENT RESOURCE   see reporting.c of instance-health
+ *   history-seen AGENT RESOURCE    see recording.c of instance-health
  *   reach AGENT RESOURCE           see reach.c of instance-health
  *   services-returned AGENT RESOURCE
  *                                  monotonic time in ms when services came back despite an event

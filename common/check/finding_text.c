@@ -25,6 +25,16 @@ finding_set_translator(finding_translator *add)
     translator = add;
 }
 
+void
+finding_add_message(enum language language, const char *message, struct buf *ret)
+{
+    if (translator == NULL) {
+        buf_adds(ret, message);
+    } else {
+        translator(language, message, ret);
+    }
+}
+
 /* Whether a value is a message of ocf-aws, rather than a name or a number. */
 static bool
 is_message(const char *name)

@@ -28,6 +28,9 @@ typedef void finding_translator(enum language language, const char *message, str
 /*! \brief Choose what appends the messages among the values. By default they stay English. */
 void finding_set_translator(finding_translator *add);
 
+/*! \brief Append a message of an agent by that translator. */
+void finding_add_message(enum language language, const char *message, struct buf *ret);
+
 /*! \brief Choose the day that counts as today, as for a saved cluster. The default is now. */
 void finding_set_today(int64_t at_s);
 

@@ -9,6 +9,7 @@
 
 #include <stdio.h>
 #include <sys/param.h>
+#include <time.h>
 
 struct deadline
 cib_deadline(struct deadline action)
@@ -82,6 +83,18 @@ cib_read_all(struct deadline d, struct cib *ret, struct err *e)
 
     *ret = (struct cib){0};
     TRY(cib_ask_xml(argv, d, &ret->document, e));
+    return find_sections(ret, e);
+}
+
+int
+cib_read_file(const char *path, struct deadline d, struct cib *ret, struct err *e)
+{
+    OCF_BUF struct buf variable = BUF_INIT(CIB_OUTPUT_MAX);
+
+    *ret = (struct cib){0};
+    BUF_CAT(&variable, "CIB_file=", path);
+    TRY(cib_ask_xml((const char *const[]){"env", buf_str(&variable), "cibadmin", "--query", NULL},
+                    d, &ret->document, e));
     return find_sections(ret, e);
 }
 
@@ -184,6 +197,25 @@ cib_boolean(const char *text, bool otherwise)
     bool value = false;
 
     return text != NULL && parse_boolean(text, &value) ? value : otherwise;
+}
+
+uint64_t
+cib_time_ms(const char *text)
+{
+    struct tm tm = {0};
+    const char *rest = strptime(text, "%Y-%m-%d %H:%M:%S", &tm);
+    size_t len = rest == NULL ? 0 : strspn(rest, ".0123456789");
+    int64_t ms = 0;
+
+    if (rest == NULL || strptime(rest + len, " %z", &tm) == NULL) {
+        return 0;
+    }
+    for (size_t i = 1; i <= 3; i++) {
+        ms = 10 * ms + (i < len ? rest[i] - '0' : 0);
+    }
+    ms -= tm.tm_gmtoff * (int64_t)MS_PER_S; /* timegm() clears tm_gmtoff */
+    ms += timegm(&tm) * (int64_t)MS_PER_S;
+    return ms < 0 ? 0 : (uint64_t)ms;
 }
 
 uint64_t

@@ -72,6 +72,10 @@ int cib_read(struct deadline d, struct cib *ret, struct err *e) OCF_MUST_CHECK;
 /*! \brief As cib_read(), but with the status section. */
 int cib_read_all(struct deadline d, struct cib *ret, struct err *e) OCF_MUST_CHECK;
 
+/*! \brief As cib_read_all(), from a file that may be compressed with bzip2. */
+int cib_read_file(const char *path, struct deadline d, struct cib *ret,
+                  struct err *e) OCF_MUST_CHECK;
+
 /*! \brief As cib_read_all(), from a text whose root is <cib> or has that as a child. */
 int cib_parse(const char *text, size_t len, struct cib *ret, struct err *e) OCF_MUST_CHECK;
 
@@ -118,6 +122,12 @@ bool cib_boolean(const char *text, bool otherwise);
 
 /*! \brief Parse a duration. NULL and any text that is no duration count as 0. */
 uint64_t cib_duration_ms(const char *text);
+
+/*!
+ * \brief Parse a time as Pacemaker prints it: "2026-12-31 23:59:59Z", also with a fraction of a
+ * second or with " +09:00". Returns 0 for any other text.
+ */
+uint64_t cib_time_ms(const char *text);
 
 /*! \brief Return the template of a resource, or NULL if it has none. */
 const struct xml_node *cib_template(const struct cib *c, const struct xml_node *resource);

@@ -10,8 +10,8 @@
  * monitor of instance-health that follows their end, and all nodes keep a copy.
  */
 
-#define HISTORY_EVENTS_MAX 200  /* older events are dropped */
-#define HISTORY_TEXT_MAX   8192 /* enough for each form of one event */
+#define HISTORY_EVENTS_MAX 200   /* older events are dropped */
+#define HISTORY_TEXT_MAX   32768 /* enough for each form of one event */
 
 /* The strings are never NULL, and are valid until history_done(). */
 struct history_event {

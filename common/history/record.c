@@ -1,0 +1,161 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Merge copies of the history, and keep it within its limits. */
+#include "history/record.h"
+
+#include "base/array.h"
+#include "cluster/node_attribute.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+const struct xml_node *
+record_set(const struct xml_node *n, const char *const *pairs)
+{
+    for (; pairs[0] != NULL; pairs += 2) {
+        if (!cib_is(n, pairs[0], pairs[1])) {
+            xml_set_attribute(n, pairs[0], pairs[1]);
+        }
+    }
+    return n;
+}
+
+void
+record_remove(const struct xml_node *n, const char *path)
+{
+    OCF_FREE const struct xml_node **all = xml_select_all(n, "%s", path);
+
+    for (size_t i = 0; all[i] != NULL; i++) {
+        xml_remove(all[i]);
+    }
+}
+
+/* FNV-1a, over the texts with their final NULs. */
+const char *
+record_id(const char *const *texts, char ret[RECORD_ID_SIZE])
+{
+    uint64_t hash = 0xcbf29ce484222325;
+
+    for (; *texts != NULL; texts++) {
+        for (size_t i = 0, len = strlen(*texts); i <= len; i++) {
+            hash = (hash ^ (unsigned char)(*texts)[i]) * 0x100000001b3;
+        }
+    }
+    (void)snprintf(ret, RECORD_ID_SIZE, "%016" PRIx64, hash);
+    return ret;
+}
+
+const struct xml_node *
+record_root(struct history *h)
+{
+    static const char empty[] = "<history/>";
+
+    if (h->document == NULL && xml_parse(empty, strlen(empty), &h->document, NULL) < 0) {
+        no_memory();
+    }
+    return xml_root(h->document, NULL);
+}
+
+void
+history_done(struct history *h)
+{
+    free(h->events);
+    xml_done(&h->document);
+    *h = (struct history){0};
+}
+
+static int
+by_end(const void *one, const void *other)
+{
+    const struct history_event *a = one;
+    const struct history_event *b = other;
+
+    if (a->ended_ms != b->ended_ms) {
+        return a->ended_ms < b->ended_ms ? -1 : 1;
+    }
+    return strcmp(a->id, b->id);
+}
+
+static bool
+is_same(const struct history_event *a, const struct history_event *b)
+{
+    return strcmp(a->id, b->id) == 0 ||
+           (a->ended_ms < b->ended_ms + RECORD_SAME_FENCING_MS &&
+            b->ended_ms < a->ended_ms + RECORD_SAME_FENCING_MS && strcmp(a->kind, "fencing") == 0 &&
+            strcmp(b->kind, "fencing") == 0 &&
+            cib_is(a->element, "from", cib_attribute(b->element, "from")));
+}
+
+/* Of two accounts of an event, the first in the document stays. */
+static void
+list_events(struct history *h)
+{
+    OCF_FREE const struct xml_node **all = xml_select_all(record_root(h), "event");
+
+    free(OCF_STEAL(h->events));
+    h->n = 0;
+    for (size_t i = 0; all[i] != NULL; i++) {
+        const struct history_event event = {.id = cib_attribute(all[i], "id"),
+                                            .kind = cib_attribute(all[i], "kind"),
+                                            .service = cib_attribute(all[i], "service"),
+                                            .began_ms = cib_number(all[i], "began"),
+                                            .ended_ms = cib_number(all[i], "ended"),
+                                            .element = all[i]};
+        size_t k = 0;
+
+        while (k < h->n && !is_same(&h->events[k], &event)) {
+            k++;
+        }
+        if (k < h->n || event.began_ms > event.ended_ms) {
+            xml_remove(all[i]);
+        } else {
+            ARRAY_PUSH(&h->events, &h->n, &event);
+        }
+    }
+}
+
+void
+record_tidy(struct history *h)
+{
+    OCF_BUF struct buf room = BUF_INIT(NODE_DATA_MAX - sizeof("<history></history>"));
+    const struct xml_node *state = xml_find(record_root(h), "state");
+    const struct xml_node *next = NULL;
+    struct history tidy = {0};
+
+    list_events(h);
+    if (h->events != NULL) {
+        qsort(h->events, h->n, sizeof(*h->events), by_end);
+    }
+    if (state != NULL) {
+        (void)xml_write(state, &room);
+        next = xml_insert_copy(record_root(&tidy), NULL, state);
+    }
+    for (size_t i = 1; h->events != NULL && i <= h->n && i <= HISTORY_EVENTS_MAX; i++) {
+        if (xml_write(h->events[h->n - i].element, &room) == 0) {
+            next = xml_insert_copy(record_root(&tidy), next, h->events[h->n - i].element);
+        }
+    }
+    list_events(&tidy);
+    history_done(h);
+    *h = tidy;
+}
+
+int
+record_merge(struct history *h, const char *text, struct err *e)
+{
+    const struct xml_node *root = record_root(h);
+    OCF_XML struct xml_document *x = NULL;
+
+    if (xml_parse(text, strlen(text), &x, NULL) < 0 || xml_root(x, "history") == NULL) {
+        return err_set(e, ERR_MALFORMED, "a copy of the history is damaged");
+    }
+    for (const struct xml_node *n = xml_first(xml_root(x, NULL)); n != NULL; n = xml_next(n)) {
+        if (strcmp(xml_name(n), "state") != 0) {
+            (void)xml_insert_copy(root, NULL, n);
+        } else if (cib_number(n, "version") > cib_number(xml_find(root, "state"), "version")) {
+            record_remove(root, "state");
+            (void)xml_insert_copy(root, NULL, n);
+        }
+    }
+    record_tidy(h);
+    return 0;
+}

@@ -1,0 +1,296 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Fetch the CIBs and fencings since the last run, and pass them to the observer in their order. */
+#include "history/recorder.h"
+
+#include "base/array.h"
+#include "base/log.h"
+#include "base/parse.h"
+#include "base/program.h"
+#include "base/text.h"
+#include "cluster/node_attribute.h"
+#include "history/observe.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <sys/param.h>
+#include <sys/stat.h>
+
+/* Further inputs wait for the next run. */
+#define REPLAY_MS 2000
+
+/* A fencer may learn of a fencing later than it happened. */
+#define LATE_FENCING_MS 60000
+
+struct input {
+    char name[NAME_MAX + 1];
+    uint64_t at_ms;
+};
+
+struct series {
+    const struct xml_node *state;
+    struct sight sight;
+    struct input *inputs;
+    size_t n_inputs;
+    struct xml_document *fencer; /* owns the texts of the fencings */
+    struct fencing *fencings;
+    size_t n_fencings;
+    size_t n_noted;
+};
+
+static void
+series_done(struct series *s)
+{
+    free(s->inputs);
+    free(s->fencings);
+    xml_done(&s->fencer);
+}
+
+static int
+input_order(const void *one, const void *other)
+{
+    const struct input *a = one;
+    const struct input *b = other;
+
+    return a->at_ms == b->at_ms ? strverscmp(a->name, b->name)
+                                : (a->at_ms > b->at_ms) - (a->at_ms < b->at_ms);
+}
+
+/* Returns false if the scheduler saves no inputs here. */
+static bool
+list_inputs(struct series *s, uint64_t after_ms, uint64_t until_ms)
+{
+    DIR *directory = opendir(RECORDER_INPUTS);
+    bool has_any = false;
+
+    if (directory == NULL) {
+        return false;
+    }
+    for (const struct dirent *file = NULL; (file = readdir(directory)) != NULL;) {
+        struct input input = {0};
+        struct stat about;
+
+        if (text_begins_with(file->d_name, "pe-") && strstr(file->d_name, ".bz2") != NULL &&
+            fstatat(dirfd(directory), file->d_name, &about, AT_SYMLINK_NOFOLLOW) == 0 &&
+            S_ISREG(about.st_mode)) {
+            has_any = true;
+            input.at_ms = record_ms(about.st_mtim);
+        }
+        if (input.at_ms > after_ms && input.at_ms <= until_ms) {
+            (void)snprintf(input.name, sizeof(input.name), "%s", file->d_name);
+            ARRAY_PUSH(&s->inputs, &s->n_inputs, &input);
+        }
+    }
+    (void)closedir(directory);
+    if (s->inputs != NULL) {
+        qsort(s->inputs, s->n_inputs, sizeof(*s->inputs), input_order);
+    }
+    return has_any;
+}
+
+static int
+fencing_order(const void *one, const void *other)
+{
+    const struct fencing *a = one;
+    const struct fencing *b = other;
+
+    return (a->at_ms > b->at_ms) - (a->at_ms < b->at_ms);
+}
+
+static int
+list_fencings(struct series *s, uint64_t after_ms, struct deadline d, struct err *e)
+{
+    static const char *const argv[] = {"stonith_admin", "--history=*", "--verbose",
+                                       "--output-as=xml", NULL};
+    OCF_FREE const struct xml_node **all = NULL;
+
+    TRY(cib_ask_xml(argv, d, &s->fencer, e));
+    all = xml_select_all(xml_root(s->fencer, NULL), "list/*[@status='success'][@action!='on']");
+    for (size_t i = 0; all[i] != NULL; i++) {
+        const char *client = cib_attribute(all[i], "client");
+        bool is_confirmed = cib_is(all[i], "delegate", "a human");
+        const struct fencing f = {
+            .target = cib_attribute(all[i], "target"),
+            .executor = is_confirmed ? "" : cib_attribute(all[i], "delegate"),
+            .requester =
+                is_confirmed || text_begins_with(client, "pacemaker-controld") ? "" : client,
+            .origin = cib_attribute(all[i], "origin"),
+            .at_ms = cib_time_ms(cib_attribute(all[i], "completed"))};
+
+        if (f.at_ms > after_ms) {
+            ARRAY_PUSH(&s->fencings, &s->n_fencings, &f);
+        }
+    }
+    if (s->fencings != NULL) {
+        qsort(s->fencings, s->n_fencings, sizeof(*s->fencings), fencing_order);
+    }
+    return 0;
+}
+
+/* Corosync waits for the token, and then for the consensus of the old members. */
+static uint64_t
+read_silence_ms(struct deadline d)
+{
+    static const char *const argv[] = {"corosync-cmapctl", "-g", "runtime.config.totem.token",
+                                       "runtime.config.totem.consensus", NULL};
+    OCF_BUF struct buf output = BUF_INIT(NODE_ATTRIBUTE_MAX);
+    char *rest = cib_ask(argv, d, &output, NULL) < 0 ? NULL : output.data;
+    uint64_t sum_ms = 0;
+
+    while (rest != NULL) {
+        uint64_t ms = 0;
+
+        sum_ms += parse_number(strsep(&rest, " \n"), &ms) ? ms : 0;
+    }
+    return sum_ms;
+}
+
+static void
+observe(struct series *s, const struct cib *c, uint64_t at_ms, struct deadline d)
+{
+    for (; s->n_noted < s->n_fencings && s->fencings[s->n_noted].at_ms <= at_ms; s->n_noted++) {
+        troubles_note_fencing(s->state, &s->fencings[s->n_noted]);
+    }
+    if (s->sight.silence_ms == 0 &&
+        xml_select(c->status, "*[@in_ccm='false' or @in_ccm='0']") != NULL) {
+        s->sight.silence_ms = read_silence_ms(d);
+    }
+    s->sight.cib = c;
+    s->sight.at_ms = at_ms;
+    observe_cib(s->state, &s->sight);
+    s->sight.cib = NULL;
+}
+
+/* Returns false if inputs are left. */
+static bool
+replay(struct series *s, struct deadline d)
+{
+    const struct deadline budget = deadline_cap(d, REPLAY_MS);
+
+    s->sight.is_input = s->sight.is_gapless = true;
+    for (size_t i = 0; i < s->n_inputs; i++) {
+        OCF_CIB struct cib c = {0};
+        char path[sizeof(RECORDER_INPUTS) + NAME_MAX + 1];
+        struct err e = {0};
+        int rc = 0;
+
+        (void)snprintf(path, sizeof(path), RECORDER_INPUTS "/%s", s->inputs[i].name);
+        rc = deadline_left_ms(budget) == 0 ? -ERR_TIMEOUT : cib_read_file(path, d, &c, &e);
+        if (rc == -ERR_TIMEOUT || rc == -ERR_CANCELLED) {
+            return false;
+        }
+        if (rc < 0) {
+            log_info("the history lacks %s: %s", path, e.text);
+        } else {
+            observe(s, &c, s->inputs[i].at_ms, d);
+        }
+        RECORD_SET(s->state, "cursor", NUMBER(s->inputs[i].at_ms));
+    }
+    return true;
+}
+
+static bool
+differs(struct history *h, const struct buf *text)
+{
+    OCF_BUF struct buf now = BUF_INIT(CIB_OUTPUT_MAX);
+
+    (void)xml_write(record_root(h), &now);
+    return strcmp(buf_str(&now), buf_str(text)) != 0;
+}
+
+/* Returns 1 if inputs are left. */
+static int
+catch_up(struct history *h, const struct sight *live, struct deadline d, struct err *e)
+{
+    OCF_CLEANUP(series_done) struct series s = {.state = xml_find(record_root(h), "state")};
+    OCF_BUF struct buf before = BUF_INIT(CIB_OUTPUT_MAX);
+    OCF_HISTORY struct history verbs = {0};
+    uint64_t cursor_ms = cib_number(s.state, "cursor");
+    bool has_inputs = list_inputs(&s, cursor_ms, live->at_ms);
+    bool is_complete = false;
+
+    s.sight.verbs = record_root(&verbs);
+    TRY(store_fetch_verbs(d, s.sight.verbs, e));
+    TRY(list_fencings(&s, MIN(cursor_ms, live->at_ms) - LATE_FENCING_MS, d, e));
+    (void)xml_write(record_root(h), &before);
+    is_complete = replay(&s, d);
+    if (is_complete) {
+        s.sight.is_input = false;
+        s.sight.is_gapless = live->is_gapless && has_inputs;
+        observe(&s, live->cib, live->at_ms, d);
+    }
+    if (differs(h, &before)) {
+        /* The version grows even if a clock is set back. */
+        RECORD_SET(s.state, "version",
+                   NUMBER(MAX(live->at_ms, cib_number(s.state, "version") + 1)));
+        if (is_complete) {
+            RECORD_SET(s.state, "cursor", NUMBER(live->at_ms));
+        }
+    }
+    return is_complete ? 0 : 1;
+}
+
+/* A damaged or unreadable copy is replaced by the others. */
+static int
+gather(struct history *h, struct buf *published, struct buf *saved, struct deadline d,
+       struct err *e)
+{
+    struct err damage = {0};
+    int rc = store_fetch(d, h, e);
+
+    if (rc < 0 && rc != -ERR_MALFORMED) {
+        return rc;
+    }
+    (void)xml_write(record_root(h), published);
+    if (store_load(saved, &damage) < 0 ||
+        (saved->len > 0 && record_merge(h, buf_str(saved), &damage) < 0)) {
+        log_info("%s", damage.text);
+    }
+    return 0;
+}
+
+int
+recorder_run(const char *node, bool is_first, int clock_fd, struct deadline d, struct err *e)
+{
+    OCF_BUF struct buf published = BUF_INIT(NODE_DATA_MAX);
+    OCF_BUF struct buf saved = BUF_INIT(NODE_DATA_MAX);
+    OCF_BUF struct buf text = BUF_INIT(NODE_DATA_MAX);
+    OCF_HISTORY struct history h = {0};
+    OCF_CIB struct cib c = {0};
+    struct sight live = {.cib = &c};
+    const struct xml_node *dc = NULL;
+    struct stat now;
+    int rc = 0;
+
+    TRY(gather(&h, &published, &saved, d, e));
+    TRY(cib_read_all(d, &c, e));
+    /* The times of files lag behind clock_gettime(), so an input could slip between two runs. */
+    if (futimens(clock_fd, NULL) < 0 || fstat(clock_fd, &now) < 0) {
+        return err_set(e, ERR_SYSTEM, "cannot set the time of a file: %s", strerror(errno));
+    }
+    live.at_ms = record_ms(now.st_mtim);
+    dc = xml_select(c.status, RECORD_KEEPERS "[@id=/cib/@dc-uuid]");
+    live.is_gapless = dc != NULL;
+    if (xml_find(record_root(&h), "state") == NULL) {
+        /* Any state that another node still has on its disk is later than version 1. */
+        observe_cib(
+            RECORD_ADD(record_root(&h), "state", "version", "1", "cursor", NUMBER(live.at_ms)),
+            &live);
+    } else if (!is_first &&
+               cib_is(dc != NULL ? dc : xml_select(c.status, RECORD_KEEPERS), "uname", node)) {
+        rc = catch_up(&h, &live, d, e);
+    }
+    record_tidy(&h);
+    if (xml_write(record_root(&h), &text) < 0) {
+        return err_of(e, -ERR_TOO_BIG);
+    }
+    if (differs(&h, &published)) {
+        TRY(store_publish(&c, node, RECORD_ATTRIBUTE, buf_str(&text), d, e));
+    }
+    if (differs(&h, &saved)) {
+        TRY(store_save(buf_str(&text), e));
+    }
+    return rc != 0 ? rc
+                   : xml_select(record_root(&h), "state/trouble | state/*/open[@since]") != NULL;
+}

@@ -1,0 +1,143 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Follow a node from its failure to its fencing. */
+#include "history/observe.h"
+
+#include <sys/param.h>
+
+/* Since Pacemaker 2.1.7, in_ccm and crmd are times, or 0. */
+#define IS_LOST     "self::*[@expected='member'][@in_ccm='false' or @in_ccm='0']"
+#define HAS_CRASHED "self::*[@expected='member'][@crmd='offline' or @crmd='0']"
+#define IS_SETTLED  "self::*[@join='member' or @expected='down']"
+#define FATAL_FAILURE                                                                              \
+    "lrm/*/*/*" IS_OPEN_FAILURE "[@operation='stop' or (@interval > 0 or @operation!='monitor') "  \
+    "and ../@id=//primitive[operations/op/@on-fail='fence']/@id]"
+
+/* Pacemaker may note that the controller of a lost node is gone before it notes the loss. */
+#define SAME_LOSS_MS 2000
+
+static const struct xml_node *
+trouble_of(const struct xml_node *parent, const char *node)
+{
+    return xml_select(parent, "trouble[@node='%s']", node);
+}
+
+static void
+observe_node(const struct xml_node *state, const struct xml_node *n, const struct sight *now)
+{
+    const char *node = cib_attribute(n, "uname");
+    const struct xml_node *trouble = trouble_of(state, node);
+    const struct xml_node *failure = xml_select(n, FATAL_FAILURE);
+    bool is_lost = xml_select(n, IS_LOST) != NULL;
+
+    if (!is_lost && failure == NULL && xml_select(n, HAS_CRASHED) == NULL) {
+        /* A node that comes back in the middle of a transition is still fenced. */
+        bool is_spared = (now->is_input || !now->is_gapless) && xml_select(n, IS_SETTLED) != NULL;
+
+        if (trouble != NULL && (is_spared || cib_number(trouble, "fenced") > 0)) {
+            xml_remove(trouble);
+        }
+        return;
+    }
+    if (trouble == NULL) {
+        trouble = RECORD_ADD(state, "trouble", "node", node, "at", NUMBER(now->at_ms), "timed",
+                             now->is_gapless ? "1" : "");
+        if (failure != NULL) {
+            causes_add_failure(trouble, node, failure);
+        } else {
+            RECORD_ADD(trouble, "cause", "id", "pacemaker-failed", "node", node);
+        }
+    }
+    if (is_lost && cib_is(xml_first(trouble), "id", "pacemaker-failed") &&
+        now->at_ms < cib_number(trouble, "at") + SAME_LOSS_MS) {
+        RECORD_SET(xml_first(trouble), "id", "node-lost");
+        RECORD_SET(trouble, "silence", NUMBER(now->silence_ms));
+    }
+}
+
+void
+troubles_observe(const struct xml_node *state, const struct sight *now)
+{
+    OCF_FREE const struct xml_node **nodes = xml_select_all(now->cib->status, "node_state[@uname]");
+
+    for (size_t i = 0; nodes[i] != NULL; i++) {
+        observe_node(state, nodes[i], now);
+    }
+}
+
+void
+troubles_attach(const struct xml_node *state, const struct xml_node *service)
+{
+    const struct xml_node *open = xml_find(service, "open");
+    OCF_FREE const struct xml_node **all = xml_select_all(state, "trouble");
+
+    for (size_t i = 0; open != NULL && all[i] != NULL; i++) {
+        const char *node = cib_attribute(all[i], "node");
+        const struct xml_node *old = trouble_of(open, node);
+
+        if (cib_number(old, "fenced") == 0 &&
+            xml_select(service, "(. | open/op)[@node='%s']", node) != NULL) {
+            (void)xml_insert_copy(open, old, all[i]);
+            if (old != NULL) {
+                xml_remove(old);
+            }
+        }
+    }
+}
+
+void
+troubles_add_steps(const struct xml_node *trouble, const struct xml_node *event)
+{
+    const char *node = cib_attribute(trouble, "node");
+    uint64_t at_ms = cib_number(trouble, "at");
+    uint64_t fenced_ms = cib_number(trouble, "fenced");
+
+    if (cib_number(trouble, "silence") > 0) {
+        RECORD_ADD(event, "step", "name", "detect", "node", node, "ms",
+                   cib_attribute(trouble, "silence"));
+    }
+    if (cib_is(trouble, "timed", "1") && fenced_ms > at_ms) {
+        RECORD_ADD(event, "step", "name", "fence", "node", node, "ms", NUMBER(fenced_ms - at_ms));
+    }
+}
+
+void
+troubles_note_fencing(const struct xml_node *state, const struct fencing *f)
+{
+    OCF_FREE const struct xml_node **services = xml_select_all(state, "service");
+    const struct xml_node *root = xml_parent(state);
+    const struct xml_node *trouble = NULL;
+    const struct xml_node *event = NULL;
+
+    if (xml_select(root, "event[@kind='fencing'][@from='%s'][@ended + %d > %s][@ended - %d < %s]",
+                   f->target, RECORD_SAME_FENCING_MS, NUMBER(f->at_ms), RECORD_SAME_FENCING_MS,
+                   NUMBER(f->at_ms)) != NULL) {
+        return;
+    }
+    trouble = trouble_of(state, f->target);
+    if (cib_number(trouble, "fenced") > 0) {
+        xml_remove(OCF_STEAL(trouble));
+    }
+    if (trouble == NULL) {
+        trouble = RECORD_ADD(state, "trouble", "node", f->target, "at", NUMBER(f->at_ms));
+    }
+    if (f->requester[0] != '\0') {
+        record_remove(trouble, "cause");
+        RECORD_ADD(trouble, "cause", "id", "fencing-requested", "node", f->target, "subject",
+                   f->requester, "origin", f->origin);
+    }
+    RECORD_SET(trouble, "fenced", NUMBER(f->at_ms));
+    event = RECORD_ADD(
+        root, "event", "id", RECORD_ID(f->target, NUMBER(f->at_ms / MS_PER_S)), "kind", "fencing",
+        "from", f->target, "by", f->executor, "began",
+        NUMBER(MIN(cib_number(trouble, "at") - cib_number(trouble, "silence"), f->at_ms)), "ended",
+        NUMBER(f->at_ms));
+    if (xml_first(trouble) != NULL) {
+        (void)xml_insert_copy(event, NULL, xml_first(trouble));
+    } else {
+        RECORD_ADD(trouble, "cause", "id", "node-fenced", "node", f->target);
+    }
+    troubles_add_steps(trouble, event);
+    for (size_t i = 0; services[i] != NULL; i++) {
+        troubles_attach(state, services[i]);
+    }
+}
