@@ -8,6 +8,7 @@
 #define EACH_COMMAND(X)                                                                            \
     X(status)                                                                                      \
     X(check)                                                                                       \
+    X(history)                                                                                     \
     X(explain)                                                                                     \
     X(report)
 
