@@ -69,6 +69,9 @@ def run(options: argparse.Namespace, nodes: int, directory: Path) -> History:
             left = record.find_remains(cluster, ends)
             history = record.read(cluster, options.seed, began, records, ends, left)
             history = replace(history, audited=tuple(audit.violations()))
+            if not options.release:
+                told = record.read_told(cluster.lab, began, directory / "history.txt")
+                history = replace(history, told=told)
     history.save(directory / "history.json")
     say(f"the lab was removed; its logs are in {BUILD / 'check' / name}")
     return history

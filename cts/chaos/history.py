@@ -60,6 +60,7 @@ class Group:
     client: str = ""  # the machine of the client
     lag_s: float = 0.0  # how late the lab's profile lets packets follow the group
     reset_connections: tuple[tuple[float, ...], ...] = ()  # when each was opened, and reset
+    follows_address: bool = False  # its clients depend on neither DNS nor a load balancer
 
 
 @dataclass(frozen=True)
@@ -89,6 +90,22 @@ class Power:
 
 
 @dataclass(frozen=True)
+class Told:
+    """An event as `ocf-aws history --json` has it."""
+
+    id: str
+    kind: str
+    service: str | None
+    left: str | None
+    to: str | None
+    began: float
+    ended: float
+    outage: float | None
+    outage_is: str | None
+    cause: dict[str, Any]
+
+
+@dataclass(frozen=True)
 class History:
     """The complete record of a run."""
 
@@ -111,6 +128,8 @@ class History:
     second_level_s: float = 0.0
     resets: tuple[Reset, ...] = ()  # nodes that were reset by their watchdogs
     audited: tuple[str, ...] = ()  # the violations that harness.audit has found
+    # The history on each node at the end; empty in a run of an earlier release.
+    told: dict[str, tuple[Told, ...]] = dataclasses.field(default_factory=dict)
 
     @property
     def fencings(self) -> list[NodeEvent]:

@@ -16,7 +16,7 @@ from typing import Any
 from harness.audit import two_owners
 from lab.history import ActivePeriod, Failure
 
-from chaos import schedule
+from chaos import schedule, told
 from chaos.causes import (
     FAILOVER,
     FAILOVER_S,
@@ -484,5 +484,6 @@ _INVARIANTS = {
     "recovered": _recovered,
     "all agree": _all_agree,
     "nothing left": _nothing_left,
+    "history true": told.is_true,
     "audit": _audited,
 }

@@ -17,6 +17,7 @@ from typing import Any, BinaryIO
 from harness.agent_runner import ASIDE, Runner
 from harness.all_agents_cluster import AllAgentsCluster
 from harness.all_agents_cluster import Group as Configured
+from harness.events import ask, wait_recorded
 from harness.service_watch import STEADY_ANSWERS, Watch
 from lab import client, history
 from lab.cluster import watchdog_fencing
@@ -26,7 +27,7 @@ from lab.process import PROC, Process
 from lab.state import LabError, until
 
 from chaos.action_killer import EXECUTOR
-from chaos.history import AnswerPeriod, AwsOwners, FinalOwners, Group, History, PlayedEvent, Power
+from chaos.history import AnswerPeriod, AwsOwners, FinalOwners, Group, History, PlayedEvent, Power, Told
 from chaos.play import CHAOS
 
 OWNERS = "owners"
@@ -227,6 +228,23 @@ def read(
     )
 
 
+def read_told(lab: Lab, began: float, file: Path) -> dict[str, tuple[Told, ...]]:
+    """Return the history that each node tells, and save it as text."""
+    first = next(iter(lab.topology.nodes))
+    zero = time.time() - time.monotonic() + began
+    # If an event stays unrecorded, the judge reports it.
+    with contextlib.suppress(LabError):
+        wait_recorded(lab, first)
+    file.write_text(lab.exec(first, "ocf-aws", "history").stdout)
+
+    def told(event: dict[str, Any]) -> Told:
+        same = ("id", "kind", "service", "to", "outage", "outage_is", "cause")
+        times = {name: event[name] - zero for name in ("began", "ended")}
+        return Told(left=event["from"], **times, **{name: event[name] for name in same})
+
+    return {node: tuple(map(told, ask(lab, node)["events"])) for node in lab.topology.nodes}
+
+
 def _second_level_s(lab: Lab) -> float:
     fencing = watchdog_fencing(lab.topology, lab.topology.nodes)
     if fencing is None:
@@ -262,6 +280,7 @@ def _group(
         },
         end=end,
         client=group.client,
+        follows_address=group.agent in _RESETTING,
         lag_s=lab.control.settings()[_LAGS[group.agent]] if group.agent in _LAGS else 0.0,
         reset_connections=tuple(
             (one.t - began, one.t + one.ms / 1000 - began)
