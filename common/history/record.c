@@ -85,7 +85,22 @@ is_same(const struct history_event *a, const struct history_event *b)
             cib_is(a->element, "from", cib_attribute(b->element, "from")));
 }
 
-/* Of two accounts of an event, the first in the document stays. */
+static int
+knowledge_of(const struct history_event *event)
+{
+    return 2 * (xml_find(event->element, "cause") != NULL) + !cib_is(event->element, "outage", "");
+}
+
+/* A recorder that has missed some CIBs knows less, or takes two events for one longer event. */
+static bool
+is_better(const struct history_event *a, const struct history_event *b)
+{
+    return strcmp(a->id, b->id) == 0 &&
+           (knowledge_of(a) == knowledge_of(b) ? a->began_ms > b->began_ms && a->service[0] != '\0'
+                                               : knowledge_of(a) > knowledge_of(b));
+}
+
+/* Of two accounts of an event, the better or else the first stays. */
 static void
 list_events(struct history *h)
 {
@@ -105,8 +120,11 @@ list_events(struct history *h)
         while (k < h->n && !is_same(&h->events[k], &event)) {
             k++;
         }
-        if (k < h->n || event.began_ms > event.ended_ms) {
+        if (event.began_ms > event.ended_ms || (k < h->n && !is_better(&event, &h->events[k]))) {
             xml_remove(all[i]);
+        } else if (k < h->n) {
+            xml_remove(h->events[k].element);
+            h->events[k] = event;
         } else {
             ARRAY_PUSH(&h->events, &h->n, &event);
         }

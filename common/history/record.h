@@ -13,7 +13,7 @@
  *
  *   <history>
  *     <event id kind service from to tried by began ended outage="about|at-least|at-most">
- *       <cause id node subject action code detail user/>    missing if it is unknown
+ *       <cause id node subject action detail user .../>     missing if it is unknown
  *       <setback><cause/></setback>                         what went wrong on the way
  *       <step name resource node ms/>...
  *     </event>...

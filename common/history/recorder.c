@@ -37,6 +37,7 @@ struct series {
     struct fencing *fencings;
     size_t n_fencings;
     size_t n_noted;
+    struct history verbs;
 };
 
 static void
@@ -45,6 +46,7 @@ series_done(struct series *s)
     free(s->inputs);
     free(s->fencings);
     xml_done(&s->fencer);
+    history_done(&s->verbs);
 }
 
 static int
@@ -128,6 +130,14 @@ list_fencings(struct series *s, uint64_t after_ms, struct deadline d, struct err
     return 0;
 }
 
+static int
+ask_cluster(struct series *s, uint64_t since_ms, struct deadline d, struct err *e)
+{
+    s->sight.verbs = record_root(&s->verbs);
+    TRY(store_fetch_verbs(d, s->sight.verbs, e));
+    return list_fencings(s, since_ms - LATE_FENCING_MS, d, e);
+}
+
 /* Corosync waits for the token, and then for the consensus of the old members. */
 static uint64_t
 read_silence_ms(struct deadline d)
@@ -201,18 +211,16 @@ differs(struct history *h, const struct buf *text)
 
 /* Returns 1 if inputs are left. */
 static int
-catch_up(struct history *h, const struct sight *live, struct deadline d, struct err *e)
+catch_up(struct history *h, const char *node, const struct sight *live, struct deadline d,
+         struct err *e)
 {
     OCF_CLEANUP(series_done) struct series s = {.state = xml_find(record_root(h), "state")};
     OCF_BUF struct buf before = BUF_INIT(CIB_OUTPUT_MAX);
-    OCF_HISTORY struct history verbs = {0};
     uint64_t cursor_ms = cib_number(s.state, "cursor");
     bool has_inputs = list_inputs(&s, cursor_ms, live->at_ms);
     bool is_complete = false;
 
-    s.sight.verbs = record_root(&verbs);
-    TRY(store_fetch_verbs(d, s.sight.verbs, e));
-    TRY(list_fencings(&s, MIN(cursor_ms, live->at_ms) - LATE_FENCING_MS, d, e));
+    TRY(ask_cluster(&s, MIN(cursor_ms, live->at_ms), d, e));
     (void)xml_write(record_root(h), &before);
     is_complete = replay(&s, d);
     if (is_complete) {
@@ -222,7 +230,7 @@ catch_up(struct history *h, const struct sight *live, struct deadline d, struct 
     }
     if (differs(h, &before)) {
         /* The version grows even if a clock is set back. */
-        RECORD_SET(s.state, "version",
+        RECORD_SET(s.state, "by", node, "version",
                    NUMBER(MAX(live->at_ms, cib_number(s.state, "version") + 1)));
         if (is_complete) {
             RECORD_SET(s.state, "cursor", NUMBER(live->at_ms));
@@ -231,66 +239,131 @@ catch_up(struct history *h, const struct sight *live, struct deadline d, struct 
     return is_complete ? 0 : 1;
 }
 
-/* A damaged or unreadable copy is replaced by the others. */
+/*
+ * A DC that was lost or in standby has inputs that the other recorder could not see. Follow them
+ * from the state on this node's disk, for their events alone. Returns 1 if inputs are left.
+ */
 static int
-gather(struct history *h, struct buf *published, struct buf *saved, struct deadline d,
-       struct err *e)
+fill_gap(struct history *own, uint64_t until_ms, struct deadline d, struct err *e)
 {
-    struct err damage = {0};
-    int rc = store_fetch(d, h, e);
+    OCF_CLEANUP(series_done) struct series s = {.state = xml_find(record_root(own), "state")};
+    uint64_t cursor_ms = cib_number(s.state, "cursor");
 
-    if (rc < 0 && rc != -ERR_MALFORMED) {
-        return rc;
+    if (s.state == NULL || cursor_ms >= until_ms || !list_inputs(&s, cursor_ms, until_ms) ||
+        s.n_inputs == 0) {
+        return 0;
     }
-    (void)xml_write(record_root(h), published);
-    if (store_load(saved, &damage) < 0 ||
-        (saved->len > 0 && record_merge(h, buf_str(saved), &damage) < 0)) {
+    TRY(ask_cluster(&s, cursor_ms, d, e));
+    return replay(&s, d) ? 0 : 1;
+}
+
+struct run {
+    const char *node;
+    bool is_recorder;
+    struct sight live;
+    struct history history;
+    struct buf published; /* what the cluster had */
+    struct buf saved;     /* what the disk had */
+};
+
+static void
+run_done(struct run *r)
+{
+    history_done(&r->history);
+    buf_done(&r->published);
+    buf_done(&r->saved);
+}
+
+/* Join all copies; a damaged one is left out. Returns 1 if that of this node needs another run. */
+static int
+gather(struct run *r, struct deadline d, struct err *e)
+{
+    OCF_BUF struct buf text = BUF_INIT(CIB_OUTPUT_MAX);
+    OCF_HISTORY struct history own = {0};
+    const struct xml_node *theirs = NULL;
+    const struct xml_node *ours = NULL;
+    struct err damage = {0};
+    int rc = store_fetch(d, &r->history, e);
+
+    TRY(rc == -ERR_MALFORMED ? 0 : rc);
+    (void)xml_write(record_root(&r->history), &r->published);
+    if (store_load(&r->saved, &damage) < 0 ||
+        (r->saved.len > 0 && record_merge(&own, buf_str(&r->saved), &damage) < 0)) {
         log_info("%s", damage.text);
     }
-    return 0;
+    theirs = xml_find(record_root(&r->history), "state");
+    ours = xml_find(record_root(&own), "state");
+    rc = fill_gap(&own, cib_number(theirs, "cursor"), d, e);
+    TRY(rc);
+    /* A node that was away for a moment may have recorded without knowing that it is to be fenced.
+     */
+    if (r->is_recorder && xml_select(ours, "trouble[not(@fenced)][@node='%s']",
+                                     cib_attribute(theirs, "by")) != NULL) {
+        RECORD_SET(ours, "version", NUMBER(cib_number(theirs, "version") + 1), "by", r->node);
+    }
+    record_tidy(&own);
+    (void)xml_write(record_root(&own), &text);
+    /* Without a disk no run would get further, so the gap stays. share() reports that error. */
+    if (rc > 0 && store_save(buf_str(&text), &damage) == 0) {
+        return 1;
+    }
+    return record_merge(&r->history, buf_str(&text), e);
+}
+
+static int
+share(struct run *r, struct deadline d, struct err *e)
+{
+    OCF_BUF struct buf text = BUF_INIT(NODE_DATA_MAX);
+
+    record_tidy(&r->history);
+    if (xml_write(record_root(&r->history), &text) < 0) {
+        return err_of(e, -ERR_TOO_BIG);
+    }
+    if (strcmp(buf_str(&text), buf_str(&r->published)) != 0) {
+        TRY(store_publish(r->live.cib, r->node, RECORD_ATTRIBUTE, buf_str(&text), d, e));
+    }
+    return strcmp(buf_str(&text), buf_str(&r->saved)) == 0 ? 0 : store_save(buf_str(&text), e);
 }
 
 int
 recorder_run(const char *node, bool is_first, int clock_fd, struct deadline d, struct err *e)
 {
-    OCF_BUF struct buf published = BUF_INIT(NODE_DATA_MAX);
-    OCF_BUF struct buf saved = BUF_INIT(NODE_DATA_MAX);
-    OCF_BUF struct buf text = BUF_INIT(NODE_DATA_MAX);
-    OCF_HISTORY struct history h = {0};
     OCF_CIB struct cib c = {0};
-    struct sight live = {.cib = &c};
+    OCF_CLEANUP(run_done)
+    struct run r = {.node = node,
+                    .live = {.cib = &c},
+                    .published = BUF_INIT(NODE_DATA_MAX),
+                    .saved = BUF_INIT(NODE_DATA_MAX)};
+    const struct xml_node *root = NULL;
     const struct xml_node *dc = NULL;
     struct stat now;
     int rc = 0;
 
-    TRY(gather(&h, &published, &saved, d, e));
     TRY(cib_read_all(d, &c, e));
     /* The times of files lag behind clock_gettime(), so an input could slip between two runs. */
     if (futimens(clock_fd, NULL) < 0 || fstat(clock_fd, &now) < 0) {
         return err_set(e, ERR_SYSTEM, "cannot set the time of a file: %s", strerror(errno));
     }
-    live.at_ms = record_ms(now.st_mtim);
     dc = xml_select(c.status, RECORD_KEEPERS "[@id=/cib/@dc-uuid]");
-    live.is_gapless = dc != NULL;
-    if (xml_find(record_root(&h), "state") == NULL) {
+    r.is_recorder =
+        !is_first && cib_is(dc != NULL ? dc : xml_select(c.status, RECORD_KEEPERS), "uname", node);
+    r.live.at_ms = record_ms(now.st_mtim);
+    r.live.is_gapless = dc != NULL;
+    rc = gather(&r, d, e);
+    if (rc != 0) {
+        return rc;
+    }
+    root = record_root(&r.history);
+    if (xml_find(root, "state") == NULL) {
         /* Any state that another node still has on its disk is later than version 1. */
-        observe_cib(
-            RECORD_ADD(record_root(&h), "state", "version", "1", "cursor", NUMBER(live.at_ms)),
-            &live);
-    } else if (!is_first &&
-               cib_is(dc != NULL ? dc : xml_select(c.status, RECORD_KEEPERS), "uname", node)) {
-        rc = catch_up(&h, &live, d, e);
+        observe_cib(RECORD_ADD(root, "state", "version", "1", "cursor", NUMBER(r.live.at_ms)),
+                    &r.live);
+    } else if (r.is_recorder) {
+        rc = catch_up(&r.history, node, &r.live, d, e);
     }
-    record_tidy(&h);
-    if (xml_write(record_root(&h), &text) < 0) {
-        return err_of(e, -ERR_TOO_BIG);
+    if (rc == 0 && xml_select(root, "state/trouble | state/*/open[@since]") != NULL) {
+        rc = 1;
     }
-    if (differs(&h, &published)) {
-        TRY(store_publish(&c, node, RECORD_ATTRIBUTE, buf_str(&text), d, e));
-    }
-    if (differs(&h, &saved)) {
-        TRY(store_save(buf_str(&text), e));
-    }
-    return rc != 0 ? rc
-                   : xml_select(record_root(&h), "state/trouble | state/*/open[@since]") != NULL;
+    TRY(share(&r, d, e));
+    return rc;
 }

@@ -8,7 +8,7 @@
  * The CIB has only the last action of each resource, and loses a failure or a constraint within
  * moments. But the DC saves the input of each transition as a file. So the DC records afterwards,
  * from these files, and nothing runs during a failover. While the DC has no instance-health, as in
- * standby, another node records what it sees in the CIB.
+ * standby, another node records what it sees in the CIB, and the DC adds the rest when it is back.
  */
 
 #define RECORDER_INPUTS STORE_PARENT "/pengine"

@@ -58,9 +58,16 @@ void
 troubles_observe(const struct xml_node *state, const struct sight *now)
 {
     OCF_FREE const struct xml_node **nodes = xml_select_all(now->cib->status, "node_state[@uname]");
+    OCF_FREE const struct xml_node **all = NULL;
 
     for (size_t i = 0; nodes[i] != NULL; i++) {
         observe_node(state, nodes[i], now);
+    }
+    all = xml_select_all(state, "trouble");
+    for (size_t i = 0; all[i] != NULL; i++) {
+        if (xml_select(now->cib->status, "*[@uname='%s']", cib_attribute(all[i], "node")) == NULL) {
+            xml_remove(all[i]);
+        }
     }
 }
 

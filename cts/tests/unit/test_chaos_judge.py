@@ -10,7 +10,7 @@ import pytest
 from chaos import causes, judge, report, schedule
 from chaos.__main__ import figures
 from chaos.causes import MAX_RECOVERY_S, MOVE_S, RETRY_PAUSE_S
-from chaos.history import AnswerPeriod, AwsOwners, FinalOwners, Group, History, PlayedEvent, Power
+from chaos.history import AnswerPeriod, AwsOwners, FinalOwners, Group, History, PlayedEvent, Power, Told
 from lab.history import ActivePeriod, Alarm, Failure, NodeEvent, Operation
 from lab.watchdog import Reset
 
@@ -582,3 +582,33 @@ def test_slow_profile_adds_its_lag_to_the_limit_of_an_outage():
     late = answered(FAILED_OVER, (100, None), (115 + causes.SHOWN_S + 4, "n2"))
     assert broken(changed(late, lag_s=3)) == {"clients served"}
     assert broken(changed(late, lag_s=5)) == set()
+
+
+LOSS = {"id": "node-lost", "node": "n1"}
+TOLD_FENCING = Told("a", "fencing", None, "n1", None, 100.0, 112.0, None, None, LOSS)
+TOLD_FAILOVER = Told("b", "failover", "web", "n1", "n2", 100.0, 114.0, 14.0, "at-most", LOSS)
+
+
+@pytest.mark.parametrize(
+    ("changes", "fault"),
+    [
+        ([{"outage": 15.9}], None),
+        ([], "told 0 times"),
+        ([{}, {"id": "c"}], "told 2 times"),
+        ([{"left": "n2"}], "told 0 times"),
+        ([{}, {"ended": 200.0}], "the logs do not have"),
+        ([{"kind": "restart"}], "called a restart"),
+        ([{"cause": {"id": "standby", "node": "n1"}}], "does not show the cause"),
+        ([{"cause": {"id": "unknown", "node": None}}], "does not show the cause"),
+        ([{"began": 90.0, "outage": 24.0}], "does not show the cause"),
+        ([{"outage": 16.1}], "that of the client was 14.0 s"),
+        ([{"outage": 11.9}], "that of the client was 14.0 s"),
+    ],
+)
+def test_history_of_a_failover(changes: list[dict[str, Any]], fault: str | None) -> None:
+    events = (TOLD_FENCING, *(replace(TOLD_FAILOVER, **change) for change in changes))
+    tenures = ("n1", -10.0, 100.0), ("n2", 114.0, LENGTH_S)
+    run = history(*tenures, troubles=(KILL_N1,), verdicts=(FENCED_N1,), told={"n1": events})
+    run = replace(run, groups=(replace(run.groups[0], follows_address=True),))
+    found = [each.text for each in judge.violations(run) if each.invariant == "history true"]
+    assert (fault in found[0]) if fault else not found

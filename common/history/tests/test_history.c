@@ -1,0 +1,275 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#include "tests/harness.h"
+
+#include "cluster/node_attribute.h"
+#include "history/observe.h"
+
+#define ONLINE "in_ccm='true' crmd='online' join='member' expected='member'"
+#define LOST   "in_ccm='false' crmd='offline' join='down' expected='member'"
+#define LOST_3 "in_ccm='0' crmd='0' join='down' expected='member'"
+#define FENCED "in_ccm='false' crmd='offline' join='down' expected='down'"
+
+/* The second in which an action begins also serves as its call id and its transition. */
+#define OP(id, name, second, rc, interval)                                                         \
+    "<lrm_rsc_op id='web_" id "' operation='" name "' transition-key='1:" #second                  \
+    ":0:u' call-id='" #second "' rc-code='" #rc "' op-status='0' interval='" #interval             \
+    "' last-rc-change='" #second "' exec-time='500'/>"
+#define START(second)       OP("last_0", "start", second, 0, 0)
+#define STOP(second)        OP("last_0", "stop", second, 0, 0)
+#define BAD_START(second)   OP("last_failure_0", "start", second, 1, 0)
+#define MONITOR(second, rc) OP("last_failure_0", "monitor", second, rc, 10000)
+
+#define PREFER(id, node) "<rsc_location id='" id "' rsc='web' node='" node "' score='INFINITY'/>"
+
+struct scene {
+    uint64_t at_ms;
+    const char *n1; /* the actions there */
+    const char *n2;
+    const char *n1_state;
+    const char *constraints;
+    const char *role;
+};
+
+static struct history h;
+static struct history verbs;
+
+static const struct xml_node *
+memory(void)
+{
+    return xml_find(record_root(&h), "state");
+}
+
+/* Each input goes to a new recorder, which has nothing but the text of the record. */
+static void
+see(struct scene s)
+{
+    OCF_BUF struct buf text = BUF_INIT(NODE_DATA_MAX);
+    OCF_CIB struct cib c = {0};
+
+    BUF_CAT(&text,
+            "<cib><configuration><nodes/><resources><primitive id='web' class='ocf' type='Dummy'>",
+            "<meta_attributes><nvpair name='target-role' value='", s.role ?: "Started",
+            "'/></meta_attributes></primitive></resources><constraints>", s.constraints ?: "",
+            "</constraints></configuration><status>");
+    for (int i = 1; i <= 2; i++) {
+        buf_addf(&text,
+                 "<node_state uname='n%d' %s><lrm><lrm_resources><lrm_resource id='web'>%s"
+                 "</lrm_resource></lrm_resources></lrm></node_state>",
+                 i, i == 1 && s.n1_state != NULL ? s.n1_state : ONLINE,
+                 (i == 1 ? s.n1 : s.n2) ?: "");
+    }
+    buf_adds(&text, "</status></cib>");
+    assert_int_equal(cib_parse(text.data, text.len, &c, NULL), 0);
+    observe_cib(memory(), &(struct sight){&c, s.at_ms, true, true, 6600, record_root(&verbs)});
+    buf_done(&text);
+    xml_write(record_root(&h), &text);
+    history_done(&h);
+    assert_int_equal(record_merge(&h, text.data, NULL), 0);
+}
+
+#define SEE(...) see((struct scene){.at_ms = __VA_ARGS__})
+
+static void
+assert_told(size_t i, const char *expected)
+{
+    OCF_BUF struct buf text = BUF_INIT(HISTORY_TEXT_MAX);
+
+    assert_true(i < h.n);
+    history_text(&h.events[i], LANGUAGE_EN, &text);
+    assert_begins(strstr(text.data, "  ") + 2, expected);
+}
+
+static int
+running_on_n1(void **state)
+{
+    (void)state;
+    history_done(&h);
+    history_done(&verbs);
+    RECORD_ADD(record_root(&h), "state", "version", "1");
+    SEE(50000, START(10));
+    return 0;
+}
+
+static void
+a_move_keeps_its_cause_after_the_constraint_is_gone(void **state)
+{
+    (void)state;
+    SEE(100700, START(10), .constraints = PREFER("cli-prefer-web", "n2"));
+    SEE(101400, STOP(100));
+    SEE(105000, STOP(100), START(101));
+    SEE(115000, STOP(100), START(101));
+    assert_int_equal(h.n, 1);
+    assert_told(0,
+                "web switched over from n1 to n2; outage 1.2 s\n"
+                "    cause: moved with pcs, crm or crm_resource (cli-prefer-web)\n"
+                "    n1: stop web 0.5 s\n    n2: start web 0.5 s\n    between the steps: 0.2 s\n");
+}
+
+static void
+a_constraint_for_a_third_node_is_no_cause(void **state)
+{
+    (void)state;
+    SEE(100000, START(10), .constraints = PREFER("cli-prefer-web", "n3"));
+    SEE(105000, STOP(100), START(101));
+    assert_told(0, "web switched over from n1 to n2; outage 1.5 s\n    cause: not known\n");
+}
+
+static void
+a_failed_switchover_is_one_event_and_uses_up_its_announcement(void **state)
+{
+    (void)state;
+    RECORD_ADD(record_root(&verbs), "verb", "name", "switchover", "subject", "web", "user", "ann",
+               "on", "n2", "at", "99900");
+    SEE(100000, START(10), .constraints = PREFER("own", "n2"));
+    SEE(101600, STOP(100), OP("last_0", "start", 101, 1, 0) BAD_START(101));
+    SEE(110000, START(103), STOP(102) BAD_START(101));
+    SEE(120000, STOP(111), START(112));
+    assert_told(
+        0,
+        "web did not stay on n2 and returned to n1; outage 3.5 s\n"
+        "    cause: ocf-aws switchover by ann on n2\n    then: start of web failed on n2: error\n");
+    assert_told(1, "web switched over from n1 to n2; outage 1.5 s\n    cause: not known\n");
+}
+
+static void
+a_lost_node_is_fenced_once_and_fails_over(void **state)
+{
+    for (int i = 0; i < 2; i++) {
+        running_on_n1(state);
+        SEE(100000, START(10), .n1_state = i == 0 ? LOST : LOST_3, PREFER("old", "n2"));
+        troubles_note_fencing(memory(), &(struct fencing){"n1", "n2", "", "n2", 107000});
+        troubles_note_fencing(memory(), &(struct fencing){"n1", "n2", "", "n2", 108000});
+        SEE(110000, "", START(107), FENCED);
+        assert_int_equal(h.n, 2);
+        assert_told(0, "n1 was fenced\n    cause: n1 was lost: no heartbeat\n");
+        assert_told(
+            1, "web failed over from n1 to n2; outage up to 14.1 s\n"
+               "    cause: n1 was lost: no heartbeat\n    n1: detection 6.6 s, fencing 7.0 s\n");
+    }
+}
+
+static void
+a_loss_after_a_move_is_not_its_cause(void **state)
+{
+    (void)state;
+    SEE(112000, STOP(100), START(101), LOST, PREFER("own", "n2"));
+    assert_told(0, "web switched over from n1 to n2; outage 1.5 s\n    cause: the location "
+                   "constraint own\n    n1: stop");
+}
+
+static void
+a_failure_is_the_cause_even_after_a_cleanup(void **state)
+{
+    (void)state;
+    SEE(100200, START(10) MONITOR(100, 7));
+    SEE(110000, START(101));
+    assert_told(0, "web was restarted on n1; outage at least 1.3 s\n    cause: monitor of web "
+                   "failed on n1: not running\n");
+}
+
+static void
+elections_probes_and_degraded_monitors_are_no_events(void **state)
+{
+    (void)state;
+    SEE(100000, "");
+    SEE(101000, START(10));
+    SEE(110000, START(10) MONITOR(109, 190));
+    SEE(120000, "");
+    SEE(130000, OP("last_0", "monitor", 121, 0, 0));
+    assert_int_equal(h.n, 0);
+    assert_null(xml_select(memory(), "*/open[@since]"));
+}
+
+static void
+a_short_stop_is_a_restart_and_a_long_one_is_two_events(void **state)
+{
+    (void)state;
+    SEE(100000, START(10), .role = "Stopped");
+    SEE(102000, STOP(100));
+    SEE(200000, START(102), .role = "Stopped");
+    SEE(300000, STOP(200));
+    SEE(310000, START(300));
+    assert_told(0, "web was restarted on n1; outage 2.5 s\n    cause: an operator disabled");
+    assert_told(1, "web was stopped on n1\n    cause: an operator disabled");
+    assert_told(2, "web was started on n1\n");
+}
+
+static void
+a_loss_of_all_nodes_has_no_invented_cause_or_outage(void **state)
+{
+    (void)state;
+    SEE(900000, "");
+    SEE(910000, "", START(901));
+    assert_told(0, "web failed over from n1 to n2; outage not known\n    cause: not known\n");
+}
+
+static void
+merging_keeps_the_better_account_and_refuses_damage(void **state)
+{
+    static const char vague[] =
+        "<history><event id='a' kind='stop' service='web' from='n1'/></history>";
+
+    (void)state;
+    assert_int_equal(record_merge(&h, vague, NULL), 0);
+    assert_int_equal(record_merge(&h,
+                                  "<history><event id='a' kind='stop' service='web' "
+                                  "from='n1'><cause id='new'/></event></history>",
+                                  NULL),
+                     0);
+    assert_int_equal(record_merge(&h, vague, NULL), 0);
+    assert_int_equal(record_merge(&h, "<history><event id='b'", NULL), -ERR_MALFORMED);
+    assert_int_equal(h.n, 1);
+    assert_told(0, "web was stopped on n1\n    cause: new\n");
+}
+
+static void
+the_oldest_events_go_at_either_limit(void **state)
+{
+    for (int width = 1; width <= 1000; width *= 1000) {
+        OCF_BUF struct buf text = BUF_INIT(NODE_DATA_MAX);
+        char name[1001];
+
+        running_on_n1(state);
+        (void)snprintf(name, sizeof(name), "%0*d", width, 0);
+        for (uint64_t i = 300; i > 0; i--) {
+            RECORD_ADD(record_root(&h), "event", "id", NUMBER(i), "service", name, "ended",
+                       NUMBER(i));
+        }
+        record_tidy(&h);
+        assert_int_equal(xml_write(record_root(&h), &text), 0);
+        assert_true(width == 1 ? h.n == HISTORY_EVENTS_MAX : text.len > NODE_DATA_MAX - 2000);
+        assert_int_equal(h.events[0].ended_ms, 301 - h.n);
+    }
+}
+
+static void
+times_of_the_fencer_have_fractions_and_zones(void **state)
+{
+    (void)state;
+    assert_int_equal(cib_time_ms("1970-01-01 00:01:00Z"), 60000);
+    assert_int_equal(cib_time_ms("1970-01-01 09:01:00.123456 +09:00"), 60123);
+    assert_int_equal(cib_time_ms("now"), 0);
+}
+
+#define TEST(name) cmocka_unit_test_setup(name, running_on_n1)
+
+int
+main(void)
+{
+    const struct CMUnitTest tests[] = {
+        TEST(a_move_keeps_its_cause_after_the_constraint_is_gone),
+        TEST(a_constraint_for_a_third_node_is_no_cause),
+        TEST(a_failed_switchover_is_one_event_and_uses_up_its_announcement),
+        TEST(a_lost_node_is_fenced_once_and_fails_over),
+        TEST(a_loss_after_a_move_is_not_its_cause),
+        TEST(a_failure_is_the_cause_even_after_a_cleanup),
+        TEST(elections_probes_and_degraded_monitors_are_no_events),
+        TEST(a_short_stop_is_a_restart_and_a_long_one_is_two_events),
+        TEST(a_loss_of_all_nodes_has_no_invented_cause_or_outage),
+        TEST(merging_keeps_the_better_account_and_refuses_damage),
+        TEST(the_oldest_events_go_at_either_limit),
+        TEST(times_of_the_fencer_have_fractions_and_zones),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
