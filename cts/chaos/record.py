@@ -27,7 +27,16 @@ from lab.process import PROC, Process
 from lab.state import LabError, until
 
 from chaos.action_killer import EXECUTOR
-from chaos.history import AnswerPeriod, AwsOwners, FinalOwners, Group, History, PlayedEvent, Power, Told
+from chaos.history import (
+    AnswerPeriod,
+    AwsOwners,
+    FinalOwners,
+    Group,
+    History,
+    PlayedEvent,
+    Power,
+    Told,
+)
 from chaos.play import CHAOS
 
 OWNERS = "owners"

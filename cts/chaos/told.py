@@ -84,7 +84,10 @@ def _faults(history: History, fact: Fact, told: Told) -> Iterator[str]:
         yield f"it is called a {told.kind}"
     if fact.group.follows_address:
         waited_s = client_outage_s(fact.group, told)
-        if told.outage is None or not -WITHIN_S <= waited_s - told.outage <= WITHIN_S + fact.group.lag_s:
+        if (
+            told.outage is None
+            or not -WITHIN_S <= waited_s - told.outage <= WITHIN_S + fact.group.lag_s
+        ):
             yield f"the outage is told as {told.outage} s; that of the client was {waited_s:.1f} s"
 
 
@@ -102,7 +105,9 @@ def _has_true_cause(history: History, told: Told) -> bool:
         return False
     match cause["id"]:
         case "node-lost":
-            return any(told.left in affected_nodes(e, history) for e in recent(*schedule.NODE_KINDS))
+            return any(
+                told.left in affected_nodes(e, history) for e in recent(*schedule.NODE_KINDS)
+            )
         case "standby":
             return any(told.left in event.nodes for event in recent(schedule.STANDBY))
         case "moved":

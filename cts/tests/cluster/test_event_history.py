@@ -95,7 +95,10 @@ def test_the_dc_is_lost_while_it_starts_the_service(site: Site) -> None:
     site.script(survivor, f"crm_resource -r shop --move --node {lost}", {})
     site.script(lost, "until [ -e /srv/shop/log/late ]; do sleep 0.2; done", {})
     site.lab.kill(lost)
-    fencing, returned = ("fencing", lost, None, "node-lost"), ("switchover", survivor, survivor, "moved")
+    fencing, returned = (
+        ("fencing", lost, None, "node-lost"),
+        ("switchover", survivor, survivor, "moved"),
+    )
     until(lambda: site.has_started(OWN, survivor), HEALTHY_S, "the return", 1)
     site.script(survivor, "crm_resource -r shop --clear", {})
     event = latest(site, survivor, "shop", fencing, returned)

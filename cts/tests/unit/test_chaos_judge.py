@@ -10,7 +10,16 @@ import pytest
 from chaos import causes, judge, report, schedule
 from chaos.__main__ import figures
 from chaos.causes import MAX_RECOVERY_S, MOVE_S, RETRY_PAUSE_S
-from chaos.history import AnswerPeriod, AwsOwners, FinalOwners, Group, History, PlayedEvent, Power, Told
+from chaos.history import (
+    AnswerPeriod,
+    AwsOwners,
+    FinalOwners,
+    Group,
+    History,
+    PlayedEvent,
+    Power,
+    Told,
+)
 from lab.history import ActivePeriod, Alarm, Failure, NodeEvent, Operation
 from lab.watchdog import Reset
 
