@@ -48,10 +48,11 @@ _ocf_aws() {
     case $command:$current in
     status:-*) words='--verbose --brief --json --prometheus --from --help' ;;
     check:-*) words='--verbose --brief --json --prometheus --repaired --help' ;;
+    history:-*) words='--json --help' ;;
     :-*) words='--verbose --brief --json --prometheus --from --help --version' ;;
     *:-*) words='--help' ;;
     :*)
-        words='status check explain report'
+        words='status check history explain report'
         # No option may come before setup.
         [[ $COMP_CWORD -gt 1 ]] || words+=' setup'
         ;;
