@@ -16,7 +16,7 @@
 #define STARTS "open/op[@name='start' or @name='promote'][not(cause)]"
 
 /* A service may fail to start for days. Its first and its last actions stay. */
-#define SURPLUS_OPS "open/op[position() > 16 and position() <= last() - 32]"
+#define SURPLUS_OPS "open/op[position() > 16][position() <= last() - 32]"
 
 /* After an election the actions of a node vanish for a moment, so some old keys are kept. */
 #define OLD_KEYS 16
@@ -261,6 +261,19 @@ is_overtaken(const struct xml_node *state, const struct sight *now)
     return false;
 }
 
+/* After a gap in the series, the last known input need not be the one that caused what follows. */
+static void
+note_gap(const struct xml_node *state, const struct sight *now)
+{
+    OCF_FREE const struct xml_node **all = xml_select_all(state, "service/open[not(@since)]");
+    const char *dc = cib_attribute(xml_parent(now->cib->root), "dc-uuid");
+
+    for (size_t i = 0; all[i] != NULL && !(now->is_gapless && cib_is(state, "dc", dc)); i++) {
+        RECORD_SET(all[i], "decided", "");
+    }
+    RECORD_SET(state, "dc", dc);
+}
+
 void
 observe_cib(const struct xml_node *state, const struct sight *now)
 {
@@ -272,6 +285,7 @@ observe_cib(const struct xml_node *state, const struct sight *now)
     }
     services_find(now->cib, &list, &ignored);
     forget_removed(state, &list);
+    note_gap(state, now);
     troubles_observe(state, now);
     for (size_t i = 0; i < list.n; i++) {
         observe_service(state, &list.items[i], now);

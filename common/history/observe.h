@@ -9,7 +9,7 @@
  * Derive events from a series of CIBs. These functions read no clock and run no program. All that
  * they remember is in the record, so another node can go on in the middle of an event:
  *
- *   <state version by cursor input admin_epoch epoch num_updates>
+ *   <state version by cursor input dc admin_epoch epoch num_updates>
  *     <trouble node at silence timed fenced><cause/></trouble>...     a node that may be fenced
  *     <service id name node members parameters seen verb>             as it last ran; or no node
  *       <open since decided>                                          the event that may follow

@@ -46,8 +46,8 @@ see(struct scene s)
     OCF_BUF struct buf text = BUF_INIT(NODE_DATA_MAX);
     OCF_CIB struct cib c = {0};
 
-    BUF_CAT(&text,
-            "<cib><configuration><nodes/><resources><primitive id='web' class='ocf' type='Dummy'>",
+    BUF_CAT(&text, "<cib dc-uuid='", s.n1_state == NULL ? "1" : "2",
+            "'><configuration><nodes/><resources><primitive id='web' class='ocf' type='Dummy'>",
             "<meta_attributes><nvpair name='target-role' value='", s.role ?: "Started",
             "'/></meta_attributes></primitive></resources><constraints>", s.constraints ?: "",
             "</constraints></configuration><status>");
