@@ -77,10 +77,14 @@ void
 recording_run(const struct ocf_ctx *ctx)
 {
     const struct work w = {ctx, deadline_cap(ctx->deadline, WORK_MS)};
+    OCF_BUF struct buf sign = BUF_INIT(CACHE_ENTRY_MAX);
     OCF_BUF struct buf problem = BUF_INIT(CACHE_ENTRY_MAX);
     struct err e = {0};
 
-    if (reporting_own_name()[0] == '\0' || deadline_left_ms(ctx->deadline) < 2 * RESERVE_MS) {
+    /* Without a sign the cluster has not answered, which is already logged. */
+    reporting_sign(ctx, &sign);
+    if (sign.len == 0 || reporting_own_name()[0] == '\0' ||
+        deadline_left_ms(ctx->deadline) < 2 * RESERVE_MS) {
         return;
     }
     if (program_call(work, &w, deadline_cap(ctx->deadline, WORK_MS + RESERVE_MS), &problem, &e) <

@@ -30,6 +30,7 @@ struct sight {
     /* The time from a node's last heartbeat until Corosync has given it up; 0 if unknown. */
     uint64_t silence_ms;
     const struct xml_node *verbs; /* see store_fetch_verbs() */
+    uint64_t ring_ms; /* when the membership has last changed, maybe after this CIB; 0 if unknown */
 };
 
 struct fencing {

@@ -96,8 +96,9 @@ static bool
 is_better(const struct history_event *a, const struct history_event *b)
 {
     return strcmp(a->id, b->id) == 0 &&
-           (knowledge_of(a) == knowledge_of(b) ? a->began_ms > b->began_ms && a->service[0] != '\0'
-                                               : knowledge_of(a) > knowledge_of(b));
+           (knowledge_of(a) == knowledge_of(b)
+                ? a->began_ms > b->began_ms && cib_is(a->element, "outage", "about")
+                : knowledge_of(a) > knowledge_of(b));
 }
 
 /* Of two accounts of an event, the better or else the first stays. */

@@ -13,6 +13,7 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <glob.h>
 #include <stdio.h>
 #include <sys/param.h>
 #include <sys/stat.h>
@@ -156,6 +157,24 @@ read_silence_ms(struct deadline d)
     return sum_ms;
 }
 
+/* Corosync saves the number of each new membership. */
+static uint64_t
+read_ring_ms(void)
+{
+    OCF_CLEANUP(globfree) glob_t files = {0};
+    size_t n = glob("/var/lib/corosync/ringid_*", 0, NULL, &files) == 0 ? files.gl_pathc : 0;
+    uint64_t at_ms = 0;
+
+    for (size_t i = 0; i < n; i++) {
+        struct stat about;
+
+        if (stat(files.gl_pathv[i], &about) == 0) {
+            at_ms = MAX(at_ms, record_ms(about.st_mtim));
+        }
+    }
+    return at_ms;
+}
+
 static void
 observe(struct series *s, const struct cib *c, uint64_t at_ms, struct deadline d)
 {
@@ -165,6 +184,7 @@ observe(struct series *s, const struct cib *c, uint64_t at_ms, struct deadline d
     if (s->sight.silence_ms == 0 &&
         xml_select(c->status, "*[@in_ccm='false' or @in_ccm='0']") != NULL) {
         s->sight.silence_ms = read_silence_ms(d);
+        s->sight.ring_ms = read_ring_ms();
     }
     s->sight.cib = c;
     s->sight.at_ms = at_ms;

@@ -51,6 +51,10 @@ observe_node(const struct xml_node *state, const struct xml_node *n, const struc
         now->at_ms < cib_number(trouble, "at") + SAME_LOSS_MS) {
         RECORD_SET(xml_first(trouble), "id", "node-lost");
         RECORD_SET(trouble, "silence", NUMBER(now->silence_ms));
+        /* The scheduler runs only after an election, and after the actions that are under way. */
+        if (now->ring_ms > 0 && now->ring_ms <= now->at_ms) {
+            RECORD_SET(trouble, "at", NUMBER(now->ring_ms), "timed", "1");
+        }
     }
 }
 

@@ -28,6 +28,7 @@ struct scene {
     const char *n1_state;
     const char *constraints;
     const char *role;
+    uint64_t ring_ms;
 };
 
 static struct history h;
@@ -60,7 +61,8 @@ see(struct scene s)
     }
     buf_adds(&text, "</status></cib>");
     assert_int_equal(cib_parse(text.data, text.len, &c, NULL), 0);
-    observe_cib(memory(), &(struct sight){&c, s.at_ms, true, true, 6600, record_root(&verbs)});
+    observe_cib(memory(),
+                &(struct sight){&c, s.at_ms, true, true, 6600, record_root(&verbs), s.ring_ms});
     buf_done(&text);
     xml_write(record_root(&h), &text);
     history_done(&h);
@@ -145,6 +147,18 @@ a_lost_node_is_fenced_once_and_fails_over(void **state)
         assert_told(
             1, "web failed over from n1 to n2; outage up to 14.1 s\n"
                "    cause: n1 was lost: no heartbeat\n    n1: detection 6.6 s, fencing 7.0 s\n");
+    }
+}
+
+static void
+a_loss_counts_from_the_new_membership_unless_that_is_a_later_one(void **state)
+{
+    for (int i = 0; i < 2; i++) {
+        running_on_n1(state);
+        SEE(100000, START(10), .n1_state = LOST, .ring_ms = i == 0 ? 90000 : 130000);
+        SEE(110000, "", START(107), FENCED);
+        assert_int_equal(h.n, 1);
+        assert_int_equal(h.events[0].began_ms, i == 0 ? 83400 : 93400);
     }
 }
 
@@ -261,6 +275,7 @@ main(void)
         TEST(a_constraint_for_a_third_node_is_no_cause),
         TEST(a_failed_switchover_is_one_event_and_uses_up_its_announcement),
         TEST(a_lost_node_is_fenced_once_and_fails_over),
+        TEST(a_loss_counts_from_the_new_membership_unless_that_is_a_later_one),
         TEST(a_loss_after_a_move_is_not_its_cause),
         TEST(a_failure_is_the_cause_even_after_a_cleanup),
         TEST(elections_probes_and_degraded_monitors_are_no_events),
