@@ -270,6 +270,7 @@ note_gap(const struct xml_node *state, const struct sight *now)
 
     for (size_t i = 0; all[i] != NULL && !(now->is_gapless && cib_is(state, "dc", dc)); i++) {
         RECORD_SET(all[i], "decided", "");
+        record_remove(all[i], "cause");
     }
     RECORD_SET(state, "dc", dc);
 }

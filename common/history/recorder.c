@@ -261,16 +261,17 @@ catch_up(struct history *h, const char *node, const struct sight *live, struct d
 
 /*
  * A DC that was lost or in standby has inputs that the other recorder could not see. Follow them
- * from the state on this node's disk, for their events alone. Returns 1 if inputs are left.
+ * from the state on this node's disk, for their events alone; the last may end after `until_ms`.
+ * Returns 1 if inputs are left.
  */
 static int
-fill_gap(struct history *own, uint64_t until_ms, struct deadline d, struct err *e)
+fill_gap(struct history *own, uint64_t until_ms, uint64_t now_ms, struct deadline d, struct err *e)
 {
     OCF_CLEANUP(series_done) struct series s = {.state = xml_find(record_root(own), "state")};
     uint64_t cursor_ms = cib_number(s.state, "cursor");
 
-    if (s.state == NULL || cursor_ms >= until_ms || !list_inputs(&s, cursor_ms, until_ms) ||
-        s.n_inputs == 0) {
+    if (s.state == NULL || cursor_ms >= until_ms || !list_inputs(&s, cursor_ms, now_ms) ||
+        s.inputs == NULL || s.inputs[0].at_ms > until_ms) {
         return 0;
     }
     TRY(ask_cluster(&s, cursor_ms, d, e));
@@ -313,7 +314,7 @@ gather(struct run *r, struct deadline d, struct err *e)
     }
     theirs = xml_find(record_root(&r->history), "state");
     ours = xml_find(record_root(&own), "state");
-    rc = fill_gap(&own, cib_number(theirs, "cursor"), d, e);
+    rc = fill_gap(&own, cib_number(theirs, "cursor"), r->live.at_ms, d, e);
     TRY(rc);
     /* A node that was away for a moment may have recorded without knowing that it is to be fenced.
      */

@@ -163,6 +163,15 @@ a_loss_counts_from_the_new_membership_unless_that_is_a_later_one(void **state)
 }
 
 static void
+a_reason_from_before_a_gap_is_no_cause(void **state)
+{
+    (void)state;
+    SEE(60000, START(10), .constraints = PREFER("cli-prefer-web", "n2"));
+    SEE(112000, STOP(100), START(101), LOST);
+    assert_told(0, "web switched over from n1 to n2; outage 1.5 s\n    cause: not known\n");
+}
+
+static void
 a_loss_after_a_move_is_not_its_cause(void **state)
 {
     (void)state;
@@ -276,6 +285,7 @@ main(void)
         TEST(a_failed_switchover_is_one_event_and_uses_up_its_announcement),
         TEST(a_lost_node_is_fenced_once_and_fails_over),
         TEST(a_loss_counts_from_the_new_membership_unless_that_is_a_later_one),
+        TEST(a_reason_from_before_a_gap_is_no_cause),
         TEST(a_loss_after_a_move_is_not_its_cause),
         TEST(a_failure_is_the_cause_even_after_a_cleanup),
         TEST(elections_probes_and_degraded_monitors_are_no_events),
