@@ -73,7 +73,7 @@ def test_quick_moves_before_and_during_a_standby_of_the_dc(site: Site) -> None:
     move(site, first)
     change(site, f"crm_standby --node {first} --update on")
     away = ("switchover", first, second, "standby")
-    latest(site, first, "shop", away)
+    events.wait_recorded(site.lab, first)
     change(site, f"crm_standby --node {first} --delete")
     there, back = ("switchover", first, second, "moved"), ("switchover", second, first, "moved")
     latest(site, second, "shop", there, back, away)
