@@ -13,7 +13,6 @@ HEADING_OR_BLOCK = re.compile(r"^#+ ([^\n]+)$|^ *```\n.*?^ *```$", re.DOTALL | r
 
 # Sections whose commands no test reads, with the reason.
 NOT_READ = {
-    ("docs/operate/history.md", "History"): "an example of output",
     ("docs/set-up/install.md", "Keep the address"): "harness/machines.py runs it",
     ("README.md", "ocf-aws"): "the demo and the tests themselves",
     ("README.md", "Protect a service"): "test_setup_pages.py runs setup, but not its scripts",
