@@ -104,6 +104,7 @@ def test_the_dc_is_lost_while_it_starts_the_service(site: Site) -> None:
     event = latest(site, survivor, "shop", fencing, returned)
     assert (event["tried"], event["setback"]["id"]) == (lost, "node-lost")
     until(lambda: site.lab.online() == set(NODES), HEALTHY_S, "both nodes", 2)
+    site.install(OWN, lost)
     wait_saved(site, event["id"])
 
 
