@@ -20,6 +20,7 @@
     X(release)                                                                                     \
     X(take_over)                                                                                   \
     X(repair)                                                                                      \
+    X(history)                                                                                     \
     X(explain)                                                                                     \
     X(report)
 
