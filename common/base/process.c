@@ -11,7 +11,7 @@
 #include <sys/signalfd.h>
 
 void
-process_protect_secrets(void)
+process_forbid_dumps(void)
 {
     struct rlimit none = {0, 0};
 
@@ -22,9 +22,15 @@ process_protect_secrets(void)
      */
     (void)setrlimit(RLIMIT_CORE, &none);
     (void)prctl(PR_SET_DUMPABLE, 0, 0, 0, 0);
-    (void)prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
     /* Otherwise libcurl would write its TLS keys to the file that this variable names. */
     (void)unsetenv("SSLKEYLOGFILE");
+}
+
+void
+process_protect_secrets(void)
+{
+    process_forbid_dumps();
+    (void)prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
 }
 
 int

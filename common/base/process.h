@@ -12,6 +12,9 @@
  */
 void process_protect_secrets(void);
 
+/*! \brief The same for a process whose children may need the setuid bit, as sendmail does. */
+void process_forbid_dumps(void);
+
 /*!
  * \brief Block the signals that end an action
  *

@@ -8,15 +8,23 @@
 #include <signal.h>
 #include <spawn.h>
 #include <stdio.h>
+#include <sys/mman.h>
 #include <sys/param.h>
 #include <sys/wait.h>
 
 #define POLL_MS 10 /* the longest pause between two checks whether the program has exited */
 
-/* Start a program with its output sent to `output_fd` (/dev/null if -1). Returns 0 or an errno. */
+/* How a program is started. A descriptor of -1 stands for /dev/null. */
+struct launch {
+    int input_fd;
+    int output_fd;
+    bool leads_group;
+};
+
+/* Returns 0 or an errno. */
 static int
-spawn(const char *file, const char *const argv[], const char *const environment[], int output_fd,
-      pid_t *ret)
+spawn(const char *file, const char *const argv[], const char *const environment[],
+      struct launch how, pid_t *ret)
 {
     posix_spawn_file_actions_t files;
     posix_spawnattr_t attributes;
@@ -25,16 +33,19 @@ spawn(const char *file, const char *const argv[], const char *const environment[
 
     /* Reset the signal settings, because this process blocks signals and ignores SIGPIPE. */
     (void)posix_spawnattr_init(&attributes);
-    (void)posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF);
+    (void)posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF |
+                                                    (how.leads_group ? POSIX_SPAWN_SETPGROUP : 0));
     (void)sigemptyset(&signals);
     (void)posix_spawnattr_setsigmask(&attributes, &signals);
     (void)sigaddset(&signals, SIGPIPE);
     (void)posix_spawnattr_setsigdefault(&attributes, &signals);
     if (posix_spawn_file_actions_init(&files) != 0 ||
         posix_spawn_file_actions_addopen(&files, STDIN_FILENO, "/dev/null", O_RDWR, 0) != 0 ||
-        posix_spawn_file_actions_adddup2(&files, output_fd < 0 ? STDIN_FILENO : output_fd,
+        posix_spawn_file_actions_adddup2(&files, how.output_fd < 0 ? STDIN_FILENO : how.output_fd,
                                          STDOUT_FILENO) != 0 ||
-        posix_spawn_file_actions_adddup2(&files, STDOUT_FILENO, STDERR_FILENO) != 0) {
+        posix_spawn_file_actions_adddup2(&files, STDOUT_FILENO, STDERR_FILENO) != 0 ||
+        (how.input_fd >= 0 &&
+         posix_spawn_file_actions_adddup2(&files, how.input_fd, STDIN_FILENO) != 0)) {
         no_memory();
     }
     /* Casting away const is safe, because posix_spawnp() does not modify the strings. */
@@ -67,6 +78,23 @@ wait_for(pid_t pid, int output_fd, struct deadline d, struct buf *output, int *r
     return 0;
 }
 
+/* `rc` is the result of the wait. */
+static int
+result_of(const char *program, int rc, int status, struct err *e)
+{
+    if (rc == -ERR_CANCELLED) {
+        return err_set(e, ERR_CANCELLED, "%s: ended by a signal", program);
+    }
+    if (rc < 0) {
+        (void)err_set(e, ERR_TIMEOUT, "%s does not end in time", program);
+        return e == NULL ? -ERR_TIMEOUT : err_advise(e, "check the load of this node");
+    }
+    if (!WIFEXITED(status)) {
+        return err_set(e, ERR_SYSTEM, "%s was ended by signal %d", program, WTERMSIG(status));
+    }
+    return WEXITSTATUS(status);
+}
+
 int
 program_run(const char *const argv[], const char *const environment[], struct deadline d,
             struct buf *output, struct err *e)
@@ -79,7 +107,7 @@ program_run(const char *const argv[], const char *const environment[], struct de
     int rc = 0;
 
     if (error == 0) {
-        error = spawn(argv[0], argv, environment, pipe_fds[1], &pid);
+        error = spawn(argv[0], argv, environment, (struct launch){-1, pipe_fds[1], false}, &pid);
         base_close_p(&pipe_fds[1]);
     }
     if (error != 0) {
@@ -89,16 +117,60 @@ program_run(const char *const argv[], const char *const environment[], struct de
     if (rc < 0) {
         (void)kill(pid, SIGKILL);
         (void)waitpid(pid, NULL, 0);
-        if (rc == -ERR_CANCELLED) {
-            return err_set(e, ERR_CANCELLED, "%s: ended by a signal", argv[0]);
+    }
+    return result_of(argv[0], rc, status, e);
+}
+
+/* As wait_for(), but a child that keeps the output open does not count. */
+static int
+wait_for_exit(pid_t pid, int output_fd, struct deadline d, struct buf *output, int *ret_status)
+{
+    char part[65536]; /* the capacity of a pipe */
+
+    for (;;) {
+        bool has_ended = waitpid(pid, ret_status, WNOHANG) != 0;
+        struct pollfd readable = {.fd = output_fd, .events = POLLIN};
+        ssize_t n = poll(&readable, 1, 0) > 0 ? read(output_fd, part, sizeof(part)) : 0;
+
+        if (n > 0) {
+            buf_add(output, part, (size_t)n);
         }
-        (void)err_set(e, ERR_TIMEOUT, "%s does not end in time", argv[0]);
-        return e == NULL ? -ERR_TIMEOUT : err_advise(e, "check the load of this node");
+        if (has_ended) {
+            return 0;
+        }
+        TRY(deadline_sleep(d, n > 0 ? 1 : POLL_MS));
     }
-    if (!WIFEXITED(status)) {
-        return err_set(e, ERR_SYSTEM, "%s was ended by signal %d", argv[0], WTERMSIG(status));
+}
+
+int
+program_feed(const char *const argv[], const char *input, struct deadline d, struct buf *output,
+             struct err *e)
+{
+    /* Unlike a pipe, a file takes the whole input even if the program never reads it. */
+    OCF_CLOSE int input_fd = memfd_create("input", MFD_CLOEXEC);
+    int pipe_fds[2] = {-1, -1};
+    int error = input_fd < 0 || dprintf(input_fd, "%s", input) < 0 ||
+                        lseek(input_fd, 0, SEEK_SET) < 0 || pipe2(pipe_fds, O_CLOEXEC) < 0
+                    ? errno
+                    : 0;
+    OCF_CLOSE int output_fd = pipe_fds[0];
+    pid_t pid = 0;
+    int status = 0;
+    int rc = 0;
+
+    if (error == 0) {
+        error = spawn(argv[0], argv, NULL, (struct launch){input_fd, pipe_fds[1], true}, &pid);
+        base_close_p(&pipe_fds[1]);
     }
-    return WEXITSTATUS(status);
+    if (error != 0) {
+        return err_set(e, ERR_SYSTEM, "cannot run %s: %s", argv[0], strerror(error));
+    }
+    rc = wait_for_exit(pid, output_fd, d, output, &status);
+    if (rc < 0) {
+        (void)kill(-pid, SIGKILL);
+        (void)waitpid(pid, NULL, 0);
+    }
+    return result_of(argv[0], rc, status, e);
 }
 
 int
@@ -133,12 +205,24 @@ program_call(void (*function)(const void *arg, struct buf *ret), const void *arg
     return status == 0 ? 0 : err_of(e, -ERR_SYSTEM);
 }
 
+static int
+detach(const char *file, const char *const argv[], const char *const environment[], struct err *e)
+{
+    pid_t pid = 0;
+    int error = spawn(file, argv, environment, (struct launch){-1, -1, false}, &pid);
+
+    return error == 0 ? 0 : err_set(e, ERR_SYSTEM, "cannot run %s: %s", argv[0], strerror(error));
+}
+
 int
 program_detach_self(const char *const argv[], const char *const environment[], struct err *e)
 {
-    pid_t pid = 0;
     /* An upgrade may have replaced the program's file. */
-    int error = spawn("/proc/self/exe", argv, environment, -1, &pid);
+    return detach("/proc/self/exe", argv, environment, e);
+}
 
-    return error == 0 ? 0 : err_set(e, ERR_SYSTEM, "cannot run %s: %s", argv[0], strerror(error));
+int
+program_detach(const char *const argv[], const char *const environment[], struct err *e)
+{
+    return detach(argv[0], argv, environment, e);
 }

@@ -24,6 +24,16 @@ int program_run(const char *const argv[], const char *const environment[], struc
                 struct buf *output, struct err *e) OCF_MUST_CHECK;
 
 /*!
+ * \brief As program_run(), for a program of the user that reads a text
+ *
+ * At the deadline its children are killed too. If it ends in time, they may go on.
+ *
+ * \param[in,out] output  must not be NULL
+ */
+int program_feed(const char *const argv[], const char *input, struct deadline d, struct buf *output,
+                 struct err *e) OCF_MUST_CHECK;
+
+/*!
  * \brief Call a function in a child process, and collect what it appends to its buffer
  *
  * The child is killed at the deadline. One that waits for a disk may outlast that, and is left.
@@ -40,5 +50,9 @@ int program_call(void (*function)(const void *arg, struct buf *ret), const void 
  */
 int program_detach_self(const char *const argv[], const char *const environment[],
                         struct err *e) OCF_MUST_CHECK;
+
+/*! \brief The same for another program, which is looked up in PATH. */
+int program_detach(const char *const argv[], const char *const environment[],
+                   struct err *e) OCF_MUST_CHECK;
 
 #endif

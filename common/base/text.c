@@ -128,6 +128,32 @@ text_one_line(const char *text, char *out, size_t size)
 }
 
 void
+text_shorten(const char *text, char *out, size_t size)
+{
+    const char *mark = strlen(text) < size ? "" : "...";
+    size_t used = 0;
+
+    while (*text != '\0') {
+        unsigned c = 0;
+        size_t len = decode((const unsigned char *)text, &c);
+        bool is_control =
+            (c < ' ' && c != '\n') || (c >= 0x7f && c < 0xa0) || c == 0x2028 || c == 0x2029;
+        size_t shown = len == 0 || is_control ? 1 : len;
+
+        if (used + shown + strlen(mark) >= size) {
+            break;
+        }
+        memcpy(out + used, text, shown);
+        if (len == 0 || is_control) {
+            out[used] = len == 0 ? '?' : ' ';
+        }
+        used += shown;
+        text += len == 0 ? 1 : len;
+    }
+    memcpy(out + used, mark, strlen(mark) + 1);
+}
+
+void
 text_format_line(char *out, size_t size, const char *format, va_list args)
 {
     char text[TEXT_FORMAT_MAX];

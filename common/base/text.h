@@ -40,6 +40,15 @@ const char *text_after_userinfo(const char *url);
  */
 void text_one_line(const char *text, char *out, size_t size);
 
+/*!
+ * \brief Copy a text for people as valid UTF-8, and end it with "..." if it does not fit
+ *
+ * A control character other than the newline becomes a space, and an invalid byte becomes '?'.
+ *
+ * \param[in] size  at least 4
+ */
+void text_shorten(const char *text, char *out, size_t size);
+
 #define TEXT_FORMAT_MAX 1024
 
 /*! \brief Format a text of up to TEXT_FORMAT_MAX bytes, and convert it as text_one_line() does. */

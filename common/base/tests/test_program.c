@@ -60,6 +60,41 @@ program_run_reports_what_failed(void **state)
     assert_string_equal(e.text, "cannot run no-such-program: No such file or directory");
 }
 
+static int
+feed_shell(const char *script, uint64_t limit_ms, struct buf *output)
+{
+    const char *const argv[] = {"sh", "-c", script, NULL};
+
+    return program_feed(argv, "100%s\n", deadline_in(&clock_system, NULL, limit_ms, -1), output,
+                        NULL);
+}
+
+static void
+program_feed_does_not_wait_for_a_child(void **state)
+{
+    OCF_BUF struct buf output = BUF_INIT(100);
+
+    (void)state;
+    /* The child writes until nobody reads. */
+    assert_int_equal(feed_shell("cat; while sleep 1; do echo; done & exit 3", 10000, &output), 3);
+    assert_memory_equal(buf_str(&output), "100%s\n", 6);
+}
+
+static void
+program_feed_kills_children_at_the_deadline(void **state)
+{
+    OCF_BUF struct buf output = BUF_INIT(100);
+    int inherited[2];
+
+    (void)state;
+    assert_int_equal(pipe2(inherited, 0), 0);
+    assert_int_equal(feed_shell("sleep 60 & yes", 300, &output), -ERR_TIMEOUT);
+    close(inherited[1]);
+    assert_int_equal(deadline_poll(deadline_in(&clock_system, NULL, 30000, -1), inherited[0], 0),
+                     0);
+    close(inherited[0]);
+}
+
 int
 main(void)
 {
@@ -68,6 +103,8 @@ main(void)
         cmocka_unit_test(program_run_ignores_output_without_room),
         cmocka_unit_test(program_run_kills_at_the_deadline),
         cmocka_unit_test(program_run_reports_what_failed),
+        cmocka_unit_test(program_feed_does_not_wait_for_a_child),
+        cmocka_unit_test(program_feed_kills_children_at_the_deadline),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
