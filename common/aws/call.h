@@ -12,8 +12,8 @@
 
 /*
  * Makes one or more AWS API calls in parallel: signs and sends them, classifies their errors, and
- * retries them until the deadline. The individual API actions are in ec2.h, route53.h, elbv2.h and
- * sts.h.
+ * retries them until the deadline. The individual API actions are in ec2.h, route53.h, elbv2.h,
+ * sns.h and sts.h.
  */
 
 struct recorder;

@@ -371,6 +371,8 @@ def _resources(
     if service == "route53":
         things = re.findall(r"/(hostedzone|change)/([A-Za-z0-9]+)", path)
         return [f"arn:{partition}:route53:::{kind}/{value}" for kind, value in things[:1]] or ["*"]
+    if service == "sns":
+        return [params.get("TopicArn", "*")]
     return ["*"]
 
 
@@ -439,4 +441,4 @@ def denied(
     if service == "ec2":
         message = f"You are not authorized to perform this operation. {text}"
         return AwsError("UnauthorizedOperation", message, 403)
-    return AwsError("AccessDenied", text, 403)
+    return AwsError("AuthorizationError" if service == "sns" else "AccessDenied", text, 403)

@@ -20,6 +20,7 @@ SERVICES = {
     "elasticloadbalancing": "elbv2",
     "route53": "route53",
     "iam": "iam",
+    "sns": "sns",
 }
 # The first addresses of the API network belong to routers.
 _FIRST_HOST = 10

@@ -36,6 +36,7 @@ from lab.aws import (
     policy,
     records,
     route53,
+    sns,
 )
 from lab.aws.cloud import ACCOUNT
 from lab.aws.cloudformation import services
@@ -368,6 +369,8 @@ class Gateway:
                 ec2_corrections.check(backend, call.action, call.params)
             if call.service == "elasticloadbalancing":
                 elbv2.check(call.params)
+            if (call.service, call.action) == ("sns", "Publish"):
+                sns.check_publish(call.region, call.params)
             if call.service == "iam":
                 iam.check(self._cloud.backend("iam", call.region), call.action, call.params)
             body, target = urlencode(call.params).encode(), "/"

@@ -15,7 +15,13 @@ from harness.agent_runner import BUILD
 
 TOOL = BUILD / "tests" / "tool_endpoint"
 # Endpoint prefix -> name of the service in botocore.
-SERVICES = {"ec2": "ec2", "sts": "sts", "route53": "route53", "elasticloadbalancing": "elbv2"}
+SERVICES = {
+    "ec2": "ec2",
+    "sts": "sts",
+    "route53": "route53",
+    "elasticloadbalancing": "elbv2",
+    "sns": "sns",
+}
 VARIANTS = list(product([False, True], repeat=2))
 
 
