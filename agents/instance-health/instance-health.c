@@ -12,6 +12,7 @@
 #include "cluster/node_attribute.h"
 #include "evacuation.h"
 #include "events.h"
+#include "notifying.h"
 #include "ocf/active_marker.h"
 #include "reach.h"
 #include "reporting.h"
@@ -40,6 +41,7 @@ struct params {
     const char *events;
     uint64_t lead_time_ms;
     bool check_reach;
+    struct notifying_params notifying;
     unsigned kinds; /* `events` as a bit mask, set by check() */
 };
 
@@ -252,6 +254,7 @@ probe(struct ocf_ctx *ctx, struct ocf_probe *ret)
     if (ret->state != OCF_ACTIVE || ctx->operation != OCF_OP_MONITOR) {
         return;
     }
+    notifying_start_jobs(&p->notifying);
     is_quiet = !is_deep && reporting_is_quiet(ctx);
     if (update_health(ctx, is_quiet, &ret->why) < 0) {
         ret->state = OCF_UNKNOWN;
@@ -277,10 +280,12 @@ probe(struct ocf_ctx *ctx, struct ocf_probe *ret)
 static enum ocf_acquired
 acquire(struct ocf_ctx *ctx, bool rewrite, struct err *e)
 {
+    const struct params *p = ctx->params;
     struct err ignored = {0};
     int rc = active_marker_set(ctx, e);
 
     (void)rewrite;
+    notifying_forget_removed(&p->notifying);
     if (rc == 0 && update_health(ctx, false, &ignored) < 0) {
         log_warning("start: announced events are unknown: %s", MESSAGE(&ignored));
     }
@@ -320,7 +325,10 @@ int
 main(int argc, char **argv)
 {
     static const struct param_table tables[] = {
-        {rows, 0}, {aws_params_metadata_rows, offsetof(struct params, aws)}, {0}};
+        {rows, 0},
+        {notifying_rows, offsetof(struct params, notifying)},
+        {aws_params_metadata_rows, offsetof(struct params, aws)},
+        {0}};
     static const struct metadata_action actions[] = {
         {.name = "start", .timeout_s = 60},
         {.name = "stop", .timeout_s = 30},
@@ -348,6 +356,7 @@ main(int argc, char **argv)
         .params_size = sizeof(struct params),
         .aws_offset = offsetof(struct params, aws),
         .has_no_clients = true,
+        .has_user_program = notifying_has_command,
         .check = check,
         .probe = probe,
         .acquire = acquire,

@@ -5,6 +5,7 @@
 #include "base/array.h"
 #include "check/check.h"
 #include "check/overview_steps.h"
+#include "check/senders.h"
 #include "cluster/resources.h"
 
 #include <sys/param.h>
@@ -150,6 +151,7 @@ overview_make(const struct snapshot *s, struct deadline d, struct overview *ret)
     ret->n_ignored += overview_drop(ret, is_ignored_presumption, NULL);
     takeover_check(ret);
     differences_check(ret);
+    senders_check(ret->cib, &ret->findings);
     for (size_t i = 0; i < ret->services.n; i++) {
         judge_clients(ret, &ret->services.items[i]);
     }

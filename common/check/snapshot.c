@@ -4,6 +4,7 @@
 
 #include "base/array.h"
 #include "check/faults.h"
+#include "check/senders.h"
 #include "cluster/node_attribute.h"
 
 #include <stdio.h>
@@ -115,6 +116,19 @@ take_awaited_errors(struct snapshot *s, struct deadline d)
     }
 }
 
+static void
+take_senders(struct snapshot *s, struct deadline d)
+{
+    struct private_attribute a = {.cib = &s->cib};
+
+    for (size_t r = 0; r < N_RECEIVERS; r++) {
+        if (notify_setting(&s->cib, receiver_names[r].parameter) != NULL) {
+            (void)snprintf(a.name, sizeof(a.name), "%s", receiver_names[r].state);
+            take_attribute(s, a.name, d, add_to_cib, &a);
+        }
+    }
+}
+
 int
 snapshot_take(struct deadline d, struct snapshot *ret, struct err *e)
 {
@@ -122,6 +136,7 @@ snapshot_take(struct deadline d, struct snapshot *ret, struct err *e)
     TRY(cib_read_all(d, &ret->cib, e));
     ret->quorum = quorum_read(d);
     take_attribute(ret, REPORT_ATTRIBUTE, d, take_report, ret);
+    take_senders(ret, d);
     take_remote_copies(ret, d);
     take_awaited_errors(ret, d);
     ret->at_s = (uint64_t)deadline_wall_s(d);

@@ -426,7 +426,9 @@ ocf_main_on(const struct ocf_agent *agent, const struct clock_ops *clock, void *
     }
     for (enum ocf_operation op = 0; op < ARRAY_LEN(actions); op++) {
         if (op != OCF_OP_PROBE && strcmp(action, ocf_operation_name(op)) == 0) {
-            if (!agent->runs_user_commands) {
+            if (agent->has_user_program != NULL && agent->has_user_program()) {
+                process_forbid_dumps();
+            } else if (!agent->runs_user_commands) {
                 process_protect_secrets();
             }
             return run_action(agent, op, (struct deadline){.ops = clock, .arg = arg});

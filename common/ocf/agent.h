@@ -34,6 +34,9 @@ struct ocf_agent {
      * parameters if that fails.
      */
     bool runs_user_commands;
+    /* Returns whether a child may run a program of the user, which may gain privileges. Optional.
+     */
+    bool (*has_user_program)(void);
 
     /*!
      * Check that the parameters fit together, and call ocf_check_interface() for the network
