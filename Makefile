@@ -181,9 +181,9 @@ $(B)/translations.c: agents/$(COMMAND)/ja.po Makefile
 $(B)/translations.o: private ALL_CPPFLAGS += -Iagents/$(COMMAND)
 $(B)/translations.o: agents/$(COMMAND)/translation.h
 
-$(B)/bin/$(COMMAND) $(B)/tests/test_plan_properties: $(B)/parts.o $(B)/translations.o
+$(B)/bin/$(COMMAND) $(B)/tests/test_plan_properties $(B)/tests/test_notify: $(B)/parts.o $(B)/translations.o
 # The getrandom() of setup must not come from the helpers for fuzzing.
-$(B)/tests/test_plan_properties: private TEST_LIB :=
+$(B)/tests/test_plan_properties $(B)/tests/test_notify: private TEST_LIB :=
 
 $(B)/catalogue.o $(B)/parts.o $(B)/translations.o: $(B)/%.o: $(B)/%.c $(B)/pkg-config
 	$(QUIET) CC $<

@@ -8,6 +8,8 @@
 #define EACH_COMMAND(X)                                                                            \
     X(status)                                                                                      \
     X(check)                                                                                       \
+    X(notify)                                                                                      \
+    X(notify_job)                                                                                  \
     X(explain)                                                                                     \
     X(report)
 

@@ -49,9 +49,10 @@ _ocf_aws() {
     status:-*) words='--verbose --brief --json --prometheus --from --help' ;;
     check:-*) words='--verbose --brief --json --prometheus --repaired --help' ;;
     :-*) words='--verbose --brief --json --prometheus --from --help --version' ;;
+    notify:-*) words='--test --help' ;;
     *:-*) words='--help' ;;
     :*)
-        words='status check explain report'
+        words='status check notify explain report'
         # No option may come before setup.
         [[ $COMP_CWORD -gt 1 ]] || words+=' setup'
         ;;

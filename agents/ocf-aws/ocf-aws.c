@@ -13,6 +13,7 @@
  */
 #include "base/process.h"
 #include "base/version.h"
+#include "check/senders.h"
 #include "commands.h"
 #include "setup.h"
 #include "translation.h"
@@ -281,7 +282,11 @@ main(int argc, char **argv)
     enum status status = STATUS_OK;
 
     no_memory_exits_with(STATUS_UNKNOWN);
-    process_protect_secrets();
+    if (argc > 1 && strcmp(argv[1], NOTIFY_JOB_COMMAND) == 0) {
+        process_forbid_dumps();
+    } else {
+        process_protect_secrets();
+    }
     extend_path();
     finding_set_translator(translation_add);
     status = run(&t, argc, argv);
