@@ -110,6 +110,18 @@ value_of(const struct xml_node *owner, const char *tag, const char *name)
 }
 
 static void
+replace_pair(const struct change *c, const struct versions *v, const char *tag, const char *name,
+             const char *value)
+{
+    BUF_CAT(c->lines, "~ ", v->title, ": ", name, " ");
+    shell_add_word(c->lines, value_of(v->result, tag, name));
+    buf_adds(c->lines, " -> ");
+    shell_add_word(c->lines, value);
+    buf_adds(c->lines, "\n");
+    change_set_pair(v->result, tag, name, value[0] != '\0' ? value : NULL);
+}
+
+static void
 merge_pair(const struct change *c, const struct versions *v, const char *tag, const char *name)
 {
     const char *wanted = value_of(v->wanted, tag, name);
@@ -122,12 +134,19 @@ merge_pair(const struct change *c, const struct versions *v, const char *tag, co
         (strcmp(wanted, value_of(v->old, tag, name)) == 0 && !is_lost)) {
         return;
     }
-    BUF_CAT(c->lines, "~ ", v->title, ": ", name, " ");
-    shell_add_word(c->lines, live);
-    buf_adds(c->lines, " -> ");
-    shell_add_word(c->lines, wanted);
-    buf_adds(c->lines, "\n");
-    change_set_pair(v->result, tag, name, wanted[0] != '\0' ? wanted : NULL);
+    replace_pair(c, v, tag, name, wanted);
+}
+
+void
+change_parameter(const struct change *c, const struct xml_node *resource, const char *name,
+                 const char *value)
+{
+    const struct versions v = {.title = pool_format("resource %s", A(resource, "id")),
+                               .result = resource};
+
+    if (strcmp(value, value_of(resource, "instance_attributes", name)) != 0) {
+        replace_pair(c, &v, "instance_attributes", name, value);
+    }
 }
 
 static void

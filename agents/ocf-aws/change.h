@@ -43,6 +43,10 @@ const char **change_named_by(const struct xml_node *constraint);
 void change_set_pair(const struct xml_node *owner, const char *tag, const char *name,
                      const char *value);
 
+/*! \brief Set a parameter of a resource in `result`, or remove it for "", and show that. */
+void change_parameter(const struct change *c, const struct xml_node *resource, const char *name,
+                      const char *value);
+
 /*! \brief Apply what differs between `old` and `wanted`, and add resources that are missing. */
 const char *change_merge(struct change *c);
 

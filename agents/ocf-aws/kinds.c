@@ -5,6 +5,7 @@
  */
 #include "kinds.h"
 
+#include "aws/sns.h"
 #include "base/address.h"
 #include "base/parse.h"
 #include "base/text.h"
@@ -87,6 +88,14 @@ has_valid_port(const char *url)
     return is_port(kind_port_of_url(url));
 }
 
+static bool
+is_topic(const char *text)
+{
+    char region[ENDPOINT_REGION_MAX];
+
+    return sns_topic_region(text, region);
+}
+
 static const struct kind kinds[] = {
     {"flag", "yes", NULL, "no value", "値なし"},
     {"name", "[A-Za-z][A-Za-z0-9_-]{0,23}", NULL,
@@ -125,6 +134,9 @@ static const struct kind kinds[] = {
      "up to 64 letters, digits and _+=,.@-", "64 文字以内の英数字と _+=,.@-"},
     {"policy-arn", "arn:[a-z-]+:iam::([0-9]{12}|aws):policy/[A-Za-z0-9_+=,.@/-]+", NULL,
      "the ARN of an IAM policy", "IAM ポリシーの ARN"},
+    {"topic-arn", NULL, is_topic, "the ARN of an SNS topic, arn:aws:sns:REGION:ACCOUNT:NAME",
+     "SNS トピックの ARN (arn:aws:sns:REGION:ACCOUNT:NAME)"},
+    {"language", "en|ja", NULL, "en or ja", "en または ja"},
     {"sid", "[A-Z][A-Z0-9]{2}", NULL,
      "three capital letters or digits, the first a letter, such as HA1",
      "英大文字で始まる 3 文字の英大文字と数字 (HA1 など)"},

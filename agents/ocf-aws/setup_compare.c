@@ -249,6 +249,35 @@ choose_options(struct setup *s)
     return NULL;
 }
 
+/* The plans lack an instance-health that exists, so its parameters are compared by the options. */
+static const char *
+plan_health(const struct setup *s, const struct change *c)
+{
+    struct parts *p = s->p;
+    const struct xml_node *health =
+        xml_select(c->result.resources, ".//primitive[@type='instance-health']");
+    bool is_removing = has_argument(s, "removing");
+
+    for (const char **name = pool_split(parts_value(p, "health_options"), " "); *name != NULL;
+         name++) {
+        const char *old = p->installed == NULL ? "" : parts_value(p, pool_format("was.%s", *name));
+        const char *wanted = is_removing ? "" : parts_value(p, *name);
+
+        if (health == NULL && p->installed != NULL && wanted[0] != '\0') {
+            return "notifications need the clone of instance-health, which the cluster lacks; "
+                   "create it as in docs/reference/instance-health.md";
+        }
+        if (health != NULL && strcmp(old, wanted) != 0) {
+            change_parameter(c, health, *name, wanted);
+        }
+    }
+    if (is_removing && p->installed != NULL && parts_value(p, "was.notifies")[0] != '\0') {
+        buf_adds(c->lines, "note: the notifications of the whole cluster end; to keep them, give "
+                           "the options --notify-* to another service afterwards\n");
+    }
+    return NULL;
+}
+
 /* --- the command ------------------------------------------------------------------------------ */
 
 /* A copy of a cluster in another VPC may have the same names and addresses. */
@@ -350,6 +379,7 @@ compare(const struct setup *s, struct buf *lines)
     } else if (parts_value(p, "own_resources")[0] != '\0') {
         return parts_fill(p, "setup has not made {anchor} for {name}, so it stays");
     }
+    PASS_PROBLEM(plan_health(s, &c));
     record_service(s, &c);
     PASS_PROBLEM(save_files(s, &c, running));
     problem = change_validate(&c, pool_format("%s/after.xml", argument(s, "work")),

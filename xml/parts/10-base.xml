@@ -4,7 +4,7 @@
     service_argument check_url_port port_start clients_count dns_name_domain ascs_sid ers_sid secrets
     arguments typed changed installed has_no_memory wanted_options installed_options"
     reads="output example other_services own_resources property_set default_set
-    recorded_options recorded_nodes names_of_nodes pinned port_property shared_resources"/>
+    recorded_options recorded_nodes names_of_nodes pinned port_property shared_resources health_options"/>
   <option name="name" kind="name" argument="NAME" en="A name for the service." ja="サービスに付ける名前。"/>
   <option name="service" kind="choice" argument="SERVICE" en="What to protect." ja="保護するサービス。"/>
   <option name="data" kind="choice" argument="DATA" en="How the data gets to the other nodes." ja="データを他のノードに引き継ぐ方法。"/>
@@ -56,6 +56,7 @@
   <set name="interval" value="10"/>
   <set name="tcp_ports" value="1-65535"/>
   <set name="ipv6" value="::/0"/>
+  <set name="notifies" value="{notify_topic}{notify_command}"/>
   <set name="has_routes" value="{routed}{transit_gateway_ip}"/>
   <add name="all_instances" each="n,a in nodes" value="{n}={instances.{n}}" if="instances.{n}"/>
   <add name="all_instances" each="n,i in recorded_instances" value="{n}={i}" if="!instances.{n}"/>

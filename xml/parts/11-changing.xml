@@ -27,6 +27,8 @@
   <add name="pinned" value="programs" if="programs data=replication node_count=3"/>
 
   <set name="other_tickets" cib="constraints/rsc_ticket[@id!='{name}-needs-ticket']"/>
+  <!-- These options are parameters of instance-health, which the cluster may have already. -->
+  <set name="health_options" value="notify_topic notify_command notify_language"/>
   <add name="shared_resources" value="health health-clone active"/>
   <add name="shared_resources" value="booth booth-ip booth-site" if="other_tickets"/>
 

@@ -57,4 +57,8 @@
   <recall name="ping_target" from="{prefix}tunnel" param="ping_target"/>
   <recall name="ping_source" from="{prefix}tunnel" param="ping_source"/>
   <recall name="vpn_networks" from="{prefix}routes" param="cidr_routes" if="vpn_connection"/>
+
+  <recall name="notify_topic" from="{has_health}" param="notify_topic" if="notify_topic"/>
+  <recall name="notify_command" from="{has_health}" param="notify_command" if="notify_command"/>
+  <recall name="notify_language" from="{has_health}" param="notify_language" if="notify_language"/>
 </part>

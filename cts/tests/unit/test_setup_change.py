@@ -382,3 +382,24 @@ def test_restart_for_a_private_parameter_is_shown(web):
         op.set("op-secure-digest", digest)
     tree.write(web.file)
     assert "~ restart web-service" in web.compare("--name web --user shop").stdout
+
+
+def test_one_service_has_the_notifications_of_the_cluster(web):
+    def parameters():
+        return web.values("resources//*[@id='health']/instance_attributes/*", "value")
+
+    topic = "arn:aws:sns:eu-west-1:123456789012:ops"
+    assert "the ARN of an SNS topic" in web.refusal("--name web --notify-topic ops")
+    web.apply(f"--name web --notify-topic {topic} --notify-language ja")
+    web.apply("--name web --probe-port 3998")
+    assert parameters() == [topic, "ja"]
+    second = f"{SHOP} --notify-command /srv/mail"
+    web.write_second(second)
+    assert "Another service has" in web.refusal(second)
+    web.apply("--name web", "without=notify-topic")
+    assert parameters() == []
+    assert "~ resource health: notify_command '' -> /srv/mail" in web.compare(second).stdout
+    web.apply("--name web --notify-command /srv/page")
+    assert parameters() == ["/srv/page"]
+    web.apply(WEB, "removing=yes")
+    assert parameters() == []

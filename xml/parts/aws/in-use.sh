@@ -32,7 +32,7 @@ check_healthy_targets() {
 options_digest() {
     digest "$routed|$region_ips|$route_tables|$transit_gateway|$transit_gateway_ip|$transit_gateways|$elastic_ip|$secondary_ip" \
         "$dns_name|$dns_zone|$target_group|$clients|$security_group|$service_rules|$gateway_rules|$role_arn|$transit_gateway_role_arn" \
-        "$remote_nodes|${node_rules%%=*}"
+        "$remote_nodes|${node_rules%%=*}${notify_topic:+|$notify_topic}"
 }
 
 # An outdated script would revoke what the service uses now.

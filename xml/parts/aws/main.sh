@@ -77,6 +77,7 @@ list_wanted() {
     [ -z "$secondary_ip" ] || want_secondary_ips
     [ -z "$dns_name" ] || want_record
     [ -z "$target_group" ] || [ -z "$probe_port" ] || want_target_group
+    [ -z "$notify_topic" ] || want_topic
     [ -z "$stops_instances" ] || want_fencing
     want_groups
     [ -n "$calls_aws" ] || return 0
