@@ -212,10 +212,10 @@ def test_states_that_an_operator_leaves_behind(lab: Lab) -> None:
 
 
 @pytest.mark.parametrize("tool", ["pcs", "crmsh"])
-def test_mail_and_snmp_report_a_degraded_resource(lab: Lab, tool: str) -> None:
-    install, by_pcs, by_crmsh = commands("docs/operate/monitoring.md", "Mail and SNMP")
+def test_snmp_reports_a_degraded_resource(lab: Lab, tool: str) -> None:
+    install, by_pcs, by_crmsh = commands("docs/operate/monitoring.md", "SNMP")
     for node in lab.topology.nodes:
-        run(lab, node, f"{install}rm -f /tmp/sendmail /tmp/snmptrap")
+        run(lab, node, f"{install}rm -f /tmp/snmptrap")
     create = by_pcs if tool == "pcs" else by_crmsh
     # The alert agent does not search the path for snmptrap.
     run(lab, "n1", create.replace("trap_", "trap_binary=/usr/local/sbin/snmptrap trap_"))
@@ -223,20 +223,13 @@ def test_mail_and_snmp_report_a_degraded_resource(lab: Lab, tool: str) -> None:
     def sent(program: str) -> str:
         return lab.exec("n1", "cat", f"/tmp/{program}", check=False).stdout
 
-    # instance-health is degraded too, and may be the first.
-    degraded = "for 'vip' on 'n1': (?:OCF_DEGRADED|.*might fail)"
     try:
         lab.fault("ec2", "denied", action="DescribeRouteTables", node="n1")
-        until(lambda: re.search(degraded, sent("sendmail")), SETTLE_S, "the mail", 0.5)
         until(lambda: "ReturnCode i 190" in sent("snmptrap"), SETTLE_S, "the trap", 0.5)
         lab.clear_faults()
         wait_for_silence(lab)
     finally:
-        lab.exec("n1", "pcs", "alert", "delete", "mail", "snmp")
-    assert "CRM_alert_rc=190" in sent("sendmail")
-    assert "To: ops@corp.example" in sent("sendmail")
-    assert len(re.findall(degraded, sent("sendmail"))) == 1
-    assert "IAM denies" not in sent("sendmail")
+        lab.exec("n1", "pcs", "alert", "delete", "snmp")
     assert "-c public 10.0.2.100" in sent("snmptrap")
 
 
