@@ -27,6 +27,7 @@ from lab.state import LabError, clean_up_on_sigterm
 from chaos import judge, record, report, schedule
 from chaos import options as common
 from chaos.history import History
+from chaos.messages import Subscriber
 from chaos.play import Player
 from chaos.schedule import Targets
 
@@ -51,6 +52,7 @@ def run(options: argparse.Namespace, nodes: int, directory: Path) -> History:
     say(f"starting a lab with {nodes} nodes, services and clients")
     name = f"{options.lab}{nodes}"
     with bring_up(name, nodes, options.agents, health=True, watchdog=nodes > 2) as cluster:
+        subscriber = Subscriber(cluster.lab)
         audit = Audit(cluster.lab)
         events = schedule.make(options.seed, options.minutes, targets(cluster))
         (directory / "schedule.txt").write_text(schedule.text(events))
@@ -63,12 +65,15 @@ def run(options: argparse.Namespace, nodes: int, directory: Path) -> History:
             record.wait_agreed(cluster, records)
             began = time.monotonic()
             say(f"starting {len(events)} events")
-            Player(cluster, events).run()
+            with subscriber.outage(60 * options.minutes):
+                Player(cluster, events).run()
             say("all failures are undone; waiting until the cluster, AWS and the clients agree")
             ends = record.wait_agreed(cluster, records)
             left = record.find_remains(cluster, ends)
             history = record.read(cluster, options.seed, began, records, ends, left)
             history = replace(history, audited=tuple(audit.violations()))
+        unsent = subscriber.violations(history.troubles)
+        history = replace(history, audited=history.audited + unsent)
     history.save(directory / "history.json")
     say(f"the lab was removed; its logs are in {BUILD / 'check' / name}")
     return history
