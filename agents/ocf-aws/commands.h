@@ -10,6 +10,7 @@
     X(check)                                                                                       \
     X(notify)                                                                                      \
     X(notify_job)                                                                                  \
+    X(history)                                                                                     \
     X(explain)                                                                                     \
     X(report)
 
