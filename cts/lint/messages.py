@@ -17,7 +17,7 @@ REPOSITORY = Path(__file__).resolve().parents[2]
 TRANSLATIONS = REPOSITORY / "agents/ocf-aws/ja.po"
 
 # The command has its own Japanese texts. The others write help, metadata, or only the log.
-OTHER_FILES = re.compile(r"agents/ocf-aws/|common/tests/|.*/(metadata|log|anonymize|http_probe)\.c")
+OTHER_FILES = re.compile(r"agents/ocf-aws/(?!notify_(delivery|sender))|common/tests/|.*/(metadata|log|anonymize|http_probe)\.c")
 # Calls whose strings go to the log, to standard output or to another program.
 OTHER_CALLS = re.compile(
     r"log_\w+|xml_select\w*|\w*assert|f?printf|f?puts|fence_print|ocf_print_line|ocf_time_\w+"
