@@ -14,7 +14,7 @@ from lab.handle import Lab
 from lab.state import LabError, until
 
 from chaos import schedule
-from chaos.history import Trouble
+from chaos.history import PlayedEvent
 
 DELIVERED_S = 300
 # A node that is lost so close to a delivery may not have told the others of it.
@@ -22,7 +22,7 @@ UNRECORDED_S = 5
 _LOSSES = (schedule.KILL, schedule.FREEZE, schedule.CUT, schedule.REGION)
 
 
-def _may_repeat(message: Message, troubles: Sequence[Trouble]) -> bool:
+def _may_repeat(message: Message, troubles: Sequence[PlayedEvent]) -> bool:
     return any(
         trouble.what in _LOSSES and abs(trouble.began - message.t) < UNRECORDED_S
         for trouble in troubles
@@ -30,7 +30,7 @@ def _may_repeat(message: Message, troubles: Sequence[Trouble]) -> bool:
 
 
 def compare(
-    events: dict[str, str], old: set[str], messages: list[Message], troubles: Sequence[Trouble]
+    events: dict[str, str], old: set[str], messages: list[Message], troubles: Sequence[PlayedEvent]
 ) -> Iterator[str]:
     """Yield the violations. `old` are the events from before the topic was configured."""
     for name, kind in events.items():
@@ -93,13 +93,13 @@ class Subscriber:
                 over.set()
             played.result()
 
-    def _compare(self, troubles: Sequence[Trouble]) -> tuple[str, ...]:
+    def _compare(self, troubles: Sequence[PlayedEvent]) -> tuple[str, ...]:
         messages = notifications.published(self._lab)
         skipped = self._old | (self._doubtful - {message.id for message in messages})
         events = notifications.recorded(self._lab, self._node)
         return tuple(compare(events, skipped, messages, troubles))
 
-    def violations(self, troubles: Sequence[Trouble] = ()) -> tuple[str, ...]:
+    def violations(self, troubles: Sequence[PlayedEvent] = ()) -> tuple[str, ...]:
         """Wait for the last messages, and compare all with the history."""
         if not self._is_supported:
             return ()

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """The commands of docs/operate/monitoring.md and the files of xml/monitoring, against real faults.
 
-ha_cluster_exporter, promtool and Pacemaker's alert agents are real. sendmail, snmptrap and the
+ha_cluster_exporter, promtool and Pacemaker's alert agents are real. snmptrap and the
 CloudWatch agent are programs that record what they get.
 """
 
@@ -31,10 +31,8 @@ TEXTFILES = "/var/lib/prometheus/node-exporter"
 # A node shares these directories with the host, and must not write to them.
 PREPARE = f"""
 mount -t tmpfs tmpfs /usr/local/sbin
-for program in sendmail snmptrap; do
-    printf '#!/bin/sh\\necho "$* $(timeout 1 cat)" >>/tmp/%s\\n' $program >/usr/local/sbin/$program
-    chmod 755 /usr/local/sbin/$program
-done
+printf '#!/bin/sh\\necho "$* $(timeout 1 cat)" >>/tmp/snmptrap\\n' >/usr/local/sbin/snmptrap
+chmod 755 /usr/local/sbin/snmptrap
 mkdir -p /srv{TEXTFILES}
 setsid {PROGRAMS}/ha_cluster_exporter </dev/null >>/var/log/exporter.log 2>&1 &
 """

@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 from chaos.messages import Subscriber
 from harness import notifications, status
-from harness.all_agents_cluster import ADD_HEALTH
+from harness.status import ADD_HEALTH
 from harness.clusters import logged_lab
 from harness.lab_names import lab_name
 from harness.manual import commands, run
