@@ -48,11 +48,12 @@ _ocf_aws() {
     case $command:$current in
     status:-*) words='--verbose --brief --json --prometheus --from --help' ;;
     check:-*) words='--verbose --brief --json --prometheus --repaired --help' ;;
+    history:-*) words='--json --help' ;;
     :-*) words='--verbose --brief --json --prometheus --from --help --version' ;;
     notify:-*) words='--test --help' ;;
     *:-*) words='--help' ;;
     :*)
-        words='status check notify explain report'
+        words='status check history notify explain report'
         # No option may come before setup.
         [[ $COMP_CWORD -gt 1 ]] || words+=' setup'
         ;;

@@ -24,7 +24,7 @@ _LOSSES = (schedule.KILL, schedule.FREEZE, schedule.CUT, schedule.REGION)
 
 def _may_repeat(message: Message, troubles: Sequence[PlayedEvent]) -> bool:
     return any(
-        trouble.what in _LOSSES and abs(trouble.began - message.t) < UNRECORDED_S
+        trouble.kind in _LOSSES and abs(trouble.began - message.t) < UNRECORDED_S
         for trouble in troubles
     )
 
