@@ -8,11 +8,11 @@ from typing import Any
 import pytest
 from chaos.messages import Subscriber
 from harness import notifications, status
-from harness.status import ADD_HEALTH
 from harness.clusters import logged_lab
 from harness.lab_names import lab_name
 from harness.manual import commands, run
 from harness.notifications import ALARMS, published, recorded
+from harness.status import ADD_HEALTH
 from lab.handle import Lab
 from lab.state import REPOSITORY, until
 from lab.topology import VIP
