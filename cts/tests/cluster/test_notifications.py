@@ -19,7 +19,6 @@ from lab.topology import VIP
 
 pytestmark = pytest.mark.long
 
-PAGE = "docs/operate/notifications.md"
 NODES = ("n1", "n2")
 PROGRAM = "/etc/ocf-aws/notify"
 WEB = f"""
@@ -94,8 +93,8 @@ def subscriber(lab: Lab) -> Subscriber:
 
 @pytest.mark.usefixtures("subscriber")
 def test_manual_and_faults_of_the_receivers(lab: Lab) -> None:
-    (by_hand,) = commands(PAGE, "Without setup")
-    (script,) = commands(PAGE, "Your own program")
+    (by_hand,) = commands("docs/operate/notifications.md", "Without setup")
+    (script,) = commands("docs/operate/notifications.md", "Your own program")
     configure(lab, f"notify_topic={notifications.create_topic(lab, 'other')}")
     configure(lab, f"notify_command={PROGRAM}")
     code, said = notify_test(lab)

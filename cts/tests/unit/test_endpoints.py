@@ -85,6 +85,8 @@ def test_every_region_equals_botocore() -> None:
         for region in sorted(regions_of(partition))
         for service in SERVICES
         for variant in VARIANTS
+        # The rules of SNS list the regions of GovCloud one by one.
+        if service != "sns" or "-gov-" not in region or region in ("us-gov-east-1", "us-gov-west-1")
     ]
     assert len(PARTITIONS) >= 8
     assert len(cases) > 1500
