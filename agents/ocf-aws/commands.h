@@ -20,6 +20,8 @@
     X(release)                                                                                     \
     X(take_over)                                                                                   \
     X(repair)                                                                                      \
+    X(notify)                                                                                      \
+    X(notify_job)                                                                                  \
     X(history)                                                                                     \
     X(explain)                                                                                     \
     X(report)

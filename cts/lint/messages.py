@@ -18,7 +18,8 @@ TRANSLATIONS = REPOSITORY / "agents/ocf-aws/ja.po"
 
 # The command and the history have their own Japanese texts. The others write help, metadata, or only the log.
 OTHER_FILES = re.compile(
-    r"agents/ocf-aws/|common/history/text|common/tests/|.*/(metadata|log|anonymize|http_probe)\.c"
+    r"agents/ocf-aws/(?!notify_(delivery|sender))"
+    r"|common/history/text|common/tests/|.*/(metadata|log|anonymize|http_probe)\.c"
 )
 # Calls whose strings go to the log, to standard output or to another program.
 OTHER_CALLS = re.compile(

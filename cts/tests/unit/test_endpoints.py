@@ -15,7 +15,13 @@ from harness.agent_runner import BUILD
 
 TOOL = BUILD / "tests" / "tool_endpoint"
 # Endpoint prefix -> name of the service in botocore.
-SERVICES = {"ec2": "ec2", "sts": "sts", "route53": "route53", "elasticloadbalancing": "elbv2"}
+SERVICES = {
+    "ec2": "ec2",
+    "sts": "sts",
+    "route53": "route53",
+    "elasticloadbalancing": "elbv2",
+    "sns": "sns",
+}
 VARIANTS = list(product([False, True], repeat=2))
 
 
@@ -79,6 +85,8 @@ def test_every_region_equals_botocore() -> None:
         for region in sorted(regions_of(partition))
         for service in SERVICES
         for variant in VARIANTS
+        # The rules of SNS list the regions of GovCloud one by one.
+        if service != "sns" or "-gov-" not in region or region in ("us-gov-east-1", "us-gov-west-1")
     ]
     assert len(PARTITIONS) >= 8
     assert len(cases) > 1500
