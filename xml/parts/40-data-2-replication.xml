@@ -21,6 +21,10 @@
   <add name="node_addresses" each="n,a in nodes" value="{a}" join=","/>
   <set name="agent" value="pgsql"/>
   <set name="agent" value="pgsqlms" if="node_count=3"/>
+  <!-- A change of the provider would restart all databases. -->
+  <set name="has_plain_paf" cib="resources//primitive[@id='db'][@provider='heartbeat']"/>
+  <set name="paf_provider" value="ocf-aws"/>
+  <set name="paf_provider" value="heartbeat" if="has_plain_paf"/>
   <!-- The address through which the standbys of three nodes replicate. Without one they try each node. -->
   <set name="active" each="a in ip" value="{a}" if="a={ip} !region_ips"/>
   <set name="assigns_late" value="yes" if="addresses addresses={one_address} !region_ips"/>
@@ -43,7 +47,7 @@
       ja="バインドマウントを通して書き込むため、クラスターがボリューム自体をアンマウントすることはない。"/>
   </resource>
   <resource id="{prefix}volume" like="bind-mount"/>
-  <resource id="db" agent="ocf:heartbeat:pgsqlms" clone="yes" rank="25" if="node_count=3"
+  <resource id="db" agent="ocf:{paf_provider}:pgsqlms" clone="yes" rank="25" if="node_count=3"
     en="The agent of PAF manages the databases. `/usr/libexec/ocf-aws/postgresql` depends on the name `db`."
     ja="PAF のエージェントでデータベースを管理する。`/usr/libexec/ocf-aws/postgresql` は、リソース名 `db` を前提とする。">
     <param name="bindir" value="/srv/postgresql-bin"

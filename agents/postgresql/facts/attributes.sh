@@ -9,19 +9,34 @@ values() {
     printf '%s\n' "$_lines" | sed -n 's/^name="[^"]*" host="\([^"]*\)" value="\(..*\)"$/\1 \2/p'
 }
 
-value() {
-    _values=$(values "$1") || exit
-    printf '%s\n' "$_values" | awk -v node="$2" '$1 == node { sub(/^[^ ]* /, ""); print }'
+# Prints the value of a node in the output of values().
+value_in() {
+    printf '%s\n' "$1" | while IFS= read -r _line; do
+        [ "${_line%% *}" != "$2" ] || printf '%s\n' "${_line#* }"
+    done
 }
 
-# Sets an attribute of a node that stays out of the CIB, and waits until it has reached the cluster.
+value() {
+    _values=$(values "$1") || exit
+    value_in "$_values" "$2"
+}
+
+# publish NAME NODES VALUE: sets an attribute that stays out of the CIB, and waits until it has reached the
+# cluster. Sets $published to the values of all nodes.
 publish() {
-    attrd_updater --private --name "$1" --node "$2" --update "$3"
+    for _node in $2; do
+        attrd_updater --private --name "$1" --node "$_node" --update "$3"
+    done
     for _attempt in $(seq 100); do
-        [ "$(value "$1" "$2")" != "$3" ] || return 0
+        published=$(values "$1") || published=''
+        _missing=''
+        for _node in $2; do
+            [ "$(value_in "$published" "$_node")" = "$3" ] || _missing=$_node
+        done
+        [ -n "$_missing" ] || return 0
         sleep 0.1
     done
-    fail "The cluster has not accepted the attribute $1 of $2"
+    fail "The cluster has not accepted the attribute $1 of $_missing"
 }
 
 withdraw() {

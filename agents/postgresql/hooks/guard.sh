@@ -15,9 +15,7 @@ recovery_state() {
 
 publish_seen() {
     members=$(crm_node --partition)
-    for member in $members; do
-        publish "$attr_seen" "$member" "$1"
-    done
+    publish "$attr_seen" "$members" "$1"
 }
 
 set_score() {
@@ -28,19 +26,21 @@ report_restored() {
     [ "$(value "$attr_restored" "$name")" = "$restored" ] || publish "$attr_restored" "$name" "$restored"
 }
 
+# Sets $end, and $positions to those of all nodes.
 report_position() {
     review_volumes
     end=$(wal_end)
     report_restored
     publish "$attr_position" "$name" "$end"
+    positions=$published
 }
 
 # Compares this database with the others, sets $verdict, and returns whether it may be promoted. If not, its
-# promotion score, $reason and db-waiting show that.
+# promotion score, $reason and db-waiting show that. Call report_position first.
 judge() {
-    positions=$(values "$attr_position") || exit
     restores=$(values "$attr_restored") || exit
-    forced=$(value "$attr_forced" "$name") || exit
+    forces=$(values "$attr_forced") || exit
+    forced=$(value_in "$forces" "$name")
     verdict=$(decide_in_cluster may-promote positions="$positions" restored="$restores" forced="$forced") || exit
     advice="; start all databases, or accept a loss with: $0 resume --force"
     case ${verdict%% *} in
@@ -77,7 +77,6 @@ guard_promotion() {
     publish_seen "${verdict#* }"
     [ "$restored" != yes ] || accept_volumes
     # The operator's consent to a loss, on whichever node, does not extend to the commits that follow.
-    forces=$(values "$attr_forced")
     for node in $(echo "$forces" | cut -d ' ' -f 1); do
         withdraw "$attr_forced" "$node"
     done
@@ -164,7 +163,8 @@ guard_stop() {
 
 guard_before_promotion() {
     rm -f "$admission"
-    report_position
+    # The chosen database reports in its promotion.
+    case " ${OCF_RESKEY_CRM_meta_notify_promote_uname-} " in *" $name "*) ;; *) report_position ;; esac
 }
 
 # The standbys connect after this notification, when the address has started or they are admitted.
