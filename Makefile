@@ -238,7 +238,7 @@ LIBEXEC   := $(addprefix $(B)/libexec/,postgresql postgresql-psql postgresql-ale
              drbd-fence-peer drbd-try-handler postgresql-rejoin.conf ocf-shellfuncs)
 LIBEXEC   += $(addprefix $(B)/libexec/,postgresql-query postgresql-closed postgresql-reserve.conf drbd-secret import)
 # The agents of the provider ocf-aws, which wrap other agents and programs.
-WRAPPERS  := $(B)/provider/pgsql $(B)/provider/remote-copy $(B)/provider/drbd
+WRAPPERS  := $(B)/provider/pgsql $(B)/provider/pgsqlms $(B)/provider/remote-copy $(B)/provider/drbd
 # The same programs for operators who copy them to /srv and edit them.
 COPIES    := $(addprefix $(B)/scenarios/,postgresql-node.sh postgresql-two-nodes-psql.sh \
              postgresql-two-nodes-alert.sh postgresql-rejoin.conf watchdog-node.sh)
@@ -267,7 +267,7 @@ $(B)/libexec/postgresql-rejoin.conf $(B)/scenarios/postgresql-rejoin.conf: $(HOO
 $(B)/libexec/postgresql-query $(B)/libexec/postgresql-closed: $(B)/libexec/%: $(B)/joined/%
 $(B)/libexec/postgresql-reserve.conf: $(HOOKS)/postgresql-reserve.conf
 $(B)/libexec/ocf-shellfuncs: $(HOOKS)/ocf-shellfuncs
-$(B)/provider/pgsql: $(HOOKS)/pgsql
+$(B)/provider/pgsql $(B)/provider/pgsqlms: $(B)/provider/%: $(HOOKS)/%
 $(B)/provider/remote-copy: agents/remote-copy/remote-copy
 $(B)/libexec/watchdog $(B)/scenarios/watchdog-node.sh: agents/watchdog/watchdog
 $(B)/libexec/import: agents/import/import
@@ -760,8 +760,14 @@ watchdog: deps
 compare: RUNS ?= 3
 compare: deps
 	$(SUBMAKE) all
-	$(PYTHON_RUN) -m tools.compare --runs $(RUNS) $(if $(AGENT),--agent $(AGENT)) \
+ifneq ($(AGENT),patroni)
+	$(PYTHON_RUN) -m tools.compare --runs $(RUNS) $(if $(AGENT),--agent $(filter-out patroni,$(AGENT))) \
 	    $(if $(DEBIAN),--debian $(DEBIAN))
+endif
+ifneq ($(filter patroni,$(or $(AGENT),patroni)),)
+	cts/deps patroni
+	$(PYTHON_RUN) -m tools.compare_patroni --runs $(RUNS)
+endif
 
 .PHONY: compare-answers
 compare-answers: deps
