@@ -1,10 +1,12 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # --- helpers --------------------------------------------------------------------------------------
 
+become_postgres='runuser -u postgres'
+
 # The user postgres can put a link in the place of any of its files, so root opens none of them.
 # The owner of a database can set its search_path, and any user can create a socket in /tmp.
 as_postgres() {
-    runuser -u postgres -- env --chdir=/ PGPASSFILE="$own/pgpass" PGOPTIONS='-c search_path=pg_catalog,pg_temp' \
+    $become_postgres -- env --chdir=/ PGPASSFILE="$own/pgpass" PGOPTIONS='-c search_path=pg_catalog,pg_temp' \
         PGREQUIREPEER=postgres "$@"
 }
 

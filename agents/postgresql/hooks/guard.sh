@@ -67,7 +67,7 @@ judge() {
 
 guard_promotion() {
     # This turns off the agent's own comparison, which is wrong for a database that has been restarted.
-    publish "$attr_recovering" "$name" 1
+    [ -n "${OCF_AWS_WITHOUT_AGENT-}" ] || publish "$attr_recovering" "$name" 1
     report_position
     if ! judge; then
         # The other node need not wait for its next monitor.
@@ -170,7 +170,8 @@ guard_before_promotion() {
 # The standbys connect after this notification, when the address has started or they are admitted.
 guard_new_timeline() {
     leave_comparison
-    in_recovery=$(recovery_state)
+    in_recovery=t
+    [ -e "$data/standby.signal" ] || in_recovery=$(recovery_state)
     if [ "$in_recovery" = f ] || admit_if_following; then return 0; fi
     # Without a verdict, a standby that cannot connect stays as it is until the next monitor.
     [ -z "$verdict$active" ] || as_postgres "$programs/pg_ctl" -D "$data" -w stop
@@ -220,6 +221,9 @@ in_turn() {
 guard() {
     # With this variable, attrd_updater of Pacemaker 2.1.5 ignores --all.
     unset OCF_RESKEY_CRM_meta_on_node
+    # The guard starts no database, so it needs no limits from PAM, whose session costs more than most calls.
+    home=~postgres
+    become_postgres="env HOME=$home setpriv --reuid=postgres --regid=$(id -g postgres) --init-groups"
     install -d -m 755 "$run"
     rm -f "$permit" "$diverged"
     create_lock "$run/lock"
