@@ -120,6 +120,24 @@ def test_promotion_finds_few_spare_segments_and_all_records(pair: Lab) -> None:
     until(lambda: "spare" not in shell(pair, "n2", f"ls {DATA}/pg_wal"), SETTLE_S, "the removal")
 
 
+def test_start_leaves_the_lock_of_a_database_that_may_need_a_rewind(pair: Lab) -> None:
+    def refusal(role: str) -> str:
+        shown = (
+            f'<resource id="db" resource_agent="ocf:ocf-aws:pgsql" role="{role}" failed="false">'
+        )
+        shell(pair, "n1", f"echo '{shown}' >/srv/shown")
+        start = f"PATH=/srv:$PATH OCF_RESKEY_CRM_meta_name=start {SCRIPT} guard 2>&1"
+        return shell(pair, "n1", f"{start} || true; test -e {OWN}/PGSQL.lock")
+
+    shell(pair, "n1", "echo 'cat /srv/shown' >/srv/crm_mon; chmod 755 /srv/crm_mon")
+    shell(pair, "n2", f"{PG_CTL} stop")
+    sql(pair, "n1", "SET synchronous_commit = local; CREATE TABLE later ()")
+    shell(pair, "n1", f"{PG_CTL} -m immediate stop")
+    assert "was not shut down" in refusal("Unpromoted")
+    shell(pair, "n2", f"{PG_CTL} start; {PG_CTL} promote")
+    assert "has records that the active one lacks" in refusal("Promoted")
+
+
 def test_full_database_answers_and_a_stopped_one_does_not(pair: Lab) -> None:
     with without_free_connection(pair, "n1"), without_free_connection(pair, "n2"):
         for hook in ("psql", "query"):
