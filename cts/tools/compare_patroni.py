@@ -114,7 +114,7 @@ def measure(lab: Lab, systems: list[System], runs: int) -> list[Outage]:
             for n, one in enumerate(systems)
         ]
         outages = [_observe(*pair, SWITCHOVER) for pair in pairs * runs]
-        for kills in pool.map(lambda pair: _kill(*pair, runs), pairs):
+        for kills in pool.map(lambda pair: _kill(pair[0], pair[1], runs), pairs):
             outages += kills
     return outages
 
