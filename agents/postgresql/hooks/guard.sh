@@ -15,9 +15,7 @@ recovery_state() {
 
 publish_seen() {
     members=$(crm_node --partition)
-    for member in $members; do
-        publish "$attr_seen" "$member" "$1"
-    done
+    publish "$attr_seen" "$members" "$1"
 }
 
 set_score() {
@@ -28,19 +26,21 @@ report_restored() {
     [ "$(value "$attr_restored" "$name")" = "$restored" ] || publish "$attr_restored" "$name" "$restored"
 }
 
+# Sets $end, and $positions to those of all nodes.
 report_position() {
     review_volumes
     end=$(wal_end)
     report_restored
     publish "$attr_position" "$name" "$end"
+    positions=$published
 }
 
 # Compares this database with the others, sets $verdict, and returns whether it may be promoted. If not, its
-# promotion score, $reason and db-waiting show that.
+# promotion score, $reason and db-waiting show that. Call report_position first.
 judge() {
-    positions=$(values "$attr_position") || exit
     restores=$(values "$attr_restored") || exit
-    forced=$(value "$attr_forced" "$name") || exit
+    forces=$(values "$attr_forced") || exit
+    forced=$(value_in "$forces" "$name")
     verdict=$(decide_in_cluster may-promote positions="$positions" restored="$restores" forced="$forced") || exit
     advice="; start all databases, or accept a loss with: $(verb resume) --force"
     case ${verdict%% *} in
@@ -67,7 +67,7 @@ judge() {
 
 guard_promotion() {
     # This turns off the agent's own comparison, which is wrong for a database that has been restarted.
-    publish "$attr_recovering" "$name" 1
+    [ -n "${OCF_AWS_WITHOUT_AGENT-}" ] || publish "$attr_recovering" "$name" 1
     report_position
     if ! judge; then
         # The other node need not wait for its next monitor.
@@ -77,7 +77,6 @@ guard_promotion() {
     publish_seen "${verdict#* }"
     [ "$restored" != yes ] || accept_volumes
     # The operator's consent to a loss, on whichever node, does not extend to the commits that follow.
-    forces=$(values "$attr_forced")
     for node in $(echo "$forces" | cut -d ' ' -f 1); do
         withdraw "$attr_forced" "$node"
     done
@@ -164,13 +163,15 @@ guard_stop() {
 
 guard_before_promotion() {
     rm -f "$admission"
-    report_position
+    # The chosen database reports in its promotion.
+    case " ${OCF_RESKEY_CRM_meta_notify_promote_uname-} " in *" $name "*) ;; *) report_position ;; esac
 }
 
 # The standbys connect after this notification, when the address has started or they are admitted.
 guard_new_timeline() {
     leave_comparison
-    in_recovery=$(recovery_state)
+    in_recovery=t
+    [ -e "$data/standby.signal" ] || in_recovery=$(recovery_state)
     if [ "$in_recovery" = f ] || admit_if_following; then return 0; fi
     # Without a verdict, a standby that cannot connect stays as it is until the next monitor.
     [ -z "$verdict$active" ] || as_postgres "$programs/pg_ctl" -D "$data" -w stop
@@ -220,6 +221,9 @@ in_turn() {
 guard() {
     # With this variable, attrd_updater of Pacemaker 2.1.5 ignores --all.
     unset OCF_RESKEY_CRM_meta_on_node
+    # The guard starts no database, so it needs no limits from PAM, whose session costs more than most calls.
+    home=~postgres
+    become_postgres="env HOME=$home setpriv --reuid=postgres --regid=$(id -g postgres) --init-groups"
     install -d -m 755 "$run"
     rm -f "$permit" "$diverged"
     create_lock "$run/lock"
