@@ -4,6 +4,7 @@
 
 #include "base/parse.h"
 #include "base/text.h"
+#include "history/history.h"
 #include "request.h"
 #include "translation.h"
 #include "views.h"
@@ -251,6 +252,11 @@ operation_begin(struct operation *op, const char *line)
     struct err e = {0};
 
     STEP(operation_expect(op, deadline_sleep(operation_limit(op, LOOK_MS), 1), &e));
+    if (history_announce(op->verb, op->call->option[OPTION_ALL] != NULL ? "" : op->subject,
+                         operation_limit(op, LOOK_MS), &e) < 0) {
+        TELL(op, "the history will not name this command: %s",
+             "このコマンドは履歴に原因として記録されません: %s", operation_error(op, &e));
+    }
     operation_tell(op, line);
     op->has_changed = true;
     op->deadline = operation_limit(op, MAX(deadline_left_ms(op->deadline), WORK_MS));
