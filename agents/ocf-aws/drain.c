@@ -124,12 +124,22 @@ require_other_nodes(struct operation *op, const struct service *s, const char *n
     size_t n_left = s->state == SERVICE_RUNNING && !is_active && s->clients != CLIENTS_LOST &&
                     s->clients != CLIENTS_SOME_LOST;
 
+    if (s->state == SERVICE_DISABLED && service_is_replicated(s) &&
+        op->call->option[OPTION_FORCE] == NULL) {
+        return GIVE_UP(op,
+                       "%s is stopped, so %s may have its only current data. Start it first, or "
+                       "add --force if the node comes back with its volumes",
+                       "%s は停止中のため、最新のデータが %s "
+                       "にしかないおそれがあります。先に起動するか、ノードを同じボリュームで復帰さ"
+                       "せるなら --force を指定してください",
+                       s->name, node);
+    }
     if (s->state == SERVICE_DISABLED || s->state == SERVICE_ELSEWHERE ||
         (own != NULL && own->takeover == TAKEOVER_NEVER)) {
         return STATUS_OK;
     }
     for (const struct standby *b = s->standbys; b < s->standbys + s->n_standbys; b++) {
-        n_left += b != own && b->takeover <= TAKEOVER_UNKNOWN;
+        n_left += b != own && readiness_accepts(op, b);
     }
     if (n_left < n_needed) {
         operation_explain(op, s, NULL);
@@ -339,6 +349,29 @@ await_ready(struct operation *op, const char *node)
     return readiness_await(op, node, NULL);
 }
 
+static void
+tell_back(struct operation *op, const char *node)
+{
+    const char *unknown = "";
+
+    for (const struct service *s = op->o.services.items;
+         s < op->o.services.items + op->o.services.n; s++) {
+        const struct standby *b = service_standby(s, node);
+
+        if (s->state != SERVICE_RUNNING || (b != NULL && b->takeover == TAKEOVER_UNKNOWN)) {
+            unknown = pool_add_word(unknown, s->name);
+        }
+    }
+    if (unknown[0] == '\0') {
+        TELL(op, "%s is back, and can take over", "%s が復帰し、引き継げる状態になりました", node);
+    } else {
+        TELL(op, "%s is back, but it is unknown whether it can take over %s; see: ocf-aws status",
+             "%s は復帰しましたが、%s を引き継げるかどうかは不明です。ocf-aws status "
+             "を確認してください",
+             node, unknown);
+    }
+}
+
 static enum status
 undrain(struct operation *op)
 {
@@ -373,12 +406,7 @@ undrain(struct operation *op)
         op,
         node_attribute_set_permanent(node, DRAINED, NULL, operation_limit(op, CIB_LIMIT_MS), &e),
         &e));
-    if (op->call->option[OPTION_FORCE] == NULL) {
-        TELL(op, "%s is back, and can take over", "%s が復帰し、引き継げる状態になりました", node);
-    } else {
-        TELL(op, "%s is back, and no check says that it cannot take over",
-             "%s が復帰しました。引き継ぎを妨げる問題は検出されていません", node);
-    }
+    tell_back(op, node);
     return STATUS_OK;
 }
 

@@ -283,6 +283,10 @@ move_run(struct operation *op, const struct move *m)
     struct err e = {0};
 
     STEP(operation_service(op, m->service, &s));
+    if (m->disturbed[0] != '\0') {
+        TELL(op, "constraints make these services restart or move too: %s",
+             "制約により、次のサービスも再起動または移動します: %s", m->disturbed);
+    }
     if (op->is_dry_run) {
         tell_steps(op, s, m);
         return STATUS_OK;

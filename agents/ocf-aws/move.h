@@ -15,6 +15,7 @@ struct move {
     const char *name;
     const char *from; /* "" if it runs nowhere */
     const char *to;
+    const char *disturbed; /* the other services that restart or move with it */
     struct lease_constraint *constraints;
     size_t n;
 };
@@ -75,6 +76,9 @@ enum status move_await_running(struct operation *op, const char *service,
 
 /*! \brief Wait until a node can take over a service, or for NULL all that it may run. */
 enum status readiness_await(struct operation *op, const char *node, const char *service);
+
+/*! \brief Whether a standby can take over, or with --force is not known to be unable. */
+bool readiness_accepts(const struct operation *op, const struct standby *b);
 
 /*! \brief Return a service that a node may run but could not take over now, or NULL. */
 const struct service *readiness_lacking(const struct operation *op, const char *node,

@@ -38,7 +38,8 @@ move_make(const struct operation *op, const struct service *s, const char *to,
     struct move m = {.service = pool_format("%s", s->id),
                      .name = pool_format("%s", s->name),
                      .from = pool_format("%s", s->active),
-                     .to = pool_format("%s", to)};
+                     .to = pool_format("%s", to),
+                     .disturbed = ""};
 
     /* The other members follow the promoted data. */
     for (size_t i = 0; i < s->n_members; i++) {
@@ -68,7 +69,25 @@ move_victims(const struct operation *op, const struct simulation *result,
 }
 
 static const char *
-try_move(const struct operation *op, const struct service *s, const struct move *m)
+disturbed(const struct operation *op, const struct simulation *result, const struct service *moved)
+{
+    const char *names = "";
+
+    for (const struct xml_node **a = SELECT(result->after, "../actions/rsc_action"); *a != NULL;
+         a++) {
+        const struct service *s = services_containing(
+            op->o.cib, &op->o.services,
+            resource_id(resource_find(op->o.cib, cib_attribute(*a, "resource"))));
+
+        if (s != NULL && s != moved && s->state == SERVICE_RUNNING) {
+            names = pool_add_word(names, s->name);
+        }
+    }
+    return names;
+}
+
+static const char *
+try_move(const struct operation *op, const struct service *s, struct move *m)
 {
     OCF_SIMULATION struct simulation result = {0};
     OCF_CIB struct cib copy = {0};
@@ -88,6 +107,7 @@ try_move(const struct operation *op, const struct service *s, const struct move 
                     "--constraints --resource %s",
                     s->name, m->to, s->id);
     }
+    m->disturbed = disturbed(op, &result, s);
     victims = move_victims(op, &result, s);
     return victims[0] == '\0'
                ? NULL

@@ -313,7 +313,7 @@ operation_end_turn(struct operation *op)
 
     if (lease_release(&op->lease, &e) < 0) {
         TELL(op, "the constraints of this command end by themselves within %d s (%s)",
-             "このコマンドの制約は %d 秒以内に自動的に失効します (%s)", LEASE_S,
+             "このコマンドの制約は %d 秒以内に自動的に失効します (%s)", (int)op->lease.term_s,
              operation_error(op, &e));
     }
 }

@@ -4,20 +4,25 @@
 
 /* Within this time a node has checked itself again, so a finding that stays is no old one. */
 #define LASTING_MS 60000
+#define PAUSE_MS   500
+
+bool
+readiness_accepts(const struct operation *op, const struct standby *b)
+{
+    return b->takeover == TAKEOVER_YES ||
+           (b->takeover == TAKEOVER_UNKNOWN && op->call->option[OPTION_FORCE] != NULL);
+}
 
 const struct service *
 readiness_lacking(const struct operation *op, const char *node, const char *service)
 {
-    enum takeover accepted =
-        op->call->option[OPTION_FORCE] == NULL ? TAKEOVER_YES : TAKEOVER_UNKNOWN;
-
     for (const struct service *s = op->o.services.items;
          s < op->o.services.items + op->o.services.n; s++) {
         const struct standby *b = service_standby(s, node);
 
         if ((service == NULL || strcmp(service, s->id) == 0) &&
             (s->state == SERVICE_MOVING || s->state == SERVICE_DOWN ||
-             (b != NULL && b->takeover > accepted && b->takeover != TAKEOVER_NEVER))) {
+             (b != NULL && !readiness_accepts(op, b) && b->takeover != TAKEOVER_NEVER))) {
             return s;
         }
     }
@@ -39,8 +44,8 @@ is_under_way(const struct operation *op, const struct service *s, const struct s
             service_member_of_type(op->o.cib, s, "drbd") != NULL);
 }
 
-enum status
-readiness_await(struct operation *op, const char *node, const char *service)
+static enum status
+await_verdict(struct operation *op, const char *node, const char *service)
 {
     struct deadline patience = operation_limit(op, LASTING_MS);
 
@@ -56,4 +61,28 @@ readiness_await(struct operation *op, const char *node, const char *service)
             op, TEXT(op, "%s to be ready to take over", "%s の引き継ぎ準備の完了", node)));
     }
     return STATUS_OK;
+}
+
+static bool
+is_idle(const struct operation *op)
+{
+    const char *dc =
+        cib_attribute(xml_select(op->o.cib->nodes, "node[@id = /*/@dc-uuid]"), "uname");
+    OCF_XML struct xml_document *answer = NULL;
+
+    return cib_ask_xml((const char *const[]){"crmadmin", "--status", dc, "--output-as=xml", NULL},
+                       operation_limit(op, CIB_LIMIT_MS), &answer, &(struct err){0}) == 0 &&
+           xml_select(xml_root(answer, NULL), "*[@state='S_IDLE']") != NULL;
+}
+
+enum status
+readiness_await(struct operation *op, const char *node, const char *service)
+{
+    STEP(await_verdict(op, node, service));
+    /* The notification of a replica's start may still take the verdict back for some seconds. */
+    for (const struct deadline d = operation_limit(op, LASTING_MS);
+         !is_idle(op) && deadline_sleep(d, PAUSE_MS) == 0;) {
+    }
+    STEP(operation_look(op));
+    return await_verdict(op, node, service);
 }

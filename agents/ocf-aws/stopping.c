@@ -6,6 +6,7 @@
  * The id of that attribute records the active node, and whether all services were stopped. So the
  * record ends with the attribute, also if pcs removes it.
  */
+#include "base/text.h"
 #include "cluster/resources.h"
 #include "commands.h"
 #include "local_cluster.h"
@@ -71,20 +72,27 @@ disable(const struct cib *copy, const char *id, const char *mark, struct buf *re
     const struct xml_node *top = resource_find(copy, id);
     const struct xml_node *set = xml_select(top, "meta_attributes[@id][not(rule)]");
     const struct xml_node *pair = NULL;
+    const char *pair_id = pool_format("%s.%s", mark, id);
 
     for (const struct xml_node **old = SELECT(top, "." ROLES "[not(" IS_STOPPED ")]"); *old != NULL;
          old++) {
         xml_remove(*old);
     }
-    if (xml_select(top, "meta_attributes/*[@name='target-role']") != NULL) {
-        return;
+    /* A stop by name outlasts an earlier stop of all, and takes over its record of the node. */
+    for (const struct xml_node **old = SELECT(top, "meta_attributes/*[@name='target-role']");
+         *old != NULL; old++) {
+        if (!text_begins_with(mark, MARK_OF_ONE) ||
+            !text_begins_with(resource_id(*old), MARK_OF_ALL)) {
+            return;
+        }
+        pair_id = pool_format(MARK_OF_ONE "%s", resource_id(*old) + strlen(MARK_OF_ALL));
     }
     if (set == NULL) {
         set = xml_add_element(top, "meta_attributes");
         xml_set_attribute(set, "id", pool_format("%s-aws-meta_attributes", id));
     }
     pair = xml_add_element(set, "nvpair");
-    xml_set_attribute(pair, "id", pool_format("%s.%s", mark, id));
+    xml_set_attribute(pair, "id", pair_id);
     xml_set_attribute(pair, "name", "target-role");
     xml_set_attribute(pair, "value", "Stopped");
     BUF_CAT(ret, "<", xml_name(top), " id='", id, "'>");
@@ -157,6 +165,15 @@ stop(struct operation *op)
 
     STEP(operation_look(op));
     STEP(take_turn(op, &only));
+    if (only != NULL && strcmp(op->call->argument, only->name) != 0 &&
+        strcmp(op->call->argument, only->id) != 0) {
+        return GIVE_UP(
+            op,
+            "%s is only a part of the service %s, which has: %s. To stop all of that, give the "
+            "name of the service",
+            "%s はサービス %s (%s) の一部です。全体を停止する場合は、サービス名を指定してください",
+            op->call->argument, only->name, add_tops("", only));
+    }
     STEP(plan_stop(op, only, &tops, &xml));
     name =
         only == NULL ? TEXT(op, "all services", "すべてのサービス") : pool_format("%s", only->name);
@@ -290,7 +307,8 @@ pin(struct operation *op, const struct service *only, struct move *ret)
 
     for (const struct service *s = op->o.services.items;
          s < op->o.services.items + op->o.services.n; s++) {
-        if (only == NULL && is_withheld(s) && mark_of(op, s, MARK_OF_ALL) == NULL) {
+        if (only == NULL && is_withheld(s) &&
+            (mark_of(op, s, MARK_OF_ALL) == NULL || mark_of(op, s, MARK_OF_ONE) != NULL)) {
             TELL(op, "%s stays as it is, because stop --all has not stopped it",
                  "%s は stop --all で停止したものではないため、そのままにします", s->name);
         } else if (only == NULL || s == only) {

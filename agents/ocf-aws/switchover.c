@@ -25,6 +25,7 @@ await_standby(struct operation *op, const struct move *m)
 
     operation_end_turn(op);
     STEP(operation_look(op));
+    STEP(m->disturbed[0] == '\0' ? STATUS_OK : move_await_rest(op, NULL));
     STEP(operation_service(op, m->service, &s));
     if (service_is_replicated(s)) {
         STEP(readiness_await(op, m->from, m->service));
@@ -46,7 +47,13 @@ switch_over(struct operation *op)
     STEP(operation_look(op));
     STEP(operation_service(op, name, &s));
     STEP(to == NULL ? STATUS_OK : operation_node(op, to, &(const struct xml_node *){NULL}));
-    origin = pool_format("%s", s->state == SERVICE_RUNNING ? s->active : "");
+    if (to == NULL && s->destination[0] != '\0') {
+        return GIVE_UP(op, "%s is on its way to %s; say with --to where it is to run",
+                       "%s は %s で起動するところです。切り替え先を --to で指定してください",
+                       s->name, s->destination);
+    }
+    STEP(to == NULL ? move_require_movable(op, s) : STATUS_OK);
+    origin = pool_format("%s", s->active);
     STEP(operation_take_turn(op, s->name));
     STEP(move_await_rest(op, name));
     STEP(operation_service(op, name, &s));

@@ -59,9 +59,35 @@ join(const struct ties *t, size_t one, size_t other)
     }
 }
 
+/* Whether a resource and those that are tied to it have both an address and something to serve. */
+static bool
+is_complete(const struct ties *t, size_t position)
+{
+    bool has[2] = {false, false};
+
+    for (size_t i = 0; position < t->n && i < t->n; i++) {
+        OCF_FREE const struct xml_node **all = resource_primitives(t->tops[i]);
+
+        for (size_t k = 0; t->labels[i] == t->labels[position] && all[k] != NULL; k++) {
+            has[resource_is_address(t->cib, all[k]) ||
+                resource_has_type(t->cib, all[k], "IPaddr2")] = true;
+        }
+    }
+    return has[0] && has[1];
+}
+
+/* A mere preference makes no single service of two. */
+static void
+tie(const struct ties *t, size_t one, size_t other, bool is_mandatory)
+{
+    if (is_mandatory || !is_complete(t, one) || !is_complete(t, other)) {
+        join(t, one, other);
+    }
+}
+
 /* An address for readers stays with a standby, so it is a service of its own. */
 static void
-apply_colocations(const struct ties *t)
+apply_colocations(const struct ties *t, bool are_mandatory)
 {
     OCF_FREE const struct xml_node **all =
         xml_select_all(t->cib->root, TIES
@@ -72,10 +98,13 @@ apply_colocations(const struct ties *t)
             xml_select_all(all[i], "resource_set[not(" FOR_STANDBY("@role") ")]/resource_ref");
         size_t first = position_of(t, cib_attribute(all[i], "rsc"));
 
-        join(t, first, position_of(t, cib_attribute(all[i], "with-rsc")));
+        if ((cib_score(cib_attribute(all[i], "score")) >= CIB_INFINITY) != are_mandatory) {
+            continue;
+        }
+        tie(t, first, position_of(t, cib_attribute(all[i], "with-rsc")), are_mandatory);
         for (size_t k = 0; set[k] != NULL; k++) {
             first = first < t->n ? first : position_of(t, resource_id(set[k]));
-            join(t, first, position_of(t, resource_id(set[k])));
+            tie(t, first, position_of(t, resource_id(set[k])), are_mandatory);
         }
     }
 }
@@ -239,7 +268,8 @@ services_find(const struct cib *c, struct services *ret, struct findings *findin
         }
     }
     t.labels = labels;
-    apply_colocations(&t);
+    apply_colocations(&t, true);
+    apply_colocations(&t, false);
     collect(&t, ret);
     check_alone(&t, ret, findings);
     check_roles(c, findings);

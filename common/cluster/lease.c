@@ -11,10 +11,10 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <sys/eventfd.h>
+#include <sys/param.h>
 #include <time.h>
 
-/* A renewal makes Pacemaker compute its transition again, so a quick move ends before the first. */
-#define RENEW_MS 15000
+#define MARGIN_S 20 /* between a renewal and the end */
 #define RETRY_MS 1000
 #define WRITE_MS 15000
 
@@ -104,14 +104,14 @@ add_properties(const struct lease *l, const char *holder, struct buf *ret)
     buf_addf(ret,
              "<nvpair id='" LEASE_ID "-end' name='" LEASE_ID "-end' value='%" PRIu64
              "'/></cluster_property_set></crm_config>",
-             wall_s() + LEASE_S);
+             wall_s() + l->term_s);
 }
 
 /* Append the last condition of a constraint, and its end tags. */
 static void
-add_end(const char *id, struct buf *ret)
+add_end(const char *id, uint64_t term_s, struct buf *ret)
 {
-    const time_t end = (time_t)(wall_s() + LEASE_S);
+    const time_t end = (time_t)(wall_s() + term_s);
     char text[32] = "";
 
     (void)strftime(text, sizeof(text), "%FT%TZ", gmtime_r(&end, &(struct tm){0}));
@@ -142,7 +142,7 @@ add_constraint(const struct cib *c, const char *id, const struct lease_constrain
                  "operation='not_defined'/>",
                  id, x->promoted, id, x->promoted);
     }
-    add_end(id, ret);
+    add_end(id, LEASE_S, ret);
 }
 
 #define ID_MAX sizeof(LEASE_ID "-4294967295")
@@ -192,12 +192,13 @@ renew(struct lease *l, const struct cib *c, const struct lease_constraint *more,
     OCF_BUF struct buf xml = BUF_INIT(CIB_OUTPUT_MAX);
     char id[ID_MAX];
 
+    l->term_s = n > 0 ? LEASE_S : MIN(2 * l->term_s, LEASE_MAX_S);
     add_properties(l, NULL, &xml);
     buf_adds(&xml, "<constraints>");
     for (unsigned i = 0; i < l->n_constraints; i++) {
         (void)id_of(i, id);
         buf_addf(&xml, "<rsc_location id='%s'><rule id='%s-rule'>", id, id);
-        add_end(id, &xml);
+        add_end(id, l->term_s, &xml);
     }
     for (unsigned i = 0; i < n; i++) {
         add_constraint(c, id_of(l->n_constraints + i, id), &more[i], &xml);
@@ -205,7 +206,7 @@ renew(struct lease *l, const struct cib *c, const struct lease_constraint *more,
     buf_adds(&xml, "</constraints>");
     TRY(lease_merge(l, buf_str(&xml), e));
     l->n_constraints += (unsigned)n;
-    l->renewal = in_ms(RENEW_MS, -1);
+    l->renewal = in_ms((l->term_s - MARGIN_S) * MS_PER_S, -1);
     return 0;
 }
 
@@ -233,7 +234,9 @@ lease_take(struct lease *l, const char *holder, struct err *e)
     int error = 0;
 
     assert(!l->is_held);
-    *l = (struct lease){.mutex = PTHREAD_MUTEX_INITIALIZER, .renewal = in_ms(RENEW_MS, -1)};
+    *l = (struct lease){.mutex = PTHREAD_MUTEX_INITIALIZER,
+                        .term_s = LEASE_S,
+                        .renewal = in_ms((LEASE_S - MARGIN_S) * MS_PER_S, -1)};
     (void)clock_gettime(CLOCK_REALTIME, &now);
     (void)snprintf(l->token, sizeof(l->token), "%lx-%lx-%x", (long)now.tv_sec, now.tv_nsec,
                    (unsigned)getpid());

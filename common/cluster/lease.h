@@ -18,8 +18,14 @@
 /* The id of the properties. The ids of the constraints begin with it. */
 #define LEASE_ID "ocf-aws-operation"
 
-/* Shorter than the recommended failure-timeout, so that no failed start is tried again. */
-#define LEASE_S 40
+/*
+ * The term after a change is shorter than the recommended failure-timeout, so that no failed start
+ * is tried again. Each renewal doubles it, because a renewal makes Pacemaker abort its transition
+ * and repeat its notifications. With a fixed term, slow notifications would never lead to a
+ * promotion.
+ */
+#define LEASE_S     40
+#define LEASE_MAX_S 640
 
 struct lease_constraint {
     const char *resource; /* a group, a clone, or a primitive outside of both */
@@ -34,9 +40,10 @@ struct lease {
     char token[48];
     bool is_held;
     unsigned n_constraints;
+    uint64_t term_s;
     struct deadline renewal;
     pthread_t renewer;
-    pthread_mutex_t mutex; /* of n_constraints and renewal */
+    pthread_mutex_t mutex; /* of n_constraints, term_s and renewal */
     int end_fd;
 };
 

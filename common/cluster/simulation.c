@@ -48,7 +48,8 @@ simulation_run(const struct cib *c, struct deadline d, struct simulation *ret, s
     }
     (void)snprintf(file, sizeof(file), "--xml-file=/proc/self/fd/%d", fd);
     rc = program_run(argv, NULL, d, &output, e);
-    if (rc != 0) {
+    /* The program also fails if the actions end halfway. The cluster would then plan the rest. */
+    if (rc < 0 || (rc > 0 && strstr(buf_str(&output), "</revised_cluster_status>") == NULL)) {
         return rc < 0 ? rc : err_set(e, ERR_SYSTEM, "crm_simulate returned %d", rc);
     }
     TRY(cib_parse_output(argv[0], &output, &ret->document, e));

@@ -54,8 +54,8 @@
   <finding id="operation-running" scope="resource" severity="warning" failover="suspended">
     <cause>a command keeps {resource} from {node}: {operation}</cause>
     <cause-ja>実行中のコマンドにより、{node} は {resource} を引き継ぎません: {operation}</cause-ja>
-    <remedy>wait for its end; if it was killed, its constraints end within 40 seconds</remedy>
-    <remedy-ja>終了を待つ。コマンドが強制終了された場合、その制約は 40 秒以内に失効する</remedy-ja>
+    <remedy>wait for its end; if it was killed, its constraints end by themselves</remedy>
+    <remedy-ja>終了を待つ。コマンドが強制終了された場合、その制約は自動的に失効する</remedy-ja>
   </finding>
   <finding id="service-awaits-ticket" scope="resource" severity="note">
     <cause>{service} waits for the ticket {ticket}, which this site does not have</cause>

@@ -167,8 +167,12 @@ def test_group_made_by_hand(operator):
     operator.run(node, "sh", "-ec", create)
     _active, standby = operator.roles("own")
     assert "cannot ask it" in operator.verb(node, "switchover", "own")
-    operator.verb(node, "stop", "own")
+    assert "only a part" in operator.verb(node, "stop", "two", code=REFUSED)
+    operator.run(node, "pcs", "constraint", "order", "shop", "then", "own")
+    assert "move too: own" in operator.verb(node, "switchover", "shop", "--dry-run")
+    assert "also stop own" in operator.verb(node, "stop", "shop", code=REFUSED)
     operator.verb(node, "stop", "--all")
+    operator.verb(node, "stop", "own")
     assert "own stays" in operator.verb(node, "start", "--all")
     assert f"own runs on {standby}" in operator.verb(node, "start", "own")
     operator.run(node, "pcs", "resource", "delete", "own")
@@ -176,6 +180,19 @@ def test_group_made_by_hand(operator):
 
 def test_interrupt_removes_the_constraints_at_once(operator):
     assert signalled(operator, operator.nodes[0], 2, "INT", "switchover", "shop") == INCOMPLETE
+
+
+def test_service_on_its_way_needs_a_target(operator):
+    active, _standby = operator.roles("shop")
+    hold = (
+        "touch /tmp/hold; sed -i '1a while [ -e /tmp/hold ]; do sleep 1; done' /srv/shop/bin/stop"
+    )
+    with broken(operator, active, hold):
+        operator.run(active, "crm_resource", "--resource=shop", "--ban")
+        assert "--to" in operator.verb(active, "switchover", "shop", code=REFUSED)
+        operator.run(
+            active, "sh", "-ec", "rm /tmp/hold; crm_resource --wait; crm_resource -r shop --clear"
+        )
 
 
 def test_lost_terminal_does_not_end_it(operator):

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Switchovers, patching and a shutdown for each kind of service, while a client writes."""
 
+import json
 import os
 from pathlib import Path
 
@@ -10,6 +11,7 @@ from harness.audit import switched
 from harness.closed_network import CLIENTS
 from harness.manual import commands
 from lab.machines import guest, seed
+from lab.state import until
 from truth.services import NGINX, OWN
 
 pytestmark = pytest.mark.long
@@ -17,13 +19,23 @@ pytestmark = pytest.mark.long
 SWITCHOVERS = int(os.environ.get("SWITCHOVERS", "10"))
 
 
+def switchovers(operator):
+    """Return the causes of the switchovers in the history."""
+    said = operator.lab.exec(operator.nodes[0], "ocf-aws", "history", "--json").stdout
+    return [one["cause"]["id"] for one in json.loads(said)["events"] if one["kind"] == "switchover"]
+
+
 def routine(operator, names, patch=None):
     constraints = operator.section("constraints")
     for name in names:
         operator.switch_over(name, SWITCHOVERS)
+    until(lambda: len(switchovers(operator)) >= SWITCHOVERS * len(names), 180, "the history", 2)
+    assert switchovers(operator) == ["command"] * SWITCHOVERS * len(names)
     operator.patch_all(patch or operator.reboot)
     places = [operator.roles(name) for name in names]
     operator.verb(operator.nodes[0], "stop", names[0])
+    if "Promoted" in constraints:
+        assert "only current data" in operator.verb(places[0][0], "drain", code=verbs.REFUSED)
     operator.verb(operator.nodes[1], "start", names[0])
     operator.wait_well()
     operator.shut_down_and_start()

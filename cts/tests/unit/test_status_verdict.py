@@ -367,3 +367,28 @@ def test_root_of_nginx_is_missing_only_where_it_is_named(root: str, found: list[
     ]
     answer = judged(changed("served", *facts))
     assert [each for each in problems(answer) if each != "no-failover"] == found
+
+
+@pytest.mark.parametrize(("score", "services"), [("10", 2), ("INFINITY", 1)])
+def test_preference_makes_no_single_service_of_two(score: str, services: int) -> None:
+    group = """<group id="crm"><primitive id="a" class="ocf" provider="aws" type="route-table-vip"/>
+      <primitive id="b" class="ocf" provider="heartbeat" type="Dummy"/></group>"""
+    near = f'<rsc_colocation id="near" rsc="crm" with-rsc="web" score="{score}"/>'
+    answer = judged(changed("served", add(".//resources", group), add(CONSTRAINTS, near)))
+    assert len(answer["services"]) == services
+
+
+def test_plan_that_ends_halfway_is_a_move() -> None:
+    """Between demotion and promotion, the scheduler cannot yet stop the address."""
+    root = snapshot("postgresql-named")
+    history = root.find(".//lrm_rsc_op[@operation='promote']/..")
+    history[:] = [history.find("*[@operation='promote']")]
+    history[0].attrib.update(operation="demote", operation_key="db_demote_0")
+    address = root.find(".//primitive[@type='IPaddr2']").get("id")
+    root.find(".//rsc_order[@first-action='promote']").set("symmetrical", "false")
+    for constraint in (
+        f'<rsc_order id="o" first="db-clone" first-action="demote" then="{address}" then-action="stop" symmetrical="false"/>',
+        '<rsc_location id="l" rsc="db-clone" role="Promoted" node="n2" score="INFINITY"/>',
+    ):
+        add(CONSTRAINTS, constraint)(root)
+    assert "service-moving" in problems(judged(ET.tostring(root, encoding="unicode")))
