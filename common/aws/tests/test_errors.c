@@ -40,10 +40,10 @@ aws_classify_every_known_code(void **state)
          {"NoSuchHostedZone", "NoSuchChange", "TargetGroupNotFound", "InvalidRouteTableID.NotFound",
           "InvalidNetworkInterfaceID.NotFound", "InvalidVpcID.NotFound",
           "InvalidTransitGatewayID.NotFound", "InvalidTransitGatewayAttachmentID.NotFound",
-          "InvalidRoute.NotFound", "X.NotFound"}},
+          "InvalidRoute.NotFound", "X.NotFound", "NotFound"}},
         {ERR_CLASS_CONFLICT,
          {"IncorrectState", "InvalidChangeBatch", "Resource.AlreadyAssociated",
-          "RouteAlreadyExists", "InvalidParameterValue", "NotFound", ".NotFound",
+          "RouteAlreadyExists", "InvalidParameterValue", "XNotFound", ".NotFound",
           "DryRunOperation"}},
     };
 
