@@ -22,16 +22,16 @@ value() {
 }
 
 # publish NAME NODES VALUE: sets an attribute that stays out of the CIB, and waits until it has reached the
-# cluster. Sets $published to the values of all nodes.
+# cluster.
 publish() {
     for _node in $2; do
         attrd_updater --private --name "$1" --node "$_node" --update "$3"
     done
     for _attempt in $(seq 100); do
-        published=$(values "$1") || published=''
+        _published=$(values "$1") || _published=''
         _missing=''
         for _node in $2; do
-            [ "$(value_in "$published" "$_node")" = "$3" ] || _missing=$_node
+            [ "$(value_in "$_published" "$_node")" = "$3" ] || _missing=$_node
         done
         [ -n "$_missing" ] || return 0
         sleep 0.1

@@ -26,21 +26,19 @@ report_restored() {
     [ "$(value "$attr_restored" "$name")" = "$restored" ] || publish "$attr_restored" "$name" "$restored"
 }
 
-# Sets $end, and $positions to those of all nodes.
 report_position() {
     review_volumes
     end=$(wal_end)
     report_restored
     publish "$attr_position" "$name" "$end"
-    positions=$published
 }
 
 # Compares this database with the others, sets $verdict, and returns whether it may be promoted. If not, its
-# promotion score, $reason and db-waiting show that. Call report_position first.
+# promotion score, $reason and db-waiting show that.
 judge() {
+    positions=$(values "$attr_position") || exit
     restores=$(values "$attr_restored") || exit
-    forces=$(values "$attr_forced") || exit
-    forced=$(value_in "$forces" "$name")
+    forced=$(value "$attr_forced" "$name") || exit
     verdict=$(decide_in_cluster may-promote positions="$positions" restored="$restores" forced="$forced") || exit
     advice="; start all databases, or accept a loss with: $(verb resume) --force"
     case ${verdict%% *} in
@@ -77,6 +75,7 @@ guard_promotion() {
     publish_seen "${verdict#* }"
     [ "$restored" != yes ] || accept_volumes
     # The operator's consent to a loss, on whichever node, does not extend to the commits that follow.
+    forces=$(values "$attr_forced")
     for node in $(echo "$forces" | cut -d ' ' -f 1); do
         withdraw "$attr_forced" "$node"
     done
