@@ -33,6 +33,7 @@ struct sending {
     uint64_t claim;
     uint64_t tested;
     struct err problem;
+    bool prefers_alarm;   /* an event that the receiver always rejects must not hold up alarms */
     bool has_failed_test; /* the problem stays, although no message is due */
     uint64_t failing_since_ms;
     uint64_t retry_at_ms;
@@ -141,7 +142,7 @@ static void
 forget_problem(struct sending *s)
 {
     s->problem = (struct err){0};
-    s->has_failed_test = false;
+    s->has_failed_test = s->prefers_alarm = false;
     s->failing_since_ms = s->retry_at_ms = 0;
 }
 
@@ -156,6 +157,7 @@ deliver(struct sending *s, const struct round *r, const struct notification *n)
         return true;
     }
     log_info("message %s is not delivered to %s: %s", n->id, s->to, s->problem.text);
+    s->prefers_alarm = !s->prefers_alarm;
     now_ms = deadline_now_ms(r->deadline);
     s->failing_since_ms = s->failing_since_ms == 0 ? now_ms : s->failing_since_ms;
     s->retry_at_ms = now_ms + MAX(RETRY_MIN_MS, MIN(now_ms - s->failing_since_ms, RETRY_MAX_MS));
@@ -186,17 +188,18 @@ find_due(const struct sending *s, const struct round *r, const struct history *h
     while (next < h->n && ledger_has(&s->sent, h->events[next].id)) {
         next++;
     }
-    if (next < h->n && !may_be_split(r)) {
-        notification_of_event(r, &h->events[next], ret);
-        return EVENTS;
-    }
-    for (size_t i = 0; i < alarms->n; i++) {
+    bool has_event = next < h->n && !may_be_split(r);
+
+    for (size_t i = 0; (!has_event || s->prefers_alarm) && i < alarms->n; i++) {
         notification_of_alarm(r, alarms, i, ret);
         if (!ledger_has(&s->sent, ret->id)) {
             return ALARMS;
         }
     }
-    return 0;
+    if (has_event) {
+        notification_of_event(r, &h->events[next], ret);
+    }
+    return has_event ? EVENTS : 0;
 }
 
 /* A new receiver does not get what has happened before. */

@@ -73,6 +73,8 @@ resume_and_wait() {
     has_quorum || unchanged "The cluster does not run on this node, or has no quorum. See: ocf-aws status"
     if [ "$(active_node)" != "$(own_name)" ]; then
         manages_database || unchanged "The database or a node is in maintenance mode. End that first."
+        [ -z "$(find_in_cib "//*[@id='db-clone']//nvpair[@name='target-role'][@value='Stopped']")" ] ||
+            unchanged "The database was stopped on purpose. Run: $(verb start)"
         resume "$1"
         await "No database is promoted" has_promoted
         settle

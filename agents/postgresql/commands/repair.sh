@@ -24,8 +24,11 @@ repair() {
             migrate
             return 0
         fi
-        # shellcheck disable=SC2046 # names of nodes
-        confine db-clone $(for node in $nodes; do echo "${node%%=*}"; done)
+        checks=$(find_in_cib "//clone[contains(@id, 'volume-clone')][.//*[@name='device']/@value='${data%/*}']")
+        for clone in db-clone $(echo "$checks" | sed -n 's/.*<clone .*id="\([^"]*\)".*/\1/p'); do
+            # shellcheck disable=SC2046 # names of nodes
+            confine "$clone" $(for node in $nodes; do echo "${node%%=*}"; done)
+        done
     fi
     if has_broken_role; then
         repair_role

@@ -69,7 +69,17 @@ lacking_room() {
 # Prints what erasing the data would free, as negative sizes for lacking_room().
 occupied() {
     [ -d "$data" ] || return 0
-    { echo "$data" && tablespaces_of "$data"; } | as_postgres xargs -d '\n' du -skx | sed 's/^\([0-9]*\)\t/-\1 0 /'
+    { echo "$data/" && tablespaces_of "$data"; } | as_postgres xargs -d '\n' du -skx | sed 's/^\([0-9]*\)\t/-\1 0 /'
+}
+
+require_no_inner_mount() {
+    mounted=$(findmnt --list --noheadings --output TARGET | awk -v data="$(realpath -m "$data")/" 'index($0, data) == 1')
+    [ -z "$mounted" ] || fail "The data is unchanged, because $mounted is a mount point inside it. Unmount that."
+}
+
+require_room_in_place() {
+    lack=$({ echo "$needed" && occupied; } | lacking_room)
+    [ -z "$lack" ] || fail "The data is unchanged, because the copy would not fit in its place. Enlarge the volume:$lack"
 }
 
 retire_data() {
@@ -86,8 +96,7 @@ replace_data() {
     incomplete=$data.$staging discarded=$data.ocf-aws-discarded
     require_renamable "$data"
     [ -e "$passive" ] || ! is_running || fail "The data is unchanged, because its database is running."
-    mounted=$(findmnt --list --noheadings --output TARGET | awk -v data="$data/" 'index($0, data) == 1')
-    [ -z "$mounted" ] || fail "The data is unchanged, because $mounted is a mount point inside it. Unmount that."
+    require_no_inner_mount
     measure_origin "$1"
     begin_changes
     erase_directory "$discarded"
@@ -96,8 +105,7 @@ replace_data() {
     each_tablespace erase_staged
     lack=$(echo "$needed" | lacking_room)
     if [ -n "$lack" ]; then
-        lack=$({ echo "$needed" && occupied; } | lacking_room)
-        [ -z "$lack" ] || fail "The data is unchanged, because the copy would not fit in its place. Enlarge the volume:$lack"
+        require_room_in_place
         echo "there is no room for both, so the old data is erased before the copy is made"
         retire_data
         erase_directory "$discarded"

@@ -173,7 +173,7 @@ wal_sender_timeout = 10s
 # A standby soon gives up a silent connection, and looks for the new active database.
 # 待機系は、応答しない接続を早めに切り、新しい稼働系に接続し直す。
 wal_receiver_timeout = 5s
-wal_retrieve_retry_interval = 100ms
+wal_retrieve_retry_interval = 500ms
 include_if_exists '$own/node.conf'
 E
     # The agent would append these lines without a sync, and a power loss could then damage the file.

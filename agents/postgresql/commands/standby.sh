@@ -167,12 +167,38 @@ await_standby() {
 name_erased() {
     echo "This erases the database in $data on $name, with its tablespaces, and copies that on $source."
     echo "Any commits and settings that only $name has are lost."
+    is_renamable || echo "The old data is erased before the copy begins, because $data is a link or a mount point."
+    [ ! -L "$data/pg_wal" ] || echo "The copy keeps its WAL in $data/pg_wal, and no longer in $(realpath "$data/pg_wal")."
 }
 
-# A mount point or a link cannot be renamed.
+name_new_place() {
+    point=$(df --output=target "$(existing_part "$data")" | tail -n 1)
+    echo "This makes a new copy in $data, on the file system $point."
+    echo "If the former volume is ever mounted there again, it hides the commits that follow."
+}
+
+# A volume that is not mounted looks like a new one. The drop-in shows on the root volume that there was data.
+require_own_volume() {
+    for point in $(findmnt --fstab --list --noheadings --output TARGET); do
+        case "$data/ $own/" in "$point"/* | *" $point"/*)
+            mountpoint -q "$point" || unchanged "$point is in /etc/fstab, but is not mounted. Mount it."
+            ;;
+        esac
+    done
+    is_empty "$data" && [ -e "$drop_in" ] && [ ! -e "$replacing" ] && [ ! -e "$passive" ] || return 0
+    [ "$1" = discard ] ||
+        unchanged "The database in $data is gone. Mount its volume. If that is lost for good, run: $(verb discard)"
+    need consent name_new_place
+}
+
+is_renamable() {
+    [ ! -L "$data" ] && ! mountpoint -q "$data"
+}
+
 copy_in_place() {
     measure_origin "$source"
     each_tablespace check_tablespace
+    require_room_in_place
     begin_replacing
     [ "$agent" = pgsqlms ] || create_durably "$lock"
     create_durably "$rewinding"
@@ -186,11 +212,12 @@ copy_in_place() {
 copy_standby() {
     require_source
     require_same_database
+    require_no_inner_mount
     is_empty "$data" || need consent name_erased
     stop_standby
     echo "copying the database on $source"
     [ "$agent" = pgsqlms ] || empty_files_of_agent
-    if [ -L "$data" ] || mountpoint -q "$data"; then copy_in_place; else replace_data "$source"; fi
+    if is_renamable; then replace_data "$source"; else copy_in_place; fi
     hand_back
 }
 
@@ -226,6 +253,7 @@ restart_passive() {
 make_standby() {
     name=$(own_name)
     in_cluster=$(whether cluster_runs) bar=db-unfinished-on-$name
+    require_own_volume "$1"
     if has_got start; then
         await_standby
     elif is_empty "$data" && [ ! -e "$own/pgpass" ]; then

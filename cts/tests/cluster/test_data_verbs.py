@@ -61,7 +61,7 @@ def test_half_made_copy_stays_stopped_when_the_ban_expires(nodes):
     standby.refusal(KILLED)
     for other in others:
         assert "only standby that replicates" in other.refusal("ocf-aws rejoin db")
-    expired = "[ $(date +%s) -gt $(crm_attribute -Gq --name ocf-aws-operation-end) ]"
+    expired = "[ $(date +%s) -gt $(crm_attribute -Gq --name ocf-aws-operation-end --default=0) ]"
     until(lambda: active.attempt(expired).returncode == 0, status.SETTLE_S, "the ban to expire", 3)
     active.sh(f"crm_resource --refresh --resource db --node {standby.name}; crm_resource --wait")
     assert active.lab.cluster().find(f".//failure[@node='{standby.name}'][@task='start']") is None
@@ -73,3 +73,27 @@ def test_copy_is_made_while_the_cluster_is_stopped_on_the_node(nodes):
     standby.sh("systemctl stop pacemaker corosync; touch /srv/postgresql/mine")
     assert "start the cluster" in standby.sh("ocf-aws discard db --yes")
     standby.sh("test ! -e /srv/postgresql/mine; systemctl start corosync pacemaker")
+
+
+def test_volume_that_is_not_mounted_gets_no_copy_unasked(nodes):
+    standby = nodes[1]
+    standby.sh("systemctl stop pacemaker corosync; mount -t tmpfs root-disk /srv")
+    assert "Mount its volume" in standby.refusal("ocf-aws rejoin db")
+    assert "hides the commits" in standby.attempt("ocf-aws discard db </dev/null 2>&1").stdout
+    assert standby.sh("ls /srv") == ""
+    standby.sh("umount /srv; mv /srv/postgresql /srv/data; ln -s data /srv/postgresql")
+    assert "erased before" in standby.attempt("ocf-aws discard db </dev/null 2>&1").stdout
+    standby.sh(
+        "rm /srv/postgresql; mv /srv/data /srv/postgresql; systemctl start corosync pacemaker"
+    )
+
+
+def test_repair_confines_the_check_of_the_volume_too(nodes):
+    nodes[0].sh("ocf-aws repair db --yes")
+    assert "volume-clone-on-data-nodes" in nodes[0].sh("cibadmin --query --scope=constraints")
+
+
+def test_stopped_database_is_not_resumed(nodes):
+    nodes[0].sh("ocf-aws stop db")
+    assert "ocf-aws start db" in nodes[1].refusal("ocf-aws resume db")
+    nodes[0].sh("ocf-aws start db")
