@@ -270,6 +270,7 @@ empty_node(struct operation *op, const char *node)
     }
     /* The moves took time, and the other standbys must have followed them. */
     STEP(move_await_rest(op, NULL));
+    STEP(op->has_changed ? operation_check(op) : STATUS_OK);
     STEP(require_dispensable(op, node));
     return enter_standby(op, node);
 }

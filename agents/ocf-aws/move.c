@@ -4,6 +4,7 @@
 
 #include "check/node_checks.h"
 #include "cluster/resources.h"
+#include "history/history.h"
 #include "stopwatch.h"
 
 #include <sys/param.h>
@@ -14,7 +15,8 @@
 #define SCHEDULER_MS 5000
 
 /* For a route at AWS, and for a server that opens its port before it is ready. */
-#define ANSWER_MS 90000
+#define CONNECTION_MS 45000
+#define ANSWER_MS     90000
 
 /* How long the cluster may have no plan for a service. Databases first compare their data. */
 static struct deadline
@@ -94,7 +96,9 @@ move_await_arrival(struct operation *op, const struct move *m, const struct cib 
         STEP(operation_follow(op, 0));
         STEP(operation_service(op, m->service, &s));
         STEP(operation_node(op, m->to, &target));
-        patience = service_runs_in(op->o.plan.after, s, m->to) ? patience_for(op, s) : patience;
+        if (service_runs_in(op->o.plan.after, s, m->to)) {
+            patience = patience_for(op, s);
+        }
     } while (deadline_left_ms(patience) > 0 && cib_is(target, "online", "true"));
     *ret_failure =
         cib_is(target, "online", "true")
@@ -136,10 +140,12 @@ await_running(struct operation *op, const char *service, const struct move *fail
     STEP(operation_follow(op, 0));
     STEP(operation_service(op, service, ret));
     patience = patience_for(op, *ret);
-    while ((*ret)->state != SERVICE_RUNNING) {
+    while ((*ret)->state != SERVICE_RUNNING || (!is_steered && deadline_left_ms(patience) > 0)) {
         STEP(is_steered ? STATUS_OK : steer_back(op, *ret, failed, &is_steered));
-        patience = (*ret)->destination[0] != '\0' ? patience_for(op, *ret) : patience;
-        if (deadline_left_ms(patience) == 0) {
+        if ((*ret)->destination[0] != '\0') {
+            patience = patience_for(op, *ret);
+        }
+        if (deadline_left_ms(patience) == 0 && (*ret)->state != SERVICE_RUNNING) {
             operation_explain(op, *ret, NULL);
             return GIVE_UP(op, "%s does not run on any node", "%s はどのノードでも稼働していません",
                            (*ret)->name);
@@ -187,7 +193,21 @@ tell_outage(struct operation *op, const struct move *m, struct stopwatch *w)
          m->to, (double)w->longest_ms / MS_PER_S, limit);
 }
 
-/* Silence alone is no reason to return, because the fault may be on the way from this node. */
+static enum status
+explain_silence(struct operation *op, const struct move *m, const char **ret_failure)
+{
+    const struct service *s = NULL;
+
+    STEP(operation_look(op));
+    STEP(operation_service(op, m->service, &s));
+    operation_explain(op, s, NULL);
+    operation_announce(op, HISTORY_NO_ANSWER, m->name);
+    *ret_failure = TEXT(op, "%s on %s accepts no connection from %s",
+                        "%s (%s) は %s からの接続を受け付けません", m->name, m->to, op->own);
+    return STATUS_OK;
+}
+
+/* A server that accepts connections may still be warming up, so it is not taken back. */
 static enum status
 await_answer(struct operation *op, const struct move *m, const struct cib *before, struct timing *x,
              const char **ret_failure)
@@ -204,7 +224,13 @@ await_answer(struct operation *op, const struct move *m, const struct cib *befor
         return STATUS_OK;
     }
     stopwatch_follow(&x->watch, m->to, d);
-    while (!stopwatch_has_answer(&x->watch, arrived_ms)) {
+    TELL(op, "%s has started on %s; waiting for an answer",
+         "%s が %s で起動しました。応答を待っています", m->name, m->to);
+    for (enum ask_result best = ASK_SILENT;
+         (best = stopwatch_best(&x->watch, arrived_ms)) != ASK_ANSWERED;) {
+        if (best == ASK_SILENT && deadline_now_ms(d) > arrived_ms + CONNECTION_MS) {
+            return explain_silence(op, m, ret_failure);
+        }
         if (deadline_left_ms(d) == 0) {
             return GIVE_UP(op,
                            "%s runs on %s, but does not answer %s. If clients get no answer "

@@ -161,8 +161,11 @@ add_help(struct terminal *t)
     for (unsigned id = 0; id < N_OPTIONS; id++) {
         add_option(t, id);
     }
-    SAY(t, "\nExit status: 0 all well, 1 warning, 2 critical, 3 unknown.\n",
-        "\n終了コード: 0 正常、1 警告、2 異常、3 不明\n");
+    SAY(t,
+        "\nExit status: 0 all well, 1 warning, 2 critical, 3 unknown.\n"
+        "Of a change: 0 done, 1 refused, 2 begun but not complete, 3 wrong call.\n",
+        "\n終了コード: 0 正常、1 警告、2 異常、3 不明\n"
+        "変更コマンドでは: 0 完了、1 拒否、2 着手したが未完了、3 呼び出しの誤り\n");
 }
 
 static enum status

@@ -119,7 +119,7 @@ operation_expect(struct operation *op, int rc, const struct err *e)
 }
 
 void
-operation_explain(struct operation *op, const struct service *s, const struct finding_kind *kind)
+operation_explain(struct operation *op, const struct service *s, const char *id)
 {
     const struct findings *all = &op->o.findings;
     struct overview part = op->o;
@@ -129,7 +129,7 @@ operation_explain(struct operation *op, const struct service *s, const struct fi
         const struct service *subject =
             services_containing(op->o.cib, &op->o.services, finding_get(f, "resource"));
 
-        if ((kind == NULL ? f->kind->severity > SEVERITY_NOTE : f->kind == kind) &&
+        if ((id == NULL ? f->kind->severity > SEVERITY_NOTE : finding_is(f, id)) &&
             (s == NULL || subject == NULL || subject == s)) {
             (void)findings_add_copy(&part.findings, f);
         }
@@ -239,11 +239,22 @@ require_control(struct operation *op)
 
     f = f == NULL ? operation_finding(op, "maintenance-mode") : f;
     if (f != NULL) {
-        operation_explain(op, NULL, f->kind);
+        operation_explain(op, NULL, f->kind->id);
         return GIVE_UP(op, "the cluster would not act now",
                        "クラスターは現在、操作を実行できません");
     }
     return STATUS_OK;
+}
+
+void
+operation_announce(struct operation *op, const char *verb, const char *subject)
+{
+    struct err e = {0};
+
+    if (history_announce(verb, subject, operation_limit(op, LOOK_MS), &e) < 0) {
+        TELL(op, "the history will not name this command: %s",
+             "このコマンドは履歴に原因として記録されません: %s", operation_error(op, &e));
+    }
 }
 
 enum status
@@ -252,11 +263,7 @@ operation_begin(struct operation *op, const char *line)
     struct err e = {0};
 
     STEP(operation_expect(op, deadline_sleep(operation_limit(op, LOOK_MS), 1), &e));
-    if (history_announce(op->verb, op->call->option[OPTION_ALL] != NULL ? "" : op->subject,
-                         operation_limit(op, LOOK_MS), &e) < 0) {
-        TELL(op, "the history will not name this command: %s",
-             "このコマンドは履歴に原因として記録されません: %s", operation_error(op, &e));
-    }
+    operation_announce(op, op->verb, op->call->option[OPTION_ALL] != NULL ? "" : op->subject);
     operation_tell(op, line);
     op->has_changed = true;
     op->deadline = operation_limit(op, MAX(deadline_left_ms(op->deadline), WORK_MS));

@@ -76,6 +76,9 @@ enum status operation_wait(struct operation *op, const char *what);
 /*! \brief After a look: wait for the lease, take it, and look again. A dry run only waits. */
 enum status operation_take_turn(struct operation *op, const char *subject);
 
+/*! \brief Call history_announce(), and only print its error. */
+void operation_announce(struct operation *op, const char *verb, const char *subject);
+
 /*! \brief Announce a change. It gets at least ten minutes, however long the command has waited. */
 enum status operation_begin(struct operation *op, const char *line);
 
@@ -94,9 +97,8 @@ enum status operation_service(struct operation *op, const char *name, const stru
 /*! \brief Find a <node> of the scheduler's output. */
 enum status operation_node(struct operation *op, const char *name, const struct xml_node **ret);
 
-/*! \brief Print the findings of a kind, or for NULL all problems, except those of other services.
+/*! \brief Print the findings with an id, or for NULL all problems, except those of other services.
  */
-void operation_explain(struct operation *op, const struct service *s,
-                       const struct finding_kind *kind);
+void operation_explain(struct operation *op, const struct service *s, const char *id);
 
 #endif

@@ -50,8 +50,9 @@ await_verdict(struct operation *op, const char *node, const char *service)
     struct deadline patience = operation_limit(op, LASTING_MS);
 
     for (const struct service *s = NULL; (s = readiness_lacking(op, node, service)) != NULL;) {
-        patience = is_under_way(op, s, service_standby(s, node)) ? operation_limit(op, LASTING_MS)
-                                                                 : patience;
+        if (is_under_way(op, s, service_standby(s, node))) {
+            patience = operation_limit(op, LASTING_MS);
+        }
         if (deadline_left_ms(patience) == 0) {
             operation_explain(op, s, NULL);
             return GIVE_UP(op, "%s is not ready to take over %s",

@@ -298,6 +298,26 @@ await_start(struct operation *op, const struct move *m)
     return STATUS_OK;
 }
 
+/* The operator asks for a new attempt. A refused start of replicated data needs `rejoin` instead.
+ */
+static enum status
+forget_failed_starts(struct operation *op, const struct service *s)
+{
+    for (size_t i = 0; i < s->n_members; i++) {
+        const char *id = resource_id(s->members[i]);
+        const char *const argv[] = {"crm_resource", "--cleanup", "--operation=start",
+                                    "--resource",   id,          NULL};
+        struct err e = {0};
+
+        if (!resource_is_promotable(s->members[i]) &&
+            xml_select(op->o.cib->status, ".//nvpair[@name='fail-count-%s#start_0']", id) != NULL) {
+            STEP(operation_expect(op, cib_ask(argv, operation_limit(op, CIB_LIMIT_MS), NULL, &e),
+                                  &e));
+        }
+    }
+    return STATUS_OK;
+}
+
 /* Keep each service that is to start from all nodes but its former one. `ret` ends with a zeroed
  * move. */
 static enum status
@@ -312,6 +332,7 @@ pin(struct operation *op, const struct service *only, struct move *ret)
             TELL(op, "%s stays as it is, because stop --all has not stopped it",
                  "%s は stop --all で停止したものではないため、そのままにします", s->name);
         } else if (only == NULL || s == only) {
+            STEP(s->state == SERVICE_RUNNING ? STATUS_OK : forget_failed_starts(op, s));
             *ret = move_make(op, s, former_node(op, s), MOVE_BY_BAN);
             STEP(operation_expect(
                 op,

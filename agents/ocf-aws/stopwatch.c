@@ -31,12 +31,13 @@ keep_asking(void *stopwatch)
         q = w->question;
         (void)pthread_mutex_unlock(&w->mutex);
         result = ask_service(&q, d).result;
+        (void)pthread_mutex_lock(&w->mutex);
+        w->connected_ms = result >= ASK_NO_REPLY ? asked_ms : w->connected_ms;
         if (result == ASK_ANSWERED) {
-            (void)pthread_mutex_lock(&w->mutex);
             w->longest_ms = MAX(w->longest_ms, asked_ms - w->asked_ms);
             w->asked_ms = asked_ms;
-            (void)pthread_mutex_unlock(&w->mutex);
         }
+        (void)pthread_mutex_unlock(&w->mutex);
     } while (deadline_sleep(deadline_in(&clock_system, NULL, FIRST_MS, w->end_fd), PAUSE_MS) !=
              -ERR_CANCELLED);
     return NULL;
@@ -81,15 +82,16 @@ stopwatch_follow(struct stopwatch *w, const char *node, struct deadline d)
     }
 }
 
-bool
-stopwatch_has_answer(struct stopwatch *w, uint64_t since_ms)
+enum ask_result
+stopwatch_best(struct stopwatch *w, uint64_t since_ms)
 {
-    bool has_one = false;
+    enum ask_result best = ASK_SILENT;
 
     (void)pthread_mutex_lock(&w->mutex);
-    has_one = w->asked_ms >= since_ms;
+    best = w->connected_ms >= since_ms ? ASK_NO_REPLY : best;
+    best = w->asked_ms >= since_ms ? ASK_ANSWERED : best;
     (void)pthread_mutex_unlock(&w->mutex);
-    return has_one;
+    return best;
 }
 
 void

@@ -19,6 +19,7 @@ struct stopwatch {
     int end_fd;
     pthread_mutex_t mutex; /* of the address, and of the following members */
     uint64_t asked_ms;     /* when the last answered question was sent */
+    uint64_t connected_ms; /* the same for the last one that got a connection */
     uint64_t longest_ms;
 };
 
@@ -29,8 +30,8 @@ void stopwatch_start(struct stopwatch *w, const struct cib *c, const struct serv
 /*! \brief Tell the stopwatch that the service has started on a node. */
 void stopwatch_follow(struct stopwatch *w, const char *node, struct deadline d);
 
-/*! \brief Whether a question that was sent after \p since_ms has been answered. */
-bool stopwatch_has_answer(struct stopwatch *w, uint64_t since_ms);
+/*! \brief Return ASK_ANSWERED, ASK_NO_REPLY or ASK_SILENT: how far a question got since a time. */
+enum ask_result stopwatch_best(struct stopwatch *w, uint64_t since_ms);
 
 /*! \brief Stop. Afterwards `longest_ms` may be read. */
 void stopwatch_done(struct stopwatch *w);

@@ -22,6 +22,7 @@
 /* How exactly the node knows when the service last ran here, if it then loses its power. */
 #define RAN_S 300
 
+#define LOOPBACK MEMORY_PATH "loopback"
 #define NO_LOGIN "postgresql-logs-login"
 
 bool
@@ -37,6 +38,12 @@ service_node_address(const char *node, struct deadline d, struct addr *ret)
         *ret = found->addresses[0];
     }
     return found != NULL && found->n_addresses > 0;
+}
+
+bool
+service_is_loopback(const char *address)
+{
+    return strncmp(address, "127.", strlen("127.")) == 0 || strcmp(address, "::1") == 0;
 }
 
 static bool
@@ -123,6 +130,31 @@ has_backlog(uint16_t port)
     return has_one;
 }
 
+static bool
+has_only_loopback(uint16_t port)
+{
+    OCF_LISTENERS struct listeners all = {0};
+    bool is_so = listeners_find(port, &all, NULL) == 0 && all.n > 0;
+
+    for (size_t i = 0; i < all.n; i++) {
+        is_so = is_so && service_is_loopback(ADDR_TEXT(&all.items[i].address));
+    }
+    return is_so;
+}
+
+/* Pacemaker takes such a start for a success, and no check of a standby can see its cause. */
+static void
+remember_loopback(const struct service_check *x, enum ask_result result, const struct finding *f)
+{
+    if (result >= ASK_NO_REPLY) {
+        node_memory_forget(x->memory, x->service, LOOPBACK);
+    } else if (result == ASK_REFUSED &&
+               (x->entrance.is_declared || finding_get(f, "reached")[0] != '\0')) {
+        (void)node_memory_has_seen(x->memory, x->service, LOOPBACK,
+                                   has_only_loopback(x->entrance.port));
+    }
+}
+
 /* Whether the last question has waited in vain, as all before it. */
 static bool
 is_hopeless(const struct service_check *x)
@@ -184,6 +216,7 @@ add_answer(const struct service_check *x, struct findings *ret)
                 recall(x, "answered", is_active_here(x), a.result == ASK_ANSWERED, f));
     if (is_active_here(x)) {
         finding_set(f, "reached", recall(x, "connected", false, false, f));
+        remember_loopback(x, a.result, f);
     }
     if (a.result == ASK_FAILING) {
         finding_set(f, "code", a.code);
@@ -269,4 +302,15 @@ answer_check(const struct service_check *x, struct findings *ret)
     } else if (x->active[0] != '\0' && entrance_may_be_asked(&x->entrance)) {
         add_answer(x, ret);
     }
+    if (!is_active_here(x) && node_memory_get(x->memory, x->service, LOOPBACK) != 0) {
+        FINDING(ret, "start-failed", "resource", x->service->id, "at",
+                NUMBER(node_memory_get(x->memory, x->service, LOOPBACK)), "reason",
+                "it listened only on a loopback address");
+    }
+}
+
+void
+answer_forget_failure(struct node_memory *m, const struct service *s)
+{
+    node_memory_forget(m, s, LOOPBACK);
 }

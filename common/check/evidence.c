@@ -52,7 +52,7 @@ listens_only_on_loopback(const struct overview *o, const struct service *s, uint
     char *rest = list;
 
     for (const char *word = NULL; (word = strsep(&rest, " ")) != NULL;) {
-        if (strncmp(word, "127.", strlen("127.")) != 0 && strcmp(word, "::1") != 0) {
+        if (!service_is_loopback(word)) {
             return false;
         }
     }

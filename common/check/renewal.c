@@ -343,6 +343,9 @@ renew_due(struct run *run, struct report *r)
     }
     if (is_repaired) {
         (void)renew(run, report_find(r, PART_HISTORY, ""), true);
+        for (size_t i = 0; i < run->services.n; i++) {
+            answer_forget_failure(&run->memory, &run->services.items[i]);
+        }
     }
     for (struct report_part *p = NULL;
          deadline_left_ms(n->deadline) >= CHECK_MS && (p = next_due(r, now_s)) != NULL;) {

@@ -88,4 +88,9 @@ const char *service_moving_directory(const struct cib *c, const char *path);
 /*! \brief Find the Corosync address of a node. Returns false if it is unknown. */
 bool service_node_address(const char *node, struct deadline d, struct addr *ret) OCF_MUST_CHECK;
 
+bool service_is_loopback(const char *address);
+
+/*! \brief Forget that a service has run on this node without being open to its clients. */
+void answer_forget_failure(struct node_memory *m, const struct service *s);
+
 #endif

@@ -119,12 +119,15 @@ add_end(const char *id, uint64_t term_s, struct buf *ret)
              id, text);
 }
 
-static void
-add_constraint(const struct cib *c, const char *id, const struct lease_constraint *x,
-               struct buf *ret)
+static bool
+has_old_roles(const struct cib *c)
 {
-    bool is_old =
-        strverscmp(cib_attribute(xml_parent(c->root), "validate-with"), "pacemaker-3.7") < 0;
+    return strverscmp(cib_attribute(xml_parent(c->root), "validate-with"), "pacemaker-3.7") < 0;
+}
+
+static void
+add_constraint(bool is_old, const char *id, const struct lease_constraint *x, struct buf *ret)
+{
     const char *role = is_old ? "role='Master'" : "role='Promoted'";
 
     buf_addf(ret,
@@ -175,7 +178,7 @@ lease_simulate(const struct cib *copy, const struct lease_constraint *items, siz
         while (xml_select(section, "*[@id='%s']", id_of(number, id)) != NULL) {
             number++;
         }
-        add_constraint(copy, id, &items[i], &text);
+        add_constraint(has_old_roles(copy), id, &items[i], &text);
         if (xml_parse(buf_str(&text), text.len, &parsed, NULL) == 0) {
             (void)xml_insert_copy(section, NULL, xml_root(parsed, NULL));
         }
@@ -186,8 +189,7 @@ lease_simulate(const struct cib *copy, const struct lease_constraint *items, siz
 
 /* Move the end of the lease and of its constraints, and add further constraints. */
 static int
-renew(struct lease *l, const struct cib *c, const struct lease_constraint *more, size_t n,
-      struct err *e)
+renew(struct lease *l, bool is_old, const struct lease_constraint *more, size_t n, struct err *e)
 {
     OCF_BUF struct buf xml = BUF_INIT(CIB_OUTPUT_MAX);
     char id[ID_MAX];
@@ -201,7 +203,7 @@ renew(struct lease *l, const struct cib *c, const struct lease_constraint *more,
         add_end(id, l->term_s, &xml);
     }
     for (unsigned i = 0; i < n; i++) {
-        add_constraint(c, id_of(l->n_constraints + i, id), &more[i], &xml);
+        add_constraint(is_old, id_of(l->n_constraints + i, id), &more[i], &xml);
     }
     buf_adds(&xml, "</constraints>");
     TRY(lease_merge(l, buf_str(&xml), e));
@@ -219,7 +221,7 @@ keep_renewing(void *lease)
     while (deadline_sleep(in_ms(2 * RETRY_MS, l->end_fd), RETRY_MS) != -ERR_CANCELLED) {
         (void)pthread_mutex_lock(&l->mutex);
         if (deadline_left_ms(l->renewal) == 0) {
-            (void)renew(l, NULL, NULL, 0, NULL);
+            (void)renew(l, false, NULL, 0, NULL);
         }
         (void)pthread_mutex_unlock(&l->mutex);
     }
@@ -259,7 +261,7 @@ lease_constrain(struct lease *l, const struct cib *c, const struct lease_constra
     int rc = 0;
 
     (void)pthread_mutex_lock(&l->mutex);
-    rc = renew(l, c, items, n, e);
+    rc = renew(l, has_old_roles(c), items, n, e);
     (void)pthread_mutex_unlock(&l->mutex);
     return rc;
 }

@@ -166,9 +166,10 @@ is_work_of(const struct account *a, const struct xml_node *verb)
         !cib_is(verb, "subject", cib_attribute(a->service, "name"))) {
         return false;
     }
-    if (cib_is(verb, "name", "switchover")) {
+    if (cib_is(verb, "name", "switchover") || cib_is(verb, "name", HISTORY_NO_ANSWER)) {
         return a->from[0] != '\0' && a->to[0] != '\0' &&
-               (a->cause == NULL || cib_is(a->cause, "id", "constraint"));
+               (a->cause == NULL || cib_is(a->cause, "id", "constraint") ||
+                cib_is(a->cause, "id", "some-command"));
     }
     return cib_is(verb, "name", kind_of(a));
 }
@@ -259,7 +260,11 @@ account_add(const struct xml_node *service, const char *to, const struct sight *
         kind_of(&a), "service", cib_attribute(service, "name"), "from", a.from, "to", to, "tried",
         a.tried, "began", NUMBER(MIN(a.began_ms, a.ended_ms)), "ended", NUMBER(a.ended_ms),
         "outage", a.outage);
-    if (verb != NULL) {
+    if (cib_is(verb, "name", HISTORY_NO_ANSWER)) {
+        RECORD_ADD(event, "cause", "id", HISTORY_NO_ANSWER, "node", a.from);
+        RECORD_SET(event, "outage", "at-least");
+        RECORD_SET(service, "verb", cib_attribute(verb, "at"));
+    } else if (verb != NULL) {
         RECORD_ADD(event, "cause", "id", "command", "action", cib_attribute(verb, "name"), "node",
                    cib_attribute(verb, "on"), "user", cib_attribute(verb, "user"));
         RECORD_SET(service, "verb", cib_attribute(verb, "at"));

@@ -2,6 +2,7 @@
 /* Find in a CIB why a service leaves its node. */
 #include "base/text.h"
 #include "check/node_checks.h"
+#include "cluster/lease.h"
 #include "cluster/resources.h"
 #include "history/observe.h"
 
@@ -111,10 +112,13 @@ add_constraint(const struct cib *c, const struct service *s, const char *node,
         int force = cib_score(xml_attribute(scored, "score")) * (is_here ? -1 : 1);
 
         if (force >= strongest && is_part_of(s, cib_attribute(constraint, "rsc"))) {
+            const char *other =
+                text_begins_with(resource_id(constraint), LEASE_ID) ? "some-command" : "constraint";
+
             strongest = force;
             record_remove(open, "cause");
             RECORD_ADD(open, "cause", "id",
-                       text_begins_with(resource_id(constraint), "cli-") ? "moved" : "constraint",
+                       text_begins_with(resource_id(constraint), "cli-") ? "moved" : other,
                        "subject", resource_id(constraint), "towards",
                        is_here || is_negated ? "" : named);
         }

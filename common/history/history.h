@@ -55,6 +55,9 @@ void history_text(const struct history_event *event, enum language language, str
 /*! \brief Append an event as a JSON object, without a newline. */
 void history_json(const struct history_event *event, enum language language, struct buf *ret);
 
+/* The verb for the return of a service that has not answered after a move. */
+#define HISTORY_NO_ANSWER "no-answer"
+
 /*!
  * \brief Tell the history who causes the next events, so that it can say "by root on n1"
  *

@@ -109,6 +109,25 @@ def test_failed_start_returns_and_stays(operator, tmp_path):
     assert outages(tmp_path) == 1
 
 
+def test_service_that_starts_closed_to_clients_returns(operator):
+    active, standby = operator.roles("shop")
+    with broken(operator, standby, "sed -i s/0.0.0.0/127.0.0.1/ /srv/shop/etc/app.conf"):
+        said = operator.verb(active, "switchover", "shop", code=INCOMPLETE)
+        assert f"shop runs on {active} and answers" in said
+        assert "[start-failed]" in operator.verb(active, "switchover", "shop", code=REFUSED)
+        until(lambda: "no answer since" in operator.verb(active, "history"), 60, "the history", 2)
+    assert status.ask(operator.lab, active).code == 0
+
+
+def test_start_tries_again_after_a_repair(operator):
+    operator.verb(operator.nodes[0], "stop", "shop")
+    for text, code in (("corrupt", INCOMPLETE), ("0", 0)):
+        for node in operator.nodes:
+            operator.run(node, "sh", "-c", f"echo {text} >/srv/shop/etc/cache")
+        operator.verb(node, "start", "shop", code=code)
+    operator.attempt(node, "ocf-aws", "check", "--repaired")
+
+
 def test_each_verb_on_two_nodes_at_once(operator):
     _active, standby = operator.roles("shop")
     assert sum("already" in said for said in operator.at_once("switchover", "shop")) == 1
