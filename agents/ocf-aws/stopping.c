@@ -166,7 +166,8 @@ stop(struct operation *op)
     STEP(operation_look(op));
     STEP(take_turn(op, &only));
     if (only != NULL && strcmp(op->call->argument, only->name) != 0 &&
-        strcmp(op->call->argument, only->id) != 0) {
+        strcmp(op->call->argument, only->id) != 0 &&
+        !(resource_is_promotable(only->main) && cib_is(only->main, "id", op->call->argument))) {
         return GIVE_UP(
             op,
             "%s is only a part of the service %s, which has: %s. To stop all of that, give the "

@@ -4,6 +4,7 @@
 import contextlib
 import itertools
 import signal
+import time
 
 import pytest
 from harness import setup, status, verbs
@@ -59,9 +60,7 @@ def asking(operator, tmp_path):
 
 
 def outages(tmp_path):
-    found = [each.seconds for each in client.outages(client.read(tmp_path / "requests"))]
-    print("outages in seconds:", found)
-    return len(found)
+    return client.outages(client.read(tmp_path / "requests"))
 
 
 def signalled(operator, node, step, name, *words):
@@ -94,7 +93,7 @@ def test_visible_fault_of_the_standby_costs_no_request(operator, tmp_path):
     with broken(operator, standby, "rm /srv/shop/etc/app.conf"), asking(operator, tmp_path):
         for words in (["switchover", "shop"], ["drain", "--force"]):
             assert f"{standby} cannot take over" in operator.verb(active, *words, code=REFUSED)
-    assert outages(tmp_path) == 0
+    assert outages(tmp_path) == []
 
 
 def test_failed_start_returns_and_stays(operator, tmp_path):
@@ -103,10 +102,11 @@ def test_failed_start_returns_and_stays(operator, tmp_path):
         with broken(operator, standby, "echo corrupt >/srv/shop/etc/cache"):
             said = operator.verb(standby, "switchover", "shop", code=INCOMPLETE)
             assert f"shop runs on {active} and answers" in said
+            returned = time.monotonic()
         # The cluster has forgotten the failure, as after failure-timeout.
         operator.run(active, "crm_resource", "--wait")
     assert operator.roles("shop")[0] == active
-    assert outages(tmp_path) == 1
+    assert max(each.began for each in outages(tmp_path)) < returned
 
 
 def test_service_that_starts_closed_to_clients_returns(operator):
