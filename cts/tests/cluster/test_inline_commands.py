@@ -38,7 +38,14 @@ NOT_RUN = {
         "systemctl",
     ),
     "would change the host": ("passwd",),
-    "needs a watchdog device": ("sbd query-watchdog", "sbd test-watchdog"),
+    "needs a watchdog device": ("sbd query-watchdog", "sbd test-watchdog", "ocf-aws watchdog"),
+    "needs replicated data; see test_data_verbs.py": (
+        "ocf-aws discard",
+        "ocf-aws rejoin",
+        "ocf-aws repair",
+        "ocf-aws resume",
+    ),
+    "is run by test_verbs.py or test_notifications.py": ("ocf-aws switchover", "ocf-aws notify"),
     "needs the kernel module of DRBD": ("drbdadm",),
     "needs Libreswan": ("ipsec",),
     "needs the installed package": ("man",),
@@ -60,7 +67,6 @@ NAMES = {
     "crm_resource --validate",
     "ocf-aws setup",
     "pcs host auth",
-    "pcs resource move",
     "pcs resource update",
 }
 ALL_ON_N1 = """
@@ -69,10 +75,8 @@ crm_standby --node n2 --delete && crm_resource --wait
 """
 # Commands that make the situation which a command is for.
 BEFORE = {
-    "crm resource move web n2": ALL_ON_N1,
     "ocf-aws status --from=FILE": "ocf-aws report >/tmp/report",
     "crm_resource -r vip --force-check": ALL_ON_N1 + "crm_resource -r vip --force-start",
-    "pcs resource move db-drbd-clone n2 --promoted": ALL_ON_N1,
     "swanctl --list-sas": "systemctl start strongswan",
     "pcs constraint delete db-not-here": "pcs constraint location add db-not-here web n1 1",
     "pcs tag remove TAG": "pcs tag create TAG vip",
@@ -92,7 +96,6 @@ change constraint location db prefers n1=50
 change resource create probe ocf:aws:nlb-health-probe port=3999
 for name in web name; do change resource create $name ocf:pacemaker:Dummy; done
 change resource create database ocf:pacemaker:Stateful promotable db-clone
-change resource create db-drbd ocf:pacemaker:Stateful promotable
 change stonith create fence fence_ec2_instance --disabled
 pcs cluster cib-push /tmp/cib.xml scope=configuration --wait
 """
