@@ -144,6 +144,9 @@ notifying_forget_removed(const struct notifying_params *p)
 {
     struct cache directory;
 
+    if (access(NOTIFY_LEDGER_PARENT "/ocf-aws", F_OK) < 0) {
+        return; /* cache_open() would create it */
+    }
     cache_open(&directory, NOTIFY_LEDGER_PARENT);
     for (size_t r = 0; r < N_RECEIVERS; r++) {
         if (p->receivers[r] == NULL) {
