@@ -108,11 +108,13 @@ add_summary(struct terminal *t, const struct overview *o)
         }
     }
     if (o->services.n == 0) {
-        buf_adds(&t->text, o->plan.after == NULL
-                               ? terminal_say(t, ": the state of the cluster is not known",
-                                              ": クラスターの状態は不明")
-                               : terminal_say(t, ": the cluster has no service",
-                                              ": クラスターにサービスがありません"));
+        buf_adds(&t->text,
+                 o->plan.after == NULL ||
+                         (o->findings.n == 1 && finding_is(o->findings.items, "no-coordinator"))
+                     ? terminal_say(t, ": the state of the cluster is not known",
+                                    ": クラスターの状態は不明")
+                     : terminal_say(t, ": the cluster has no service",
+                                    ": クラスターにサービスがありません"));
     } else if (worst <= AT_OTHER_SITE && view_status_of(o) != STATUS_OK) {
         SAY(t, "; but the findings below need attention", "。ただし、下記の項目に対処が必要");
     } else if (worst > AT_OTHER_SITE && view_status_of(o) == STATUS_OK) {

@@ -74,10 +74,11 @@ database_finding_applies(const struct overview *o, const char *node, const struc
 static bool
 is_standby_on_its_way(const struct overview *o, const struct service *s, const char *resource)
 {
-    return xml_select(o->plan.before,
-                      "nodes/node[@name != '%s'][@online='true'][@unclean='false']"
-                      "[@standby='true' or @shutdown='true' or @pending='true']",
-                      s->active) != NULL ||
+    return xml_select(
+               o->plan.before,
+               "nodes/node[@name != '%s'][@unclean='false']"
+               "[@standby='true' or @online='true' and (@shutdown='true' or @pending='true')]",
+               s->active) != NULL ||
            xml_select(o->plan.before,
                       "resources//resource[@id='%s'][@failed='false']"
                       "[@role='Starting' or @role='Stopping']",

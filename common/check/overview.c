@@ -130,6 +130,11 @@ overview_make(const struct snapshot *s, struct deadline d, struct overview *ret)
         FINDING(&ret->findings, "scheduler-not-asked", "error", e.text);
         return;
     }
+    /* Until a node has found the DC after its start, its CIB shows all nodes as lost. */
+    if (xml_select(s->cib.status, "self::*[not(../@dc-uuid)][not(*/lrm/*/*)]") != NULL) {
+        FINDING(&ret->findings, "no-coordinator");
+        return;
+    }
     findings_merge(&ret->findings, &s->unread);
     services_find(&s->cib, &ret->services, &ret->findings);
     cluster_state_check(ret);

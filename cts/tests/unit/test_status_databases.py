@@ -222,3 +222,16 @@ def test_standby_whose_database_has_crashed_keeps_its_score(cluster: Cluster) ->
     pairs = state.find("transient_attributes/instance_attributes")
     ET.SubElement(pairs, "nvpair", id="count", name="fail-count-db#monitor_4000", value="1")
     assert cluster.verdict() == ({"action-failed"}, "no")
+
+
+def test_interruption_when_a_drained_standby_has_left(cluster: Cluster) -> None:
+    state = cluster.root.find(f".//node_state[@uname='{STANDBY}']")
+    state[:] = []
+    state.attrib.update(in_ccm="false", crmd="offline", join="down", expected="down")
+    test_interruption_while_the_standby_is_patched(cluster)
+
+
+def test_node_that_has_just_booted_knows_nothing(cluster: Cluster) -> None:
+    cluster.root.find("cib/status").clear()
+    del cluster.root.find("cib").attrib["dc-uuid"]
+    assert (cluster.status()["code"], cluster.problems()) == (3, {"no-coordinator"})
