@@ -70,4 +70,9 @@ def remove_service(site: Site, service: Service) -> None:
     operator.run(FIRST_NODES[0], "sh", f"{service.name}/cluster.sh", "--remove")
     for node in operator.nodes:
         operator.run(node, "sh", f"{service.name}/node.sh", "--remove")
-    operator.run_aws(service.name, "--remove")
+    # The script asks about the instance of a removed node for as long as that exists.
+    topology = site.lab.topology
+    former = (
+        ["--adopt", str(topology.member(NEW_NODE).instance)] if NEW_NODE in topology.nodes else []
+    )
+    operator.run_aws(service.name, "--remove", *former)
