@@ -259,7 +259,7 @@ def test_node_with_newer_data_is_no_silent_region(pair):
 def test_resume_gives_up_no_commit_without_a_new_epoch(pair):
     alone = """create_durably $replicated; has_promoted() { false; }; values() { :; }; value() { :; }
         resume --force"""
-    assert "release --force" in pair[0].refusal(inside(alone))
+    assert "release db --force" in pair[0].refusal(inside(alone))
 
 
 def test_copy_with_a_restored_tablespace_does_not_take_over(pair):
