@@ -92,7 +92,7 @@ lease_delete(const struct lease *l, const char *path, struct err *e)
 /* --- XML --- */
 
 static void
-add_properties(const struct lease *l, const char *holder, struct buf *ret)
+add_properties(const struct lease *l, const char *holder, uint64_t term_s, struct buf *ret)
 {
     buf_adds(ret, "<crm_config><cluster_property_set id='" LEASE_ID "'>");
     if (holder != NULL) {
@@ -104,7 +104,7 @@ add_properties(const struct lease *l, const char *holder, struct buf *ret)
     buf_addf(ret,
              "<nvpair id='" LEASE_ID "-end' name='" LEASE_ID "-end' value='%" PRIu64
              "'/></cluster_property_set></crm_config>",
-             wall_s() + l->term_s);
+             wall_s() + term_s);
 }
 
 /* Append the last condition of a constraint, and its end tags. */
@@ -193,14 +193,14 @@ renew(struct lease *l, bool is_old, const struct lease_constraint *more, size_t 
 {
     OCF_BUF struct buf xml = BUF_INIT(CIB_OUTPUT_MAX);
     char id[ID_MAX];
+    uint64_t term_s = n > 0 ? LEASE_S : MIN(2 * l->term_s, LEASE_MAX_S);
 
-    l->term_s = n > 0 ? LEASE_S : MIN(2 * l->term_s, LEASE_MAX_S);
-    add_properties(l, NULL, &xml);
+    add_properties(l, NULL, term_s, &xml);
     buf_adds(&xml, "<constraints>");
     for (unsigned i = 0; i < l->n_constraints; i++) {
         (void)id_of(i, id);
         buf_addf(&xml, "<rsc_location id='%s'><rule id='%s-rule'>", id, id);
-        add_end(id, l->term_s, &xml);
+        add_end(id, term_s, &xml);
     }
     for (unsigned i = 0; i < n; i++) {
         add_constraint(is_old, id_of(l->n_constraints + i, id), &more[i], &xml);
@@ -208,6 +208,7 @@ renew(struct lease *l, bool is_old, const struct lease_constraint *more, size_t 
     buf_adds(&xml, "</constraints>");
     TRY(lease_merge(l, buf_str(&xml), e));
     l->n_constraints += (unsigned)n;
+    l->term_s = term_s;
     l->renewal = in_ms((l->term_s - MARGIN_S) * MS_PER_S, -1);
     return 0;
 }
@@ -242,7 +243,7 @@ lease_take(struct lease *l, const char *holder, struct err *e)
     (void)clock_gettime(CLOCK_REALTIME, &now);
     (void)snprintf(l->token, sizeof(l->token), "%lx-%lx-%x", (long)now.tv_sec, now.tv_nsec,
                    (unsigned)getpid());
-    add_properties(l, holder, &xml);
+    add_properties(l, holder, LEASE_S, &xml);
     TRY(merge_at(CONFIGURATION "[not(" ELEMENTS ")]", buf_str(&xml), e));
     l->end_fd = eventfd(0, EFD_CLOEXEC);
     error = l->end_fd < 0 ? errno : pthread_create(&l->renewer, NULL, keep_renewing, l);
