@@ -3,9 +3,9 @@
 #include "cluster/resources.h"
 #include "commands.h"
 #include "data_program.h"
+#include "local_cluster.h"
 #include "parts.h"
 
-#define SAVED_CIB         "/var/lib/pacemaker/cib/cib.xml"
 #define DATABASE_SETTINGS "/etc/ocf-aws/postgresql.conf"
 #define SOCKETS           "/run/postgresql"
 
@@ -76,14 +76,11 @@ find_service(const struct cib *c, const struct services *all, const char *name)
 static bool
 read_configuration(const struct operation *op, struct cib *ret, struct err *e)
 {
-    const char *saved = NULL;
-
     if (cib_read(operation_limit(op, CIB_LIMIT_MS), ret, e) == 0) {
         return true;
     }
     cib_done(ret);
-    saved = pool_read(SAVED_CIB);
-    return saved != NULL && cib_parse(saved, strlen(saved), ret, e) == 0;
+    return local_cluster_read_saved(ret, e);
 }
 
 static enum status

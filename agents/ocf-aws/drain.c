@@ -1,24 +1,12 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/*
- * `ocf-aws drain` and `undrain`: take a node out for patching, and bring it back.
- *
- * A drained node is in standby mode, and has an attribute that makes the next drain wait for it.
- */
+/* `ocf-aws drain` and `undrain`: take a node out for patching, and bring it back. */
 #include "check/overview_steps.h"
 #include "commands.h"
 #include "local_cluster.h"
 #include "move.h"
 
-#define DRAINED       "aws-drained"
 #define SIMULATION_MS 30000
 #define PAUSE_MS      1000
-
-static bool
-is_drained(const struct xml_node *node)
-{
-    return cib_parameter(node, DRAINED) != NULL &&
-           cib_boolean(cib_parameter(node, "standby"), false);
-}
 
 static const struct xml_node *
 configured(const struct cib *c, const char *node)
@@ -65,13 +53,14 @@ set_attribute(const struct xml_node *node, const char *name, const char *value)
 static const char *
 node_ahead(const struct operation *op, const char *node)
 {
-    if (is_drained(configured(op->o.cib, node))) {
+    if (node_is_drained(configured(op->o.cib, node))) {
         return NULL;
     }
     for (const struct xml_node **n =
              SELECT(op->o.cib->nodes, "node[@uname != '%s'][*/*/@name='" DRAINED "']", node);
          *n != NULL; n++) {
-        if (is_drained(*n) || readiness_lacking(op, cib_attribute(*n, "uname"), NULL) != NULL) {
+        if (node_is_drained(*n) ||
+            readiness_lacking(op, cib_attribute(*n, "uname"), NULL) != NULL) {
             return cib_attribute(*n, "uname");
         }
     }
@@ -97,12 +86,11 @@ take_turn(struct operation *op, const char *node)
 /* --- whether the cluster can do without the node --- */
 
 static enum status
-require_votes(struct operation *op, const char *node)
+require_spare_vote(struct operation *op, const struct cib *c, const struct quorum *q,
+                   const char *node)
 {
-    const struct quorum *q = &op->snapshot.quorum;
-
-    if (cib_is(placement_node(&op->o, node), "online", "true") && q->votes <= q->needed &&
-        strcmp(cib_property(op->o.cib, "no-quorum-policy", "stop"), "ignore") != 0) {
+    if (q->votes <= q->needed &&
+        strcmp(cib_property(c, "no-quorum-policy", "stop"), "ignore") != 0) {
         return GIVE_UP(op,
                        "without %s the cluster would lose its quorum; first bring back the missing "
                        "node or quorum device",
@@ -112,6 +100,14 @@ require_votes(struct operation *op, const char *node)
                        node);
     }
     return STATUS_OK;
+}
+
+static enum status
+require_votes(struct operation *op, const char *node)
+{
+    return cib_is(placement_node(&op->o, node), "online", "true")
+               ? require_spare_vote(op, op->o.cib, &op->snapshot.quorum, node)
+               : STATUS_OK;
 }
 
 static enum status
@@ -288,21 +284,32 @@ tell_drained(struct operation *op, const char *node)
     return STATUS_OK;
 }
 
+/* An earlier drain may have ended before it stopped Corosync, whose vote may be needed by now. */
+static enum status
+drain_again(struct operation *op, const char *node)
+{
+    const struct quorum q = quorum_read(operation_limit(op, CIB_LIMIT_MS));
+    OCF_CIB struct cib saved = {0};
+
+    (void)local_cluster_read_saved(&saved, &(struct err){0});
+    STEP(q.is_known && !q.is_blocked ? require_spare_vote(op, &saved, &q, node) : STATUS_OK);
+    STEP(op->is_dry_run ? STATUS_OK : local_cluster_stop(op));
+    return tell_drained(op, node);
+}
+
 static enum status
 drain(struct operation *op)
 {
-    OCF_CIB struct cib saved = {0};
-    const struct xml_node *self = local_cluster_runs(op) ? NULL : local_cluster_saved_node(&saved);
+    const char *drained = local_cluster_drained_name(operation_limit(op, CIB_LIMIT_MS));
     const char *node = op->call->argument;
 
-    if (is_drained(self) && (node == NULL || cib_is(self, "uname", node))) {
-        STEP(op->is_dry_run ? STATUS_OK : local_cluster_stop(op));
-        return tell_drained(op, cib_attribute(self, "uname"));
+    if (drained != NULL && (node == NULL || strcmp(node, drained) == 0)) {
+        return drain_again(op, drained);
     }
     STEP(operation_look(op));
     STEP(find_node(op, &node));
     STEP(take_turn(op, node));
-    STEP(is_drained(configured(op->o.cib, node)) ? STATUS_OK : empty_node(op, node));
+    STEP(node_is_drained(configured(op->o.cib, node)) ? STATUS_OK : empty_node(op, node));
     if (op->is_dry_run) {
         return STATUS_OK;
     }
@@ -361,6 +368,8 @@ tell_back(struct operation *op, const char *node)
 
         if (s->state != SERVICE_RUNNING || (b != NULL && b->takeover == TAKEOVER_UNKNOWN)) {
             unknown = pool_add_word(unknown, s->name);
+        } else if (strcmp(s->active, node) == 0) {
+            TELL(op, "%s runs on %s", "%s は %s で稼働しています", s->name, node);
         }
     }
     if (unknown[0] == '\0') {

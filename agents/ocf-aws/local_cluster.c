@@ -9,6 +9,7 @@
 #define SAVED_CIB "/var/lib/pacemaker/cib/cib.xml"
 #define ANSWER_MS 120000
 #define PAUSE_MS  500
+#define INACTIVE  3 /* an exit code of systemctl */
 
 static bool
 succeeds(const struct operation *op, const char *const argv[])
@@ -26,8 +27,8 @@ systemctl(struct operation *op, const char *verb, const char *unit)
     return STATUS_OK;
 }
 
-bool
-local_cluster_runs(const struct operation *op)
+static bool
+answers(const struct operation *op)
 {
     char name[NODE_ATTRIBUTE_MAX];
     OCF_CIB struct cib c = {0};
@@ -47,7 +48,7 @@ start_units(struct operation *op)
     STEP(succeeds(op, has_device) ? systemctl(op, "start", "corosync-qdevice") : STATUS_OK);
     STEP(systemctl(op, "start", "pacemaker"));
     for (const struct deadline d = operation_limit(op, ANSWER_MS);
-         !local_cluster_runs(op) && deadline_sleep(d, PAUSE_MS) == 0;) {
+         !answers(op) && deadline_sleep(d, PAUSE_MS) == 0;) {
     }
     return STATUS_OK;
 }
@@ -64,7 +65,7 @@ has_joined(const struct operation *op)
 enum status
 local_cluster_start(struct operation *op)
 {
-    STEP(local_cluster_runs(op) ? STATUS_OK : start_units(op));
+    STEP(answers(op) ? STATUS_OK : start_units(op));
     STEP(operation_look(op));
     while (!has_joined(op)) {
         STEP(operation_wait(op, TEXT(op, "the cluster to form; it must run on the other nodes too",
@@ -81,17 +82,43 @@ local_cluster_stop(struct operation *op)
     return systemctl(op, "stop", "corosync");
 }
 
+bool
+local_cluster_read_saved(struct cib *ret, struct err *e)
+{
+    const char *text = pool_read(SAVED_CIB);
+
+    return text != NULL && cib_parse(text, strlen(text), ret, e) == 0;
+}
+
 const struct xml_node *
 local_cluster_saved_node(struct cib *ret)
 {
-    const char *text = pool_read(SAVED_CIB);
     struct utsname host = {0};
 
-    if (text == NULL || uname(&host) < 0 ||
-        cib_parse(text, strlen(text), ret, &(struct err){0}) < 0) {
+    if (uname(&host) < 0 || !local_cluster_read_saved(ret, &(struct err){0})) {
         return NULL;
     }
     return xml_select(ret->nodes,
                       "node[starts-with('%s.', concat(@uname, '.')) or starts-with(@uname, '%s.')]",
                       host.nodename, host.nodename);
+}
+
+bool
+node_is_drained(const struct xml_node *node)
+{
+    return cib_parameter(node, DRAINED) != NULL &&
+           cib_boolean(cib_parameter(node, "standby"), false);
+}
+
+const char *
+local_cluster_drained_name(struct deadline d)
+{
+    static const char *const is_active[] = {"systemctl", "is-active", "--quiet", "pacemaker", NULL};
+    OCF_CIB struct cib saved = {0};
+    const struct xml_node *self = local_cluster_saved_node(&saved);
+
+    /* A Pacemaker that does not answer may still run resources. */
+    return node_is_drained(self) && program_run(is_active, NULL, d, NULL, NULL) == INACTIVE
+               ? pool_format("%s", cib_attribute(self, "uname"))
+               : NULL;
 }

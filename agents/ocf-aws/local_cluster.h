@@ -6,14 +6,23 @@
 
 /* Pacemaker and Corosync on this node. */
 
-bool local_cluster_runs(const struct operation *op);
-
 /*! \brief Start them if necessary, and look once this node has joined and has quorum. */
 enum status local_cluster_start(struct operation *op);
 
 enum status local_cluster_stop(struct operation *op);
 
-/*! \brief Read the CIB on this node's disk, and return the <node> with the host's name, or NULL. */
+/*! \brief Read the CIB on this node's disk. If there is none, \p e stays as it is. */
+bool local_cluster_read_saved(struct cib *ret, struct err *e);
+
+/*! \brief Read that CIB, and return the <node> with the host's name, or NULL. */
 const struct xml_node *local_cluster_saved_node(struct cib *ret);
+
+/* A drained node is in standby mode, and has this attribute, for which the next drain waits. */
+#define DRAINED "aws-drained"
+
+bool node_is_drained(const struct xml_node *node);
+
+/*! \brief Return this node's name if it is drained and its Pacemaker is stopped, or else NULL. */
+const char *local_cluster_drained_name(struct deadline d);
 
 #endif

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* The commands that judge the cluster and change nothing: status, check, explain and report. */
 #include "commands.h"
+#include "local_cluster.h"
 #include "request.h"
 #include "translation.h"
 #include "views.h"
@@ -78,6 +79,16 @@ show(struct terminal *t, const struct call *call, enum purpose purpose, struct o
     return view_status_of(o);
 }
 
+static void
+explain_silence(const struct err *e, struct findings *ret)
+{
+    if (local_cluster_drained_name(deadline_in(&clock_system, NULL, CIB_LIMIT_MS, -1)) != NULL) {
+        FINDING(ret, "drained-here");
+    } else {
+        FINDING(ret, "no-cluster", "error", e->text);
+    }
+}
+
 static enum status
 look(struct terminal *t, const struct call *call, enum purpose purpose)
 {
@@ -107,7 +118,7 @@ look(struct terminal *t, const struct call *call, enum purpose purpose)
         (is_check ? request_checks(call->option[OPTION_REPAIRED] != NULL, d, &s, &silent, &e)
                   : snapshot_take(d, &s, &e)) < 0) {
         s.at_s = (uint64_t)deadline_wall_s(d);
-        FINDING(&o.findings, "no-cluster", "error", e.text);
+        explain_silence(&e, &o.findings);
     } else {
         overview_make(&s, deadline_in(&clock_system, NULL, STATUS_MS, -1), &o);
         overview_add_silent(&o, &silent);

@@ -275,17 +275,21 @@ static void
 tell_steps(struct operation *op, const struct service *s, const struct move *m)
 {
     const char *members[2] = {"", ""}; /* those that stop and start, and the promoted ones */
+    const char *reversed = "";
 
     for (size_t i = 0; i < s->n_members; i++) {
         const char **list = &members[resource_is_promotable(s->members[i])];
 
         *list = pool_add_word(*list, resource_id(s->members[i]));
     }
+    for (const char **id = pool_split(members[0], " "); *id != NULL; id++) {
+        reversed = pool_format(" %s%s", *id, reversed);
+    }
     TELL(op,
          "would move %s from %s to %s:", "%s を %s から %s へ、次の手順で切り替えます:", m->name,
          m->from, m->to);
     if (members[0][0] != '\0') {
-        TELL(op, "  stop on %s: %s", "  %s で停止: %s", m->from, members[0]);
+        TELL(op, "  stop on %s:%s", "  %s で停止:%s", m->from, reversed);
     }
     if (members[1][0] != '\0') {
         TELL(op, "  demote on %s, and promote on %s: %s", "  %s で降格し、%s で昇格: %s", m->from,

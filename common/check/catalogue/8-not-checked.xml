@@ -8,6 +8,13 @@
     <command>pcs cluster start</command>
     <crmsh>crm cluster start</crmsh>
   </finding>
+  <finding id="drained-here" scope="cluster" severity="unknown">
+    <cause>this node is drained, so its cluster is stopped</cause>
+    <cause-ja>このノードは切り離し中のため、クラスターが停止しています</cause-ja>
+    <remedy>ask on another node; when the work on this one has ended, bring it back</remedy>
+    <remedy-ja>状態は他のノードで確認する。このノードでの作業が終わったら復帰させる</remedy-ja>
+    <command>ocf-aws undrain</command>
+  </finding>
   <finding id="scheduler-not-asked" scope="cluster" severity="unknown">
     <cause>it is not known what Pacemaker would do: {error}</cause>
     <cause-ja>Pacemaker の動作を予測できません: {error}</cause-ja>

@@ -81,7 +81,7 @@ def test_wrong_calls_and_dry_runs_change_nothing(operator):
     assert standby in operator.verb(active, "switchover", "shop", "--to=n'9", code=WRONG_CALL)
     assert standby in operator.verb(active, "drain", "n'9", code=WRONG_CALL)
     assert f"start on {standby}" in operator.verb(standby, "switchover", "shop", "--dry-run")
-    assert f"start on {standby}" in operator.verb(active, "drain", "--dry-run")
+    assert f"{active}: shop-service shop-vip" in operator.verb(active, "drain", "--dry-run")
     assert "would stop" in operator.verb(active, "stop", "--all", "--dry-run")
     assert "already" in operator.verb(standby, "switchover", "shop", "--to", active)
     assert operator.section("configuration") == before
@@ -106,6 +106,7 @@ def test_failed_start_returns_and_stays(operator, tmp_path):
         # The cluster has forgotten the failure, as after failure-timeout.
         operator.run(active, "crm_resource", "--wait")
     assert operator.roles("shop")[0] == active
+    print(outages(tmp_path))
     assert max(each.began for each in outages(tmp_path)) < returned
 
 
@@ -149,6 +150,17 @@ def test_last_node_is_not_drained(operator):
     operator.verb(standby, "undrain")
 
 
+def test_drained_node_tells_a_silent_cluster_from_a_stopped_one(operator):
+    active, standby = operator.roles("shop")
+    operator.verb(active, "drain", standby)
+    silent = "mkdir -p /tmp/silent; ln -s /bin/false /tmp/silent/cibadmin; PATH=/tmp/silent:$PATH"
+    assert operator.attempt(standby, "sh", "-c", f"{silent} ocf-aws drain").returncode == WRONG_CALL
+    operator.run(standby, "systemctl", "is-active", "pacemaker")
+    operator.verb(standby, "drain")
+    remedy = status.ask(operator.lab, standby).finding("drained-here")["command"]
+    operator.run(standby, "sh", "-c", remedy)
+
+
 def test_preferred_node(operator):
     active, standby = operator.roles("shop")
     prefer, forget = (
@@ -159,7 +171,7 @@ def test_preferred_node(operator):
     assert "would leave" in operator.verb(active, "switchover", "shop", code=REFUSED)
     operator.verb(active, "drain")
     assert setup.served_by(operator.lab, "client", OWN.url) == f"shop {standby}"
-    operator.verb(active, "undrain")
+    assert f"shop runs on {active}" in operator.verb(active, "undrain")
     assert operator.roles("shop")[0] == active
     operator.run(active, "sh", "-ec", forget)
 
