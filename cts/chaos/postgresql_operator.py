@@ -2,7 +2,7 @@
 """The operator who looks after a PostgreSQL cluster once its faults have ended.
 
 The operator does what docs/operate/postgresql.md says, and never gives a command
-that accepts the loss of commits.
+that accepts the loss of commits. With an earlier release, these are the steps of its manual.
 """
 
 import re
@@ -12,6 +12,7 @@ import xml.etree.ElementTree as ET
 from collections import Counter
 from collections.abc import Callable
 
+from harness.release import has_verbs
 from harness.replicated_postgresql import RESOURCE, healthy_active_node, promoted, script_of
 from lab import cluster
 from lab.handle import Lab
@@ -44,6 +45,8 @@ def make_standby(lab: Lab, node: str) -> str:
 
 
 def _copying(lab: Lab, node: str, active: str) -> list[list[str]]:
+    if has_verbs(lab, node):
+        return [["ocf-aws", "discard", RESOURCE, "--yes"]]
     empty = ["find", "/srv/postgresql", "-mindepth", "1", "-delete"]
     return [empty, [script_of(lab, node), "standby", address(lab, active)]]
 
@@ -121,13 +124,16 @@ class Operator:
             # The repair may wait for a promotion first.
             self._lab.exec(node, "systemctl", "start", "pacemaker", timeout_s=RECOVERY_S)
         except LabError as error:
-            # A copy would hide a start that fails for no good reason.
-            if active is None or not _ADVICE_TO_COPY.search(str(error)):
-                raise
-            self._note(f"operator: {error}")
-            self._act(f"copy the database to {node}")
-            for command in _copying(self._lab, node, active):
-                self._lab.exec(node, *command)
+            self._copy_if_advised(node, active, error)
+
+    def _copy_if_advised(self, node: str, active: str | None, error: LabError) -> None:
+        # A copy would hide a command that fails for no good reason.
+        if active is None or not _ADVICE_TO_COPY.search(str(error)):
+            raise error
+        self._note(f"operator: {error}")
+        self._act(f"copy the database to {node}")
+        for command in _copying(self._lab, node, active):
+            self._lab.exec(node, *command, timeout_s=RECOVERY_S)
 
     def _end_planned_work(self, asked: str, status: ET.Element) -> bool:
         """End maintenance mode and standby mode; returns whether there was any."""
@@ -145,6 +151,16 @@ class Operator:
 
     def _repair(self, node: str, active: str) -> None:
         """Make a node a standby, and copy the database if that does not help."""
+        if not has_verbs(self._lab, node):
+            self._repair_in_standby_mode(node, active)
+            return
+        self._act(f"rejoin on {node}")
+        try:
+            self._lab.exec(node, "ocf-aws", "rejoin", RESOURCE, timeout_s=RECOVERY_S)
+        except LabError as error:
+            self._copy_if_advised(node, active, error)
+
+    def _repair_in_standby_mode(self, node: str, active: str) -> None:
         self._repairs[node] += 1
         if self._repairs[node] % 2:
             self._act(f"rejoin on {node}")
@@ -163,7 +179,10 @@ class Operator:
         last = self._last_active()
         for node in sorted(self._nodes, key=lambda node: node != last):
             self._act(f"resume on {node}")
-            done = self._lab.exec(node, script_of(self._lab, node), "resume", check=False)
+            resume = ["ocf-aws", "resume", RESOURCE]
+            if not has_verbs(self._lab, node):
+                resume = [script_of(self._lab, node), "resume"]
+            done = self._lab.exec(node, *resume, check=False)
             if done.returncode == 0:
                 return
             self._note(done.stderr.strip())

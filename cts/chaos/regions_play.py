@@ -6,7 +6,7 @@ import time
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from harness import remote_database, status
+from harness import release, remote_database, status, verbs
 from harness.audit import Audit
 from harness.remote_database import Site, System
 from harness.replicated_postgresql import SCRIPT, Commit, sql
@@ -37,6 +37,8 @@ class Player:
         self._system, self._lab, self._note = system, system.lab, note
         self._sites = sorted((system.tokyo, system.osaka), key=lambda one: not one.active())
         self._wait_served()
+        has_verbs = release.has_verbs(self._lab, self._sites[0].nodes[0])
+        self._command = "ocf-aws {} db" if has_verbs else SCRIPT + " {}"
         self._began, self._audit = time.monotonic(), Audit(self._lab)
         self._given_up = {one.number for one in self._commits(0)} - self._stored()
         self._snapshots: dict[str, str] = {}
@@ -63,7 +65,7 @@ class Player:
 
     def _run(self, site: Site, node: str, command: str) -> tuple[bool, str]:
         began = time.monotonic()
-        line = f"timeout --signal=INT {_PATIENCE_S} {command} 2>&1"
+        line = f"timeout --signal=INT {_PATIENCE_S} {verbs.agreed(command)} 2>&1"
         done = self._lab.exec(node, "sh", "-c", line, check=False, timeout_s=2 * _PATIENCE_S)
         self._note(f"{node}# {command}\n{done.stdout}[{done.returncode}]")
         if "to cancel" in done.stdout:
@@ -107,7 +109,8 @@ class Player:
                     running[0], "take-over", step.kind is Kind.KILLED_AFTER_GRANT
                 )
             case _:
-                return any(self._run(site, n, f"{SCRIPT} {step.kind.value}")[0] for n in running)
+                command = self._command.format(step.kind.value)
+                return any(self._run(site, node, command)[0] for node in running)
         return True
 
     def play(self, steps: list[Step]) -> None:

@@ -161,7 +161,7 @@ class Site:
 
 def complete_until(finding: dict[str, Any]) -> float:
     """Return the time in the text that the operator reads, in seconds since 1970."""
-    (text,) = re.findall(r"\d+-\d+-\d+ [\d:]+ [+-]\d+", finding["cause"])
+    *_, text = re.findall(r"\d+-\d+-\d+ [\d:]+ [+-]\d+", finding["cause"])
     return datetime.strptime(text, "%Y-%m-%d %H:%M:%S %z").timestamp()
 
 

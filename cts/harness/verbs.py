@@ -2,6 +2,7 @@
 """An operator who uses the commands of `ocf-aws` that change a cluster."""
 
 import contextlib
+import re
 import subprocess
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
@@ -107,3 +108,9 @@ def writing(lab: Lab, command: str) -> Iterator[None]:
             until(lambda: count() > before, status.SETTLE_S, "a write")
         finally:
             lab.exec("client", "rm", _WRITING)
+
+
+def agreed(command: str) -> str:
+    """Add --yes to a command that would ask."""
+    asks = re.match("ocf-aws (discard|resume|take-over|repair) ", command)
+    return f"{command} --yes" if asks else command

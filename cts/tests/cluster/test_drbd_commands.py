@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""The commands of `mirror` on machines. The cluster has only the disk, and cannot fence.
+"""The commands for a replicated disk, on machines. The cluster has only the disk, and cannot fence.
 
 The tests follow each other on one cluster.
 """
@@ -7,7 +7,7 @@ The tests follow each other on one cluster.
 import xml.etree.ElementTree as ET
 
 import pytest
-from harness import setup, status
+from harness import setup, status, verbs
 from harness.lab_names import lab_name
 from harness.machines import SETTLE_S, run
 from harness.replicated_disk import no_replication
@@ -55,7 +55,9 @@ def disk():
 
 
 def mirror(lab, node, command, code=0):
-    argv = ["/usr/libexec/ocf-aws/mirror", "db", *command.split()]
+    argv = verbs.agreed(f"ocf-aws {command} db").split()
+    if command == "watch":
+        argv = ["/usr/libexec/ocf-aws/mirror", "db", command]
     done = lab.exec(node, *argv, check=False, timeout_s=SETTLE_S)
     assert done.returncode == code, done.stderr
     return done.stdout + done.stderr
@@ -101,6 +103,14 @@ def test_planned_move(disk):
     assert append(disk, "n1", "after") == [*written, "after"]
 
 
+def test_disconnected_standby_rejoins(disk):
+    assert "has the active disk" in mirror(disk, "n1", "rejoin", code=1)
+    run(disk, "drbdadm disconnect db", "n2")
+    append(disk, "n1", "alone")
+    assert "replicates from n1" in mirror(disk, "n2", "rejoin")
+    wait_disks(disk, "n1")
+
+
 def test_one_command_chooses_among_two_restored_synchronous_disks(disk):
     written = append(disk, "n1", "saved")
     run(disk, "crm_attribute --name maintenance-mode --update true", "n1")
@@ -115,7 +125,7 @@ def test_one_command_chooses_among_two_restored_synchronous_disks(disk):
     run(disk, "crm_attribute --name maintenance-mode --delete", "n1")
     remedy = status.wait_for(disk, "n2", "disk-restored").finding("disk-restored")["command"]
     assert "only data" in mirror(disk, "n1", "discard", code=1)
-    mirror(disk, "n2", "take-over --force")
+    mirror(disk, "n2", "resume --force")
     assert append(disk, "n2", "chosen") == [*written, "chosen"]
-    run(disk, remedy, "n1")
+    run(disk, verbs.agreed(remedy), "n1")
     wait_disks(disk, "n2")

@@ -169,6 +169,17 @@ def test_drained_node_tells_of_an_outage_and_of_the_recovery(lab: Lab) -> None:
     assert alarms(lab) == ["critical", "recovery"]
 
 
+@pytest.mark.usefixtures("subscriber")
+def test_rejected_event_does_not_hold_up_an_alarm(lab: Lab) -> None:
+    install(lab, '[ "$OCF_AWS_KIND" != switchover ] && echo "$OCF_AWS_KIND" >>/srv/kinds')
+    configure(lab, f"notify_command={PROGRAM}", "notify_delay=10s")
+    lab.exec("n1", "pcs", "resource", "defaults", "update", "aws-ignore-findings=")
+    move(lab)
+    wait(lambda: "warning" in on_all(lab, "cat", "/srv/kinds"), "the alarm")
+    install(lab, "true")
+    status.wait_for(lab, "n1", None)
+
+
 def test_events_are_not_sent_that_happen_while_it_is_off(lab: Lab, subscriber: Subscriber) -> None:
     assert subscriber.violations() == ()
     configure(lab, "notify_topic=", "notify_command=")

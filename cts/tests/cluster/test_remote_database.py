@@ -3,6 +3,7 @@
 
 import random
 import re
+import re
 import time
 from concurrent.futures import ThreadPoolExecutor
 
@@ -152,8 +153,9 @@ def test_nodes_with_empty_volumes_join_and_one_becomes_active(scene, system):
         lab.exec(node, "sh", f"{HOME}/{system.name}/node.sh")
         status.ask(lab, node, "check")
     scene.wait_well()
-    assert f"{SCRIPT} switchover {standby}" in lab.exec(active, "ocf-aws", "status", "-v").stdout
-    lab.exec(active, SCRIPT, "switchover", standby, timeout_s=WAIT_S)
+    (move,) = re.findall("to move: (.*)", lab.exec(active, "ocf-aws", "status", "-v").stdout)
+    assert move.endswith(f"--to {standby}")
+    lab.exec(active, "sh", "-c", move, timeout_s=WAIT_S)
 
 
 def test_regions_that_lose_each_other_do_not_both_accept_writes(scene):

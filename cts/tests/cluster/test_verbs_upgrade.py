@@ -1,0 +1,61 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""A cluster that `setup` of version 0.3.0 has made is upgraded while it serves, and gets each verb."""
+
+import pytest
+from harness import release, setup, status, verbs
+from harness.audit import switched
+from harness.closed_network import CLIENTS
+from lab.state import until
+from truth.services import OWN
+
+pytestmark = pytest.mark.long
+
+
+def processes(operator):
+    pids = ["cat", "/srv/shop/log/pid", "/srv/postgresql/postmaster.pid"]
+    return [operator.attempt(node, *pids).stdout for node in operator.nodes]
+
+
+def upgrade(operator):
+    before = processes(operator)
+    active, standby = operator.roles("orders")
+    release.uncover(operator.lab, standby)
+    said = operator.verb(standby, "switchover", "orders", code=verbs.REFUSED)
+    assert f"first upgrade ocf-aws on {active}" in said
+    release.uncover(operator.lab, active)
+    shown = status.ask(operator.lab, active, "check")
+    assert [one["state"] for one in shown.services.values()] == ["running", "running"]
+    assert processes(operator) == before
+
+
+def test_each_verb_after_an_upgrade(agents):
+    released = release.build(release.FOURTH) / "build"
+    drawn = setup.draw()
+    with verbs.formed("verbsupgrade", drawn, agents=agents) as operator:
+        lab = operator.lab
+        for node in operator.nodes:
+            release.cover(lab, node, released)
+        OWN.protect(operator)
+        options = f"--service postgresql --data replication --ip {drawn.ip} --clients {CLIENTS}"
+        operator.protect("orders", "xml", *options.split())
+        write, read = setup.create_table(operator, "orders-vip", drawn.ip)
+        with verbs.writing(lab, f"curl -sf -m 2 {OWN.url} && {write}"):
+            upgrade(operator)
+            for name in ("shop", "orders"):
+                operator.switch_over(name, 1)
+            active, standby = operator.roles("orders")
+            for node in (standby, active):
+                operator.verb(node, "repair", "orders", "--yes")
+            operator.verb(standby, "rejoin", "orders")
+            operator.verb(standby, "discard", "orders", "--yes")
+            assert "already" in operator.verb(standby, "resume", "orders", code=verbs.REFUSED)
+            operator.patch_all(operator.reboot)
+            operator.shut_down_and_start()
+            operator.run(active, "pcs", "resource", "update", "health", "notify_command=/bin/true")
+            operator.verb(active, "notify", "--test")
+            until(lambda: "ocf-aws drain" in operator.verb(standby, "history"), 60, "the history", 2)
+            operator.attempt(active, "ocf-aws", "check")
+            for name, service in status.ask(lab, active).services.items():
+                assert service["failover"] == "yes", name
+        assert setup.lost_writes(lab, "client", read) == set()
+        assert switched(lab, "StopInstances", 0) == []
