@@ -38,8 +38,11 @@ of_each_agent = pytest.mark.parametrize("agent", AGENTS)
 
 
 def commands(page: Path) -> list[str]:
-    """The blocks of commands in a page, without what comments say."""
-    return blocks(page.read_text())
+    """The blocks of commands in a page, without comments and the translated output of `setup`."""
+    return [
+        block.partition("\n")[0] if block.startswith("n1# ocf-aws setup") else block
+        for block in blocks(page.read_text())
+    ]
 
 
 @of_each_agent

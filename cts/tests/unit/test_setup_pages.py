@@ -24,7 +24,7 @@ def node_counts(line: str) -> tuple[int, ...]:
     return (2, 3) if "--data replication" in line and "--remote-nodes" not in line else (2,)
 
 
-def setup(line: str, directory: Path, node_count: int = 2) -> str:
+def setup(line: str, directory: Path, node_count: int = 2, locale: str = "C") -> str:
     """Run a command line with the facts that a node of the page's cluster would know."""
     nodes = "n1=10.0.2.10,n2=10.0.4.10" + (",n3=10.0.6.10" if node_count == 3 else "")
     if "--replica" in line.split():
@@ -40,7 +40,7 @@ def setup(line: str, directory: Path, node_count: int = 2) -> str:
         [BUILD / "bin" / "ocf-aws", "setup", *words],
         stdin=subprocess.DEVNULL,
         cwd=directory,
-        env={"PATH": "/usr/bin:/bin"},
+        env={"PATH": "/usr/bin:/bin", "LANG": locale},
         text=True,
     )
 
@@ -55,10 +55,14 @@ def test_command_line_is_accepted(line: str, node_count: int, tmp_path: Path) ->
     assert len(list(tmp_path.glob("*/cluster.sh"))) == 1
 
 
-def test_output_is_that_of_the_page(tmp_path: Path) -> None:
-    (block,) = blocks(section(DOCS / "set-up/service.md", "The steps"))
+@pytest.mark.parametrize(
+    ("page", "title", "locale"),
+    [("set-up/service.md", "The steps", "C"), ("ja/set-up/service.md", "手順", "ja_JP.UTF-8")],
+)
+def test_output_is_that_of_the_page(page: str, title: str, locale: str, tmp_path: Path) -> None:
+    (block,) = blocks(section(DOCS / page, title))
     command, _, shown = block.partition("\n")
-    assert setup(LINE.search(command)[1], tmp_path) == shown
+    assert setup(LINE.search(command)[1], tmp_path, locale=locale) == shown
 
 
 def test_readme_shows_the_beginning_of_the_output(tmp_path: Path) -> None:
