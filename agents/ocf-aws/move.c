@@ -9,9 +9,8 @@
 
 #include <sys/param.h>
 
-#define POLL_MS 250
-
-/* The scheduler is asked rarely, because it takes the processor from the move. */
+/* The CIB and the scheduler are asked rarely, because that takes the processor from the move. */
+#define POLL_MS      500
 #define SCHEDULER_MS 5000
 
 /* For a route at AWS, and for a server that opens its port before it is ready. */
@@ -150,7 +149,7 @@ await_running(struct operation *op, const char *service, const struct move *fail
             return GIVE_UP(op, "%s does not run on any node", "%s はどのノードでも稼働していません",
                            (*ret)->name);
         }
-        STEP(operation_follow(op, 2 * POLL_MS));
+        STEP(operation_follow(op, POLL_MS));
         STEP(operation_service(op, service, ret));
     }
     return STATUS_OK;

@@ -2,12 +2,13 @@
 # --- helpers --------------------------------------------------------------------------------------
 
 become_postgres='runuser -u postgres'
+postgres_home=~postgres
 
 # The user postgres can put a link in the place of any of its files, so root opens none of them.
 # The owner of a database can set its search_path, and any user can create a socket in /tmp.
 as_postgres() {
     $become_postgres -- env --chdir=/ PGPASSFILE="$own/pgpass" PGOPTIONS='-c search_path=pg_catalog,pg_temp' \
-        PGREQUIREPEER=postgres "$@"
+        PGREQUIREPEER=postgres HOME="$postgres_home" "$@"
 }
 
 # make_directory PATH [GROUP MODE]: create a directory of the user postgres, who may own its parent.

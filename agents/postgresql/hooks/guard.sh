@@ -33,12 +33,13 @@ report_position() {
     publish "$attr_position" "$name" "$end"
 }
 
-# Compares this database with the others, sets $verdict, and returns whether it may be promoted. If not, its
-# promotion score, $reason and db-waiting show that.
+# Compares this database with the others, sets $verdict and $forces, and returns whether it may be promoted.
+# If not, its promotion score, $reason and db-waiting show that.
 judge() {
     positions=$(values "$attr_position") || exit
     restores=$(values "$attr_restored") || exit
-    forced=$(value "$attr_forced" "$name") || exit
+    forces=$(values "$attr_forced") || exit
+    forced=$(value_in "$forces" "$name")
     verdict=$(decide_in_cluster may-promote positions="$positions" restored="$restores" forced="$forced") || exit
     advice="; start all databases, or accept a loss with: $(verb resume) --force"
     case ${verdict%% *} in
@@ -75,7 +76,6 @@ guard_promotion() {
     publish_seen "${verdict#* }"
     [ "$restored" != yes ] || accept_volumes
     # The operator's consent to a loss, on whichever node, does not extend to the commits that follow.
-    forces=$(values "$attr_forced")
     for node in $(echo "$forces" | cut -d ' ' -f 1); do
         withdraw "$attr_forced" "$node"
     done
@@ -221,8 +221,7 @@ guard() {
     # With this variable, attrd_updater of Pacemaker 2.1.5 ignores --all.
     unset OCF_RESKEY_CRM_meta_on_node
     # The guard starts no database, so it needs no limits from PAM, whose session costs more than most calls.
-    home=~postgres
-    become_postgres="env HOME=$home setpriv --reuid=postgres --regid=$(id -g postgres) --init-groups"
+    become_postgres="setpriv --reuid=postgres --regid=$(id -g postgres) --init-groups"
     install -d -m 755 "$run"
     rm -f "$permit" "$diverged"
     create_lock "$run/lock"

@@ -17,6 +17,7 @@ segments_beyond() {
 # move_spare_wal [END]: only for a standby that is about to be promoted, and so receives nothing. A segment
 # is spare if both the running database and the records on disk end before it.
 move_spare_wal() (
+    [ "$(wal_segments | wc -l)" -gt "$spare_kept" ] || exit 0
     offset=$(sql "SELECT greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) - '0/0'") || exit
     [ -n "$offset" ] && [ -n "$(segments_beyond "$offset")" ] || exit 0
     on_disk=${1:-$(wal_end)} || exit

@@ -109,6 +109,7 @@ def test_force_outlasts_a_restart_but_no_promotion(tmp_path: Path) -> None:
     steps = ("report_position", "judge", "publish_seen", "move_spare_wal", "admit_if_following")
     given = "".join(f"{step}() {{ :; }}; " for step in steps)
     given += "verdict=yes restored=no positions=n1 end='' permit=p diverged=d admission=a"
+    given += "; forces=$(values db-forced)"
     tool = """case $1 in
         --query) printf 'name="a" host="%s" value="1"\\n' n1 n2 ;;
         *) echo "$*" ;;
