@@ -117,10 +117,14 @@ class Operator:
     def nodes(self) -> list[str]:
         return list(self.lab.topology.cluster(self.cluster))
 
-    def attempt(self, where: str, *argv: str) -> subprocess.CompletedProcess:
+    def execute(self, where: str, *argv: str) -> subprocess.CompletedProcess:
         """Run a command that may fail; `stdout` has both of its streams."""
         line = f"cd {HOME}; exec {shlex.join(argv)} 2>&1"
-        done = self.lab.exec(where, "sh", "-c", line, timeout_s=SCRIPT_S, check=False)
+        return self.lab.exec(where, "sh", "-c", line, timeout_s=SCRIPT_S, check=False)
+
+    def attempt(self, where: str, *argv: str) -> subprocess.CompletedProcess:
+        """Execute a command, and print its output."""
+        done = self.execute(where, *argv)
         print(f"{where}:\n{done.stdout}")
         return done
 

@@ -23,15 +23,15 @@ _PHRASES = {
     r"serves": "稼働",
     rf"to {_NODE}": r"\1 へ",
     r"route in (\S+)": r"\1 のルート",
-    rf"Planned move: {_NODE} to {_NODE}": r"計画切り替え: \1 から \2 へ",
+    rf"Switchover: {_NODE} to {_NODE}": r"計画切り替え: \1 から \2 へ",
     rf"Node killed: {_NODE} to {_NODE}": r"ノードの電源断: \1 から \2 へ",
     r"The client: (\S+) s without an answer, (\d+) of (\d+) requests lost": (
         r"クライアントの中断時間: \1 秒 (リクエスト \3 件中 \2 件が失敗)"
     ),
     r"first request lost": "最初に失敗したリクエスト",
     r"request without an answer": "応答のなかったリクエスト",
-    rf"(\w+) started on {_NODE}": r"\2 で \1 が起動",
-    rf"(\w+) stopped on {_NODE}": r"\2 で \1 が停止",
+    rf"(\S+) started on {_NODE}": r"\2 で \1 が起動",
+    rf"(\S+) stopped on {_NODE}": r"\2 で \1 が停止",
     rf"{_NODE} loses its power": r"\1 の電源断",
     rf"{_NODE} is lost for the cluster": r"クラスターが \1 の障害を検知",
     rf"{_NODE} is fenced": r"\1 のフェンシングが完了",

@@ -3,7 +3,6 @@
 
 import random
 import re
-import re
 import time
 from concurrent.futures import ThreadPoolExecutor
 

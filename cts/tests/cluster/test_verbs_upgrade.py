@@ -53,7 +53,9 @@ def test_each_verb_after_an_upgrade(agents):
             operator.shut_down_and_start()
             operator.run(active, "pcs", "resource", "update", "health", "notify_command=/bin/true")
             operator.verb(active, "notify", "--test")
-            until(lambda: "ocf-aws drain" in operator.verb(standby, "history"), 60, "the history", 2)
+            until(
+                lambda: "ocf-aws drain" in operator.verb(standby, "history"), 60, "the history", 2
+            )
             operator.attempt(active, "ocf-aws", "check")
             for name, service in status.ask(lab, active).services.items():
                 assert service["failover"] == "yes", name

@@ -15,13 +15,12 @@ from pathlib import Path
 
 from harness import release
 from harness.lab_names import lab_name
-from harness.progress import logs_kept_on_error, say
+from harness.progress import say
 from lab import history
 from lab.aws.client import ControlError
-from lab.handle import Lab
 from lab.state import REPOSITORY, LabError, clean_up_on_sigterm
 
-from tools import check, demo
+from tools import check, demo, demo_report
 from tools.platforms import arm64, conda
 from tools.platforms.toolchain import PlatformError, Toolchain
 
@@ -58,11 +57,10 @@ def unit_tests(toolchain: Toolchain, build: Path) -> str:
     return f"{counts}, in {len(programs)} programs"
 
 
-def failover(build: Path) -> list[demo.Step]:
+def failover(build: Path) -> list[demo_report.Step]:
     """Run the demo with the agents of a build: a planned move, then a node is killed and fenced."""
-    running = Lab.running(lab_name("platform"), agents=build / "agents", fence_agent=FENCE_AGENT)
-    with running as lab, logs_kept_on_error(lab, build):
-        steps = demo.run(lab, demo.AGENT, build / "client.jsonl")
+    with demo.new_cluster(lab_name("platform"), build / "agents", build) as lab:
+        steps = demo.run(lab, build / "client.jsonl")
         killed = steps[-1]
         built = build / "fence" / FENCE_AGENT
         lab.exec(killed.new_node, "cmp", f"/usr/sbin/{FENCE_AGENT}", str(built))
