@@ -32,6 +32,7 @@ PROGRAM = "/srv/web.py"
 OPTIONS = f"--service scripts --start 'python3 {PROGRAM} {SERVICE_PORT} &' --stop true"
 OPTIONS += f" --check-port {SERVICE_PORT} --ip {VIP}"
 ANSWER_TIMEOUT_S = 90
+SCREEN_LINES = 40
 # The number of consecutive answers after which the client counts as served.
 STEADY_ANSWERS = 20
 
@@ -44,7 +45,10 @@ class Presenter(setup.Operator):
         typed = argv[argv.index("sh") :] if argv[0] == "env" else argv
         print(f"\n{where}# {shlex.join(typed)}", flush=True)
         done = self.execute(where, "env", f"LC_MESSAGES={os.environ.get('LANG', 'C')}", *argv)
-        print(done.stdout, flush=True)
+        lines = done.stdout.splitlines()
+        if len(lines) > SCREEN_LINES and done.returncode == 0:
+            lines[3:-1] = [f"... {len(lines[3:-1])} more lines"]
+        print(*lines, sep="\n", flush=True)
         if done.returncode != 0:
             raise LabError(f"that command has ended with {done.returncode}")
         return done

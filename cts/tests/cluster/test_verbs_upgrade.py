@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """A cluster that `setup` of version 0.3.0 has made is upgraded while it serves, and gets each verb."""
 
+import dataclasses
+
 import pytest
 from harness import release, setup, status, verbs
 from harness.audit import switched
@@ -35,7 +37,8 @@ def test_each_verb_after_an_upgrade(agents):
         lab = operator.lab
         for node in operator.nodes:
             release.cover(lab, node, released)
-        OWN.protect(operator)
+        known = tuple(option for option in OWN.options if not option.startswith("--ready"))
+        dataclasses.replace(OWN, options=known).protect(operator)
         options = f"--service postgresql --data replication --ip {drawn.ip} --clients {CLIENTS}"
         operator.protect("orders", "xml", *options.split())
         write, read = setup.create_table(operator, "orders-vip", drawn.ip)
