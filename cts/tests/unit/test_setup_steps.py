@@ -278,3 +278,33 @@ def test_removed_database_keeps_its_password_and_names_its_settings(steps):
     steps.write("postgresql.conf", settings)
     steps.run(facts, *names)
     assert steps.run("cat etc/postgresql.password; ls kept", after="") == "first\n"
+
+
+def plan_upgrades(steps, enabled=""):
+    systemctl = f'systemctl() {{ [ "$1" = disable ] || [ "$2" = "{enabled}" ]; }}'
+    script = step("node/upgrades").replace("/etc/", "./etc/")
+    return steps.run("\n".join([systemctl, step("node/helpers"), script]))
+
+
+@pytest.mark.parametrize(
+    ("timer", "setting", "installs"),
+    [
+        ("apt-daily-upgrade", "", True),
+        ("dnf-automatic-install", "apply_updates = no", True),
+        ("dnf-automatic", "apply_updates = yes", True),
+        ("dnf5-automatic", "apply_updates=True", True),
+        ("dnf-automatic", "# apply_updates = yes\napply_updates = no", False),
+        ("dnf-automatic-download", "apply_updates = yes", False),
+    ],
+)
+def test_only_timers_that_install_upgrades_are_disabled(steps, timer, setting, installs):
+    steps.write("etc/dnf/automatic.conf", f"[commands]\n{setting}\n")
+    expected = f"~ unit {timer}.timer: disabled" if installs else "nothing to change"
+    assert plan_upgrades(steps, f"{timer}.timer").strip() == expected
+
+
+def test_needrestart_leaves_the_cluster_alone(steps):
+    file = steps.write("etc/needrestart/conf.d/README").with_name("ocf-aws.conf")
+    plan_upgrades(steps)
+    assert file.read_text() == "$nrconf{override_rc}{qr(^(corosync|pacemaker))} = 0;\n"
+    assert "nothing to change" in plan_upgrades(steps)
