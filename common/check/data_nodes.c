@@ -24,6 +24,9 @@ check_votes(struct overview *o, const struct xml_node **nodes)
     const struct xml_node *db =
         xml_select(o->cib->resources, "clone/primitive[@id='db'][@provider='ocf-aws']");
 
+    if (cib_is(db, "type", "pgsql") && o->snapshot->quorum.has_device) {
+        FINDING(&o->findings, "database-quorum-device", "resource", "db");
+    }
     for (size_t i = 0; db != NULL && nodes[i] != NULL; i++) {
         const char *node = cib_attribute(nodes[i], "uname");
 

@@ -233,6 +233,20 @@ check_location(const struct placed *p, const struct xml_node *location, struct f
     }
 }
 
+/* The node that sends the pings has the attribute reach-RESOURCE, not the node that is silent. */
+static void
+check_reach_rule(const struct xml_node *location, struct findings *ret)
+{
+    const struct xml_node *condition = xml_select(
+        location, ".//expression[starts-with(@attribute, 'reach-')]"
+                  "[substring-after(@attribute, '-') = //primitive[@provider='aws']/@id]");
+
+    if (condition != NULL) {
+        FINDING(ret, "rule-uses-reach", "resource", cib_attribute(location, "rsc"), "constraint",
+                cib_attribute(location, "id"), "attribute", cib_attribute(condition, "attribute"));
+    }
+}
+
 void
 resource_settings_check(const struct cib *c, const struct xml_node *resource, struct findings *ret)
 {
@@ -257,5 +271,6 @@ resource_settings_check(const struct cib *c, const struct xml_node *resource, st
     }
     for (size_t i = 0; locations[i] != NULL; i++) {
         check_location(&placed, locations[i], ret);
+        check_reach_rule(locations[i], ret);
     }
 }

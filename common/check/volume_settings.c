@@ -213,11 +213,30 @@ check_drbd(const struct cib *c, const struct xml_node *const *all, const struct 
     FINDING(ret, "drbd-volume-unchecked", "resource", resource_id(resource));
 }
 
+/* DRBD suspends I/O while it fences its peer. A check on top of it would fence the survivor. */
+static void
+check_filesystem_on_drbd(const struct cib *c, const struct xml_node *const *all,
+                         const struct xml_node *resource, struct findings *ret)
+{
+    const char *directory = resource_parameter(c, resource, "directory", "");
+
+    for (size_t i = 0; all[i] != NULL; i++) {
+        bool is_on_top =
+            all[i] == resource ||
+            (is_bind_mount(c, all[i]) && below(checked_directory(c, all[i]), directory) != NULL);
+
+        if (is_on_top && is_check(c, all[i])) {
+            FINDING(ret, "check-on-drbd", "resource", resource_id(resource), "check",
+                    resource_id(all[i]));
+        }
+    }
+}
+
 void
 volume_settings_check(const struct cib *c, struct findings *ret)
 {
     OCF_FREE const struct xml_node **all = xml_select_all(c->resources, ".//primitive");
-    /* DRBD suspends I/O while it fences its peer. A check on top of it would fence the survivor. */
+    /* A mount by label or through LVM may be on top of DRBD, where a check does harm. */
     bool has_drbd = xml_select(c->resources, ".//*[@type='drbd']") != NULL;
 
     for (size_t i = 0; all[i] != NULL; i++) {
@@ -225,6 +244,8 @@ volume_settings_check(const struct cib *c, struct findings *ret)
             check_drbd(c, all, all[i], ret);
         } else if (resource_has_type(c, all[i], "Filesystem") && !has_drbd) {
             check_filesystem(c, all, all[i], ret);
+        } else if (text_begins_with(resource_parameter(c, all[i], "device", ""), "/dev/drbd")) {
+            check_filesystem_on_drbd(c, all, all[i], ret);
         }
         for (const struct known_data *d = known_service_of(c, all[i])->data; d->volume != NULL;
              d++) {

@@ -46,6 +46,13 @@
     <page>operate/changing.md#adding-a-node</page>
     <crmsh>crm cluster remove {added}</crmsh>
   </finding>
+  <finding id="database-quorum-device" scope="resource" severity="warning">
+    <cause>with the vote of the quorum device, one node of {resource} can start without the other, and may have old data</cause>
+    <cause-ja>クォーラムデバイスの票があると、{resource} のデータが古いかもしれないノードが、相手を待たずに起動できてしまいます</cause-ja>
+    <remedy>remove the quorum device, but first any fencing by watchdog, which needs its vote</remedy>
+    <remedy-ja>クォーラムデバイスを削除する。ウォッチドッグによるフェンシングはその票を必要とするため、使用中であれば先に解除する</remedy-ja>
+    <page>set-up/postgresql.md#set-up</page>
+  </finding>
   <finding id="database-restored" scope="resource" severity="warning" failover="impossible">
     <cause>{resource} on {node} has a restored volume, and cannot be promoted</cause>
     <cause-ja>{node} の {resource} はボリュームがリストアされているため、昇格できません</cause-ja>

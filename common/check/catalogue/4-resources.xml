@@ -108,6 +108,13 @@
     <remedy-ja>ルールに "and ready-{resource} eq 1" を追加する</remedy-ja>
     <page>reference/instance-health.md#is-the-standby-ready</page>
   </finding>
+  <finding id="rule-uses-reach" scope="resource" severity="warning">
+    <cause>{constraint} can ban a healthy standby, because {attribute} shows a fault of the active node there</cause>
+    <cause-ja>待機系の {attribute} は稼働系の障害を表すため、{constraint} が正常な待機系を除外するおそれがあります</cause-ja>
+    <remedy>remove {attribute} from the rule</remedy>
+    <remedy-ja>ルールから {attribute} の条件を削除する</remedy-ja>
+    <page>reference/instance-health.md#does-the-address-answer</page>
+  </finding>
   <finding id="deep-monitor-missing" scope="resource" severity="warning">
     <cause>nothing checks whether the nodes are ready</cause>
     <cause-ja>各ノードが引き継げる状態かどうかが確認されていません</cause-ja>
@@ -265,6 +272,13 @@
     <details>Pacemaker 2.1.7 has changed the form of the node states. DRBD uses the new setting without a restart.</details>
     <details-ja>Pacemaker 2.1.7 でノード状態の形式が変わりました。新しい設定は、DRBD を再起動しなくても有効になります。</details-ja>
     <page>set-up/drbd.md#the-fence-peer-handler</page>
+  </finding>
+  <finding id="check-on-drbd" scope="resource" severity="warning">
+    <cause>the monitor of {check} can fence the surviving node, because DRBD suspends I/O when the other node is lost</cause>
+    <cause-ja>相手ノードの障害時は DRBD が I/O を止めるため、{check} の監視によって、残ったノードまでフェンシングされるおそれがあります</cause-ja>
+    <remedy>remove OCF_CHECK_LEVEL from that monitor, and check a second partition of the volume instead</remedy>
+    <remedy-ja>その監視から OCF_CHECK_LEVEL を外し、代わりに同じボリュームの別のパーティションを監視する</remedy-ja>
+    <page>set-up/volumes.md#a-volume-that-the-cluster-mounts</page>
   </finding>
   <finding id="check-in-data-directory" scope="resource" severity="warning">
     <cause>{check} writes into the data directory of {resource}, so pg_rewind fails</cause>

@@ -178,6 +178,20 @@ drbd_needs_a_check_beside_it_and_none_on_top(void **state)
     assert_string_equal(check(DRBD CLONE(RESOURCE("check", "Filesystem", "", FENCES("20")))), "");
 }
 
+static void
+a_check_on_top_of_drbd_is_reported(void **state)
+{
+#define ON_DRBD(more) DISK(PAIR("device", "/dev/drbd/by-res/a/0"), more)
+#define MIRROR        PROMOTABLE(RESOURCE("mirror", "drbd", "", "")) CHECK("/none/b")
+    (void)state;
+    assert_non_null(strstr(check(MIRROR ON_DRBD(FENCES("20"))), "disk can fence the surviving"));
+    assert_non_null(strstr(check(MIRROR ON_DRBD("") BIND("/none/a/b", FENCES("20"))),
+                           "check can fence the surviving"));
+    assert_string_equal(check(MIRROR ON_DRBD(FENCES("0"))), "");
+    assert_string_equal(check(MIRROR ON_DRBD("") CHECK("/none") CHECK("/none/ab")), "");
+    assert_string_equal(check(MIRROR DISK(PAIR("device", "/dev/sdf"), FENCES("20"))), "");
+}
+
 int
 main(void)
 {
@@ -190,6 +204,7 @@ main(void)
         cmocka_unit_test(a_check_in_the_data_directory_of_postgresql_is_reported),
         cmocka_unit_test(hana_has_two_volumes),
         cmocka_unit_test(drbd_needs_a_check_beside_it_and_none_on_top),
+        cmocka_unit_test(a_check_on_top_of_drbd_is_reported),
     };
 
     return cmocka_run_group_tests(tests, fake_program_setup, fake_program_teardown);

@@ -169,7 +169,32 @@ N2_IS_OFF = [
     remove(".//node_state[@uname='n2']", "lrm"),
     put(".//node_state[@uname='n2']", **OFFLINE),
 ]
+
+
+def ban_by(attribute: str) -> Change:
+    return add(
+        CONSTRAINTS,
+        '<rsc_location id="l" rsc="web"><rule id="r" score="-INFINITY">'
+        f'<expression id="e" attribute="{attribute}" operation="eq" value="0"/></rule></rsc_location>',
+    )
+
+
+WITH_DEVICE = put("quorum", device="1", votes="3", needed="2", **{"two-nodes": "0"})
+
 CHANGES = {
+    "a rule uses the result of the pings": ("healthy", [ban_by("reach-vip")], {"rule-uses-reach"}),
+    "a rule uses a similar attribute": ("healthy", [ban_by("reach-gateway")], set()),
+    "two databases get a quorum device": (
+        "postgresql-2",
+        [WITH_DEVICE],
+        {"database-quorum-device"},
+    ),
+    "three databases get a quorum device": (
+        "postgresql-3",
+        [WITH_DEVICE, put(".//primitive[@id='db']", provider="ocf-aws")],
+        set(),
+    ),
+    "a service without data gets a quorum device": ("healthy", [WITH_DEVICE], set()),
     "the states of copies expire": ("region-silent", [later(200)], {"copy-unknown"}),
     "results expire": ("healthy", [later(800)], {"report-old"}),
     "a constraint excludes the standby": (
