@@ -62,7 +62,7 @@ add_summary(struct terminal *t, const struct setup *s, const struct xml_node *pl
             "注意: 次のファイルは機密情報です。ノード以外には渡さないでください: %s\n",
             parts_value(p, "secrets"));
     }
-    SAY(t, "\n1. Copy only aws.sh to the AWS CLI of an administrator, and run:\n",
+    SAY(t, "\n1. Copy only aws.sh to a machine with an administrator's AWS credentials, and run:\n",
         "\n1. aws.sh だけを、管理者権限の AWS CLI がある環境にコピーして実行します:\n");
     add_step(t, plan, directory, "aws");
     SAY(t, "2. Copy the directory to each node, and run as root, on %s first:\n",

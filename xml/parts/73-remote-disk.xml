@@ -15,8 +15,8 @@
     <attribute name="{name}-mirror" value="active"/>
   </node>
   <location id="{name}-only-confirmed" resource="{prefix}drbd-clone" role="Promoted" score="-INFINITY" if="asynchronous"
-    en="Required: the standby may lack the last writes, so only `/usr/libexec/ocf-aws/mirror` makes another node the active one."
-    ja="必須。待機系には直前の書き込みがない場合があるため、稼働系ノードは `/usr/libexec/ocf-aws/mirror` でのみ切り替える。">
+    en="Required: the standby may lack the last writes, so only `ocf-aws take-over` makes another node the active one."
+    ja="必須。待機系には直前の書き込みがない場合があるため、稼働系ノードは `ocf-aws take-over` でのみ切り替える。">
     <when attribute="{name}-mirror" is="ne" value="active"/>
   </location>
   <location id="{name}-keeps-writes" resource="{prefix}drbd-clone" score="-INFINITY" if="asynchronous"

@@ -100,7 +100,7 @@
   </finding>
   <finding id="configuration-not-tested" scope="resource" severity="unknown" presumed="yes">
     <cause>the configuration was not tested: {error}</cause>
-    <cause-ja>設定を検査できませんでした: {error}</cause-ja>
+    <cause-ja>設定を確認できませんでした: {error}</cause-ja>
     <remedy>install the service's programs on that node</remedy>
     <remedy-ja>そのノードにサービスのプログラムをインストールする</remedy-ja>
     <page>operate/monitoring.md#what-a-standby-checks</page>

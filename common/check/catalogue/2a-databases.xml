@@ -275,8 +275,8 @@
   </finding>
   <finding id="database-not-checked" scope="resource" severity="note">
     <cause>settings, connections and free space of {resource} on {database} are not checked: {error}</cause>
-    <cause-ja>{database} の {resource} の設定、接続数、空き容量は検査されていません: {error}</cause-ja>
+    <cause-ja>{database} の {resource} の設定、接続数、空き容量は確認されていません: {error}</cause-ja>
     <remedy>the user of the resource must be able to run psql there without a password; a standby also refuses this until it is open for queries</remedy>
-    <remedy-ja>リソースのユーザーが、そのノードでパスワードなしに psql を実行できるようにする。待機系は、参照を受け付けるまでは検査できない</remedy-ja>
+    <remedy-ja>リソースのユーザーが、そのノードでパスワードなしに psql を実行できるようにする。待機系は、参照を受け付けるまでは確認できない</remedy-ja>
   </finding>
 </findings>

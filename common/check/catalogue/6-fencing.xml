@@ -155,14 +155,14 @@
     <cause-ja>IAM で拒否されるため、{node} をフェンシングできません</cause-ja>
     <remedy>allow ec2:StopInstances for {instance} in the IAM policy</remedy>
     <remedy-ja>IAM ポリシーで {instance} への ec2:StopInstances を許可する</remedy-ja>
-    <page>reference/fence_ec2_instance.md#tried-before-it-is-needed</page>
+    <page>reference/fence_ec2_instance.md#daily-dry-run</page>
   </finding>
   <finding id="start-denied" scope="fencing" severity="warning">
     <cause>{node} would stay off after fencing, IAM denies its start</cause>
     <cause-ja>IAM で起動が拒否されるため、フェンシングされた {node} は停止したままになります</cause-ja>
     <remedy>allow ec2:StartInstances for {instance} in the IAM policy</remedy>
     <remedy-ja>IAM ポリシーで {instance} への ec2:StartInstances を許可する</remedy-ja>
-    <page>reference/fence_ec2_instance.md#tried-before-it-is-needed</page>
+    <page>reference/fence_ec2_instance.md#daily-dry-run</page>
   </finding>
   <finding id="stop-protected" scope="fencing" severity="error" exit="1">
     <cause>{node} cannot be fenced, its instance has stop protection</cause>
@@ -170,14 +170,14 @@
     <remedy>turn it off, with your own credentials</remedy>
     <remedy-ja>管理者の認証情報で停止保護を無効にする</remedy-ja>
     <command>aws ec2 modify-instance-attribute --instance-id {instance} --no-disable-api-stop</command>
-    <page>reference/fence_ec2_instance.md#tried-before-it-is-needed</page>
+    <page>reference/fence_ec2_instance.md#daily-dry-run</page>
   </finding>
   <finding id="stop-unsupported" scope="fencing" severity="error" exit="1">
     <cause>{node} cannot be fenced, its Spot Instance cannot be stopped</cause>
     <cause-ja>スポットインスタンスを停止できないため、{node} をフェンシングできません</cause-ja>
     <remedy>replace {instance} by On-Demand or persistent Spot</remedy>
     <remedy-ja>{instance} をオンデマンドまたは永続的なスポットインスタンスに置き換える</remedy-ja>
-    <page>reference/fence_ec2_instance.md#tried-before-it-is-needed</page>
+    <page>reference/fence_ec2_instance.md#daily-dry-run</page>
   </finding>
   <finding id="fence-device-refused" scope="fencing" severity="error" exit="1">
     <cause>{node} cannot be fenced by {device}: {error}</cause>
@@ -188,14 +188,14 @@
     <command>{command}</command>
     <details>The trial has used the credentials of the fence device, which may differ from those of the resources.</details>
     <details-ja>フェンスデバイスの認証情報で試行した結果です。リソースの認証情報とは異なる場合があります。</details-ja>
-    <page>reference/fence_ec2_instance.md#tried-before-it-is-needed</page>
+    <page>reference/fence_ec2_instance.md#daily-dry-run</page>
   </finding>
   <finding id="fencing-problem" scope="fencing" severity="warning">
     <cause>{node} {text}</cause>
     <cause-ja>{node} のフェンシングに問題があります: {text}</cause-ja>
     <remedy>correct it, and then run ocf-aws check</remedy>
     <remedy-ja>修正してから、ocf-aws check で再度確認する</remedy-ja>
-    <page>reference/fence_ec2_instance.md#tried-before-it-is-needed</page>
+    <page>reference/fence_ec2_instance.md#daily-dry-run</page>
   </finding>
   <finding id="fencing-needs-help" scope="node" severity="error">
     <cause>the fencing of {node} needs an operator: {text}</cause>

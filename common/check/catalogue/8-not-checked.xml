@@ -99,7 +99,7 @@
     <command>{command}</command>
     <details>EC2 has not answered the trial. While that lasts, this device cannot fence either.</details>
     <details-ja>EC2 が試行に応答しませんでした。この状態が続く間は、このデバイスでのフェンシングもできません。</details-ja>
-    <page>reference/fence_ec2_instance.md#tried-before-it-is-needed</page>
+    <page>reference/fence_ec2_instance.md#daily-dry-run</page>
   </finding>
   <finding id="nodes-not-listed" scope="fencing" severity="unknown">
     <cause>fencing was not tried: {error}</cause>
