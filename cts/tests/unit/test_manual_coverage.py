@@ -24,7 +24,7 @@ NOT_READ = {
         "docs/set-up/cloudformation.md",
         "Delete the stack",
     ): "needs AWS; test_stack.py deletes the lab's",
-    ("docs/set-up/cloudformation.md", "Terraform and Ansible"): "needs AWS",
+    ("docs/set-up/terraform.md", "Your own Terraform or Ansible"): "needs AWS",
     (
         "docs/operate/disaster-recovery.md",
         "A mirrored disk over VPC peering",
