@@ -46,6 +46,7 @@ NOT_RUN = {
         "ocf-aws resume",
     ),
     "is run by test_verbs.py or test_notifications.py": ("ocf-aws switchover", "ocf-aws notify"),
+    "is run by test_operations_page.py": ("ocf-aws drain", "ocf-aws start", "ocf-aws stop"),
     "needs the kernel module of DRBD": ("drbdadm",),
     "needs Libreswan": ("ipsec",),
     "needs the installed package": ("man",),
