@@ -312,9 +312,7 @@ main(int argc, char **argv)
     extend_path();
     finding_set_translator(translation_add);
     status = run(&t, argc, argv);
-    /* A reader such as head has all that it wants. */
-    errno = 0;
-    if (!terminal_flush(&t) && errno != EPIPE) {
+    if (!terminal_flush(&t)) {
         status =
             FAIL(&t, STATUS_UNKNOWN, "cannot print: %s", "出力できません: %s", strerror(errno));
     }

@@ -20,9 +20,9 @@ def processes(operator):
 
 def upgrade(operator):
     before = processes(operator)
-    active, standby = operator.roles("orders")
+    active, standby = operator.roles("db")
     release.uncover(operator.lab, standby)
-    said = operator.verb(standby, "switchover", "orders", code=verbs.REFUSED)
+    said = operator.verb(standby, "switchover", "db", code=verbs.REFUSED)
     assert f"first upgrade ocf-aws on {active}" in said
     release.uncover(operator.lab, active)
     shown = status.ask(operator.lab, active, "check")
@@ -40,18 +40,18 @@ def test_each_verb_after_an_upgrade(agents):
         known = tuple(option for option in OWN.options if not option.startswith("--ready"))
         dataclasses.replace(OWN, options=known).protect(operator)
         options = f"--service postgresql --data replication --ip {drawn.ip} --clients {CLIENTS}"
-        operator.protect("orders", "xml", *options.split())
-        write, read = setup.create_table(operator, "orders-vip", drawn.ip)
+        operator.protect("db", "xml", *options.split())
+        write, read = setup.create_table(operator, "db-vip", drawn.ip)
         with verbs.writing(lab, f"curl -sf -m 2 {OWN.url} && {write}"):
             upgrade(operator)
-            for name in ("shop", "orders"):
+            for name in ("shop", "db"):
                 operator.switch_over(name, 1)
-            active, standby = operator.roles("orders")
+            active, standby = operator.roles("db")
             for node in (standby, active):
-                operator.verb(node, "repair", "orders", "--yes")
-            operator.verb(standby, "rejoin", "orders")
-            operator.verb(standby, "discard", "orders", "--yes")
-            assert "already" in operator.verb(standby, "resume", "orders", code=verbs.REFUSED)
+                operator.verb(node, "repair", "db", "--yes")
+            operator.verb(standby, "rejoin", "db")
+            operator.verb(standby, "discard", "db", "--yes")
+            assert "already" in operator.verb(standby, "resume", "db", code=verbs.REFUSED)
             operator.patch_all(operator.reboot)
             operator.shut_down_and_start()
             operator.run(active, "pcs", "resource", "update", "health", "notify_command=/bin/true")

@@ -44,6 +44,9 @@ def test_table_has_each_promise():
         "watchdog",
         "setup",
         "status",
+        "switchover",
+        "patching",
+        "history",
         "upgrade",
     ]
 

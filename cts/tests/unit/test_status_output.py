@@ -106,14 +106,6 @@ def test_prometheus() -> None:
     compare("prometheus", output)
 
 
-def test_only_a_reader_that_has_left_is_no_error() -> None:
-    reader, writer = os.pipe()
-    os.close(reader)
-    with open(writer, "w") as pipe, open("/dev/full", "w") as full:
-        codes = [subprocess.call([PROGRAM, "explain"], stdout=each) for each in (pipe, full)]
-    assert codes == [0, 3]
-
-
 def test_brief_has_a_line_for_each_problem() -> None:
     assert status(recorded("healthy"), "--brief").stdout == ""
     (line,) = status(recorded("stop-protected"), "--brief").stdout.splitlines()
