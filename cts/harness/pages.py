@@ -60,6 +60,11 @@ def outputs(text: str) -> list[str]:
     return _blocks_of_kind(text, "text")
 
 
+def transcripts(text: str) -> list[str]:
+    """Return the blocks of a page's text that show commands with their output."""
+    return _blocks_of_kind(text, "console")
+
+
 def anchors(page: Path) -> list[str]:
     """Return what a link to each heading of a page names, as GitHub makes it."""
     headings = re.findall(r"^#+ (.*)$", without_blocks(page.read_text()), re.MULTILINE)

@@ -265,8 +265,8 @@ def test_planned_move_of_a_service_on_all_nodes(balanced: Lab, tmp_path: Path) -
     assert [request for request in read(record) if not request.ok] == []
 
 
-def test_agent_is_tried_as_the_readme_says(agents: Path) -> None:
-    (block,) = commands("README.md", "Agents")
+def test_agent_is_tried_as_the_manual_says(agents: Path) -> None:
+    (block,) = commands("docs/set-up/aws.md", "Try an agent")
     create, check = block.splitlines()
     with clusters.logged_lab(lab_name("readme"), agents=agents) as lab:
         run(lab, "n1", create)

@@ -20,9 +20,9 @@ def processes(operator):
 
 def upgrade(operator):
     before = processes(operator)
-    active, standby = operator.roles("db")
+    active, standby = operator.roles("db-clone")
     release.uncover(operator.lab, standby)
-    said = operator.verb(standby, "switchover", "db", code=verbs.REFUSED)
+    said = operator.verb(standby, "switchover", "db-clone", code=verbs.REFUSED)
     assert f"first upgrade ocf-aws on {active}" in said
     release.uncover(operator.lab, active)
     shown = status.ask(operator.lab, active, "check")
@@ -44,14 +44,14 @@ def test_each_verb_after_an_upgrade(agents):
         write, read = setup.create_table(operator, "db-vip", drawn.ip)
         with verbs.writing(lab, f"curl -sf -m 2 {OWN.url} && {write}"):
             upgrade(operator)
-            for name in ("shop", "db"):
+            for name in ("shop", "db-clone"):
                 operator.switch_over(name, 1)
-            active, standby = operator.roles("db")
+            active, standby = operator.roles("db-clone")
             for node in (standby, active):
-                operator.verb(node, "repair", "db", "--yes")
-            operator.verb(standby, "rejoin", "db")
-            operator.verb(standby, "discard", "db", "--yes")
-            assert "already" in operator.verb(standby, "resume", "db", code=verbs.REFUSED)
+                operator.verb(node, "repair", "db-clone", "--yes")
+            operator.verb(standby, "rejoin", "db-clone")
+            operator.verb(standby, "discard", "db-clone", "--yes")
+            assert "already" in operator.verb(standby, "resume", "db-clone", code=verbs.REFUSED)
             operator.patch_all(operator.reboot)
             operator.shut_down_and_start()
             operator.run(active, "pcs", "resource", "update", "health", "notify_command=/bin/true")
