@@ -72,6 +72,16 @@ glance(struct operation *op, const struct move *m, const struct cib *before, str
     return STATUS_OK;
 }
 
+/* Say once why a start goes on trying, if its agent has said so. */
+static void
+explain_delay(struct operation *op, const struct service *s, bool *is_told)
+{
+    if (!*is_told && operation_finding(op, "start-waits") != NULL) {
+        operation_explain(op, s, "start-waits");
+        *is_told = true;
+    }
+}
+
 enum status
 move_await_arrival(struct operation *op, const struct move *m, const struct cib *before,
                    const char **ret_failure)
@@ -80,6 +90,7 @@ move_await_arrival(struct operation *op, const struct move *m, const struct cib 
     const struct xml_node *target = NULL;
     struct deadline patience = {0};
     struct glance g = {0};
+    bool is_delay_told = false;
 
     STEP(operation_service(op, m->service, &s));
     patience = patience_for(op, s);
@@ -94,6 +105,11 @@ move_await_arrival(struct operation *op, const struct move *m, const struct cib 
         }
         STEP(operation_follow(op, 0));
         STEP(operation_service(op, m->service, &s));
+        *ret_failure = new_failure(op, s, m->to, (const struct cib *const[]){before, op->o.cib});
+        if (*ret_failure != NULL) {
+            return STATUS_OK;
+        }
+        explain_delay(op, s, &is_delay_told);
         STEP(operation_node(op, m->to, &target));
         if (service_runs_in(op->o.plan.after, s, m->to)) {
             patience = patience_for(op, s);

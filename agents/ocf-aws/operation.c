@@ -177,10 +177,13 @@ operation_look(struct operation *op)
     if (rc < 0 && op->own[0] == '\0') {
         return FAIL(
             op->t, STATUS_UNKNOWN,
-            "this node cannot ask the cluster: %s. Run the command on a node whose cluster runs",
+            "this node cannot ask the cluster: %s. Run the command on a node whose cluster runs%s",
             "このノードからクラスターに問い合わせできません: "
-            "%s。クラスターが動いているノードで実行してください",
-            operation_error(op, &e));
+            "%s。クラスターが動いているノードで実行してください%s",
+            operation_error(op, &e),
+            strcmp(op->verb, "drain") == 0
+                ? TEXT(op, ", with the name of the node to drain", " (切り離すノードの名前を指定)")
+                : "");
     }
     return operation_expect(op, rc, &e);
 }

@@ -19,6 +19,8 @@
 #define ROLES      "//meta_attributes/*[@name='target-role']"
 #define IS_STOPPED "translate(@value, 'STOPED', 'stoped') = 'stopped'"
 
+#define IS_AVAILABLE "@online='true' and @standby='false'"
+
 #define SIMULATION_MS 30000
 #define PAUSE_MS      500
 
@@ -26,6 +28,12 @@ static bool
 is_for_all(const struct operation *op)
 {
     return op->call->option[OPTION_ALL] != NULL;
+}
+
+static bool
+is_forced(const struct operation *op)
+{
+    return op->call->option[OPTION_FORCE] != NULL;
 }
 
 /* Return the ids of the outermost resources of a service, after those of `list`. */
@@ -154,6 +162,25 @@ plan_stop(struct operation *op, const struct service *only, const char **ret_top
     return require_stop(op, &result, *ret_tops);
 }
 
+/* A stop needs nothing from AWS, but the next start does. */
+static enum status
+require_aws(struct operation *op, const struct service *s)
+{
+    const struct findings *all = &op->o.findings;
+
+    for (const struct finding *f = all->items; f < all->items + all->n; f++) {
+        if (finding_is(f, "monitor-cannot-tell") && service_is_subject(op->o.cib, s, f)) {
+            operation_explain(op, s, f->kind->id);
+            return GIVE_UP(
+                op, "%s may not start again while that lasts; to stop it all the same, add --force",
+                "この状態が続く間、%s は再び起動できないおそれがあります。それでも停止する場合は "
+                "--force を指定してください",
+                s->name);
+        }
+    }
+    return STATUS_OK;
+}
+
 static enum status
 stop(struct operation *op)
 {
@@ -175,6 +202,7 @@ stop(struct operation *op)
             "%s はサービス %s (%s) の一部です。全体を停止する場合は、サービス名を指定してください",
             op->call->argument, only->name, add_tops("", only));
     }
+    STEP(only == NULL || is_forced(op) ? STATUS_OK : require_aws(op, only));
     STEP(plan_stop(op, only, &tops, &xml));
     name =
         only == NULL ? TEXT(op, "all services", "すべてのサービス") : pool_format("%s", only->name);
@@ -213,18 +241,48 @@ stop(struct operation *op)
 
 /* --- start --- */
 
-/* Return the node on which a service was stopped, if it is available; else "". */
+/* Return the node on which a service was stopped, if it meets a condition; else "". */
 static const char *
-former_node(const struct operation *op, const struct service *s)
+former_node(const struct operation *op, const struct service *s, const char *condition)
 {
     const struct xml_node *mark = mark_of(op, s, MARK);
 
     return cib_attribute(
         xml_select(op->o.plan.before,
-                   "nodes/node[@online='true'][@standby='false'][starts-with(substring('%s', %zu), "
-                   "concat(@id, '.'))]",
+                   "nodes/node[%s][starts-with(substring('%s', %zu), concat(@id, '.'))]", condition,
                    cib_attribute(mark, "id"), sizeof(MARK_OF_ALL)),
         "name");
+}
+
+/* Whether a start is for this service. */
+static bool
+is_meant(const struct operation *op, const struct service *only, const struct service *s)
+{
+    return only != NULL
+               ? s == only
+               : mark_of(op, s, MARK_OF_ALL) != NULL && mark_of(op, s, MARK_OF_ONE) == NULL;
+}
+
+/* The cluster has not seen what was done to the data while it was stopped. */
+static enum status
+require_former_nodes(struct operation *op, const struct service *only)
+{
+    for (const struct service *s = op->o.services.items;
+         s < op->o.services.items + op->o.services.n; s++) {
+        const char *away = former_node(op, s, "not(" IS_AVAILABLE ")");
+
+        if (is_meant(op, only, s) && service_is_replicated(s) && away[0] != '\0') {
+            return GIVE_UP(
+                op,
+                "%s was stopped on %s, which is away; run ocf-aws undrain there. To give up any "
+                "change that was made to its data since the stop, add --force",
+                "%s を停止したノード %s が不在です。そのノードで ocf-aws undrain "
+                "を実行してください。停止後にそのデータへ加えた変更を破棄してよい場合は、--force "
+                "を指定してください",
+                s->name, away);
+        }
+    }
+    return STATUS_OK;
 }
 
 /* A missing node may have the newest data. */
@@ -295,7 +353,8 @@ await_start(struct operation *op, const struct move *m)
         return GIVE_UP(op, "%s runs on %s instead of %s", "%s は %s で稼働しています (停止前は %s)",
                        s->name, s->active, m->to);
     }
-    TELL(op, "%s runs on %s", "%s は %s で稼働しています", s->name, s->active);
+    TELL(op, "%s runs on %s; to see whether it answers, run: ocf-aws check",
+         "%s は %s で稼働しています。応答は ocf-aws check で確認してください", s->name, s->active);
     return STATUS_OK;
 }
 
@@ -328,13 +387,12 @@ pin(struct operation *op, const struct service *only, struct move *ret)
 
     for (const struct service *s = op->o.services.items;
          s < op->o.services.items + op->o.services.n; s++) {
-        if (only == NULL && is_withheld(s) &&
-            (mark_of(op, s, MARK_OF_ALL) == NULL || mark_of(op, s, MARK_OF_ONE) != NULL)) {
+        if (only == NULL && is_withheld(s) && !is_meant(op, NULL, s)) {
             TELL(op, "%s stays as it is, because stop --all has not stopped it",
                  "%s は stop --all で停止したものではないため、そのままにします", s->name);
         } else if (only == NULL || s == only) {
             STEP(s->state == SERVICE_RUNNING ? STATUS_OK : forget_failed_starts(op, s));
-            *ret = move_make(op, s, former_node(op, s), MOVE_BY_BAN);
+            *ret = move_make(op, s, former_node(op, s, IS_AVAILABLE), MOVE_BY_BAN);
             STEP(operation_expect(
                 op,
                 ret->to[0] == '\0'
@@ -358,6 +416,7 @@ start(struct operation *op)
     STEP(is_for_all(op) ? local_cluster_start(op) : operation_look(op));
     STEP(is_for_all(op) ? await_all_nodes(op) : STATUS_OK);
     STEP(take_turn(op, &only));
+    STEP(is_forced(op) ? STATUS_OK : require_former_nodes(op, only));
     STEP(operation_begin(
         op,
         TEXT(op, "starting %s", "%s を起動しています",
@@ -405,7 +464,7 @@ const struct command command_stop = {
     .argument = {"[SERVICE]", "[サービス]"},
     .summary = {"stop a service, with its address and its data",
                 "サービスを、アドレスやデータとともに停止する"},
-    .options = TAKES(ALL) | TAKES(DRY_RUN) | TAKES(TIMEOUT),
+    .options = TAKES(ALL) | TAKES(DRY_RUN) | TAKES(FORCE) | TAKES(TIMEOUT),
     .run = run_stop,
 };
 
@@ -414,6 +473,6 @@ const struct command command_start = {
     .argument = {"[SERVICE]", "[サービス]"},
     .summary = {"start it again, on the node where it was",
                 "停止前と同じノードでサービスを起動する"},
-    .options = TAKES(ALL) | TAKES(TIMEOUT),
+    .options = TAKES(ALL) | TAKES(FORCE) | TAKES(TIMEOUT),
     .run = run_start,
 };

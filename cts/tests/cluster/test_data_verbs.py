@@ -97,3 +97,12 @@ def test_stopped_database_is_not_resumed(nodes):
     nodes[0].sh("ocf-aws stop db")
     assert "ocf-aws start db" in nodes[1].refusal("ocf-aws resume db")
     nodes[0].sh("ocf-aws start db")
+
+
+def test_start_needs_the_node_on_which_the_data_was_stopped(nodes):
+    """An operator may have worked on that copy meanwhile, and a rewind would erase the work."""
+    active, standby, *_ = nodes
+    active.sh("ocf-aws stop --all; pcs node standby")
+    for what in ("db", "--all"):
+        assert f"stopped on {active.name}" in standby.refusal(f"ocf-aws start {what}")
+    active.sh("ocf-aws undrain; ocf-aws start db")

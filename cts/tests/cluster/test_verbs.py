@@ -4,6 +4,7 @@
 import contextlib
 import itertools
 import signal
+import subprocess
 import time
 
 import pytest
@@ -127,6 +128,22 @@ def test_start_tries_again_after_a_repair(operator):
             operator.run(node, "sh", "-c", f"echo {text} >/srv/shop/etc/cache")
         operator.verb(node, "start", "shop", code=code)
     operator.attempt(node, "ocf-aws", "check", "--repaired")
+
+
+def test_service_that_could_not_start_again_is_not_stopped(operator):
+    active, _standby = operator.roles("shop")
+    operator.lab.fault("ec2", "refuse")
+    try:
+        status.wait_for(operator.lab, active, "monitor-cannot-tell")
+        assert "may not start again" in operator.verb(active, "stop", "shop", code=REFUSED)
+        operator.verb(active, "stop", "shop", "--force")
+        start = operator.lab.command(active, "ocf-aws", "start", "shop")
+        with subprocess.Popen(start, stdout=subprocess.PIPE, text=True) as starting:
+            assert any("[start-waits]" in line for line in starting.stdout)
+            operator.lab.clear_faults()
+        assert starting.returncode == 0
+    finally:
+        operator.lab.clear_faults()
 
 
 def test_each_verb_on_two_nodes_at_once(operator):
