@@ -120,10 +120,33 @@ require_stop(struct operation *op, const struct simulation *plan, const char *to
 {
     if (is_any_active(plan->after, tops)) {
         operation_explain(op, NULL, NULL);
-        return GIVE_UP(op, "the cluster would not stop all of: %s",
-                       "クラスターは次のリソースの一部を停止しません: %s", tops);
+        return GIVE_UP(op,
+                       "the cluster would not stop all of: %s. To see what is blocked, run: "
+                       "crm_simulate --live-check --run",
+                       "クラスターは次のリソースの一部を停止しません: "
+                       "%s。妨げられている操作の確認: crm_simulate --live-check --run",
+                       tops);
     }
     return STATUS_OK;
+}
+
+/*
+ * Up to version 0.3.0, setup made this order mandatory. It then blocks the stop of the address for
+ * good if a transition ends between the demotion and that stop.
+ */
+static void
+relax_old_order(const struct cib *copy, const char *tops, struct buf *ret)
+{
+    const struct xml_node *order =
+        xml_select(copy->root, "constraints/rsc_order[@id = concat('demote-then-no-', @then)]"
+                               "[@first='db-clone'][not(@score or @kind='Optional')]");
+
+    if (order != NULL && pool_has_word(tops, "db-clone")) {
+        xml_set_attribute(order, "kind", "Optional");
+        buf_adds(ret, "<constraints>");
+        (void)xml_write(order, ret);
+        buf_adds(ret, "</constraints>");
+    }
 }
 
 /* Returns the outermost resources to stop, and the change that does it. */
@@ -136,6 +159,7 @@ plan_stop(struct operation *op, const struct service *only, const char **ret_top
     struct err e = {0};
 
     cib_copy(op->o.cib, &copy);
+    buf_adds(ret, "<resources>");
     for (const struct service *s = op->o.services.items;
          s < op->o.services.items + op->o.services.n; s++) {
         const char *mark = pool_format(
@@ -150,6 +174,8 @@ plan_stop(struct operation *op, const struct service *only, const char **ret_top
         }
         *ret_tops = add_tops(*ret_tops, s);
     }
+    buf_adds(ret, "</resources>");
+    relax_old_order(&copy, *ret_tops, ret);
     STEP(operation_expect(
         op, simulation_run(&copy, operation_limit(op, SIMULATION_MS), &result, &e), &e));
     victims = only == NULL ? "" : move_victims(op, &result, only);
@@ -217,9 +243,7 @@ stop(struct operation *op)
         lease_delete(&op->lease, pool_format("%s" ROLES "[not(" IS_STOPPED ")]", path_of(tops)),
                      &e),
         &e));
-    STEP(operation_expect(
-        op, lease_merge(&op->lease, pool_format("<resources>%s</resources>", buf_str(&xml)), &e),
-        &e));
+    STEP(operation_expect(op, lease_merge(&op->lease, buf_str(&xml), &e), &e));
     do {
         STEP(operation_follow(op, PAUSE_MS));
         STEP(require_stop(op, &op->o.plan, tops));

@@ -149,7 +149,9 @@
   <order id="promote-then-{replicates_by}" symmetrical="false" if="replicates_by"
     en="The address comes after the promotion and leaves after the demotion. A database that stops sends its last records to the standbys through the address, and without them the agent refuses a planned move. A symmetrical order would remove the address too early."
     ja="アドレスは昇格の後に付け、降格の後に外す。停止するデータベースは最後の WAL レコードをこのアドレス経由で待機系に送り、これが届かないとエージェントは計画切り替えを拒否する。対称な順序制約では、アドレスが先に外れてしまう。"/>
-  <order id="demote-then-no-{replicates_by}" first="db-clone" first-action="demote" then="{replicates_by}" then-action="stop" symmetrical="false" if="replicates_by"/>
+  <order id="demote-then-no-{replicates_by}" first="db-clone" first-action="demote" then="{replicates_by}" then-action="stop" kind="Optional" symmetrical="false" if="replicates_by"
+    en="A mandatory order would block the stop of the address once the database is demoted and disabled."
+    ja="必須の順序制約にすると、データベースが降格済みで無効になっているとき、アドレスを停止できなくなる。"/>
   <location id="only-complete-data" resource="db-clone" role="Promoted" score="-INFINITY" join="and" if="node_count=2"
     en="Required: the agent offers a standby for promotion because of an entry in the CIB, which is outdated on a node that was away. This rule allows only a node that the other one has declared complete, a synchronous standby (score 100), and the database that is active already."
     ja="必須。エージェントは CIB の記録を基に待機系を昇格の候補にするが、離脱していたノードではその記録が古い。昇格を許すのは、全コミットがあると相手が確認したノード、同期中の待機系 (スコア 100)、既に稼働系のデータベースだけとする。">

@@ -44,6 +44,15 @@ def test_three_nodes_get_their_last_records_through_the_address(tmp_path):
     assert "db_demote" in before("address_stop") & before("vip_stop")
 
 
+def test_address_stops_in_a_later_transition_than_the_demotion(tmp_path):
+    cluster = started("postgresql", tmp_path)
+    file = str(cluster.file)
+    cluster.tool("crm_resource", "-r", "db-clone", "--meta", "-p", "target-role", "-v", "Stopped")
+    plan = cluster.tool("crm_simulate", "-R", "-x", file, "-i", f"db_demote_0@{cluster.first}=0")
+    assert re.search(r"Stop +address", plan)
+    assert "(blocked)" not in plan
+
+
 def test_address_and_database_on_a_disk_do_not_wait_for_each_other(tmp_path):
     before = awaited("drbd-postgresql", tmp_path)
     assert before("vip_start") == {"vip_stop"}
