@@ -291,6 +291,14 @@ drain_again(struct operation *op, const char *node)
     const struct quorum q = quorum_read(operation_limit(op, CIB_LIMIT_MS));
     OCF_CIB struct cib saved = {0};
 
+    if (!q.is_known && !local_cluster_is_inactive("corosync", operation_limit(op, CIB_LIMIT_MS))) {
+        return GIVE_UP(op,
+                       "Corosync does not say whether the cluster needs the vote of %s; see: "
+                       "corosync-quorumtool -s",
+                       "クラスターに %s の票が必要かどうか、Corosync から応答がありません。確認: "
+                       "corosync-quorumtool -s",
+                       node);
+    }
     (void)local_cluster_read_saved(&saved, &(struct err){0});
     STEP(q.is_known && !q.is_blocked ? require_spare_vote(op, &saved, &q, node) : STATUS_OK);
     STEP(op->is_dry_run ? STATUS_OK : local_cluster_stop(op));

@@ -110,15 +110,22 @@ node_is_drained(const struct xml_node *node)
            cib_boolean(cib_parameter(node, "standby"), false);
 }
 
+bool
+local_cluster_is_inactive(const char *unit, struct deadline d)
+{
+    const char *const argv[] = {"systemctl", "is-active", "--quiet", unit, NULL};
+
+    return program_run(argv, NULL, d, NULL, NULL) == INACTIVE;
+}
+
 const char *
 local_cluster_drained_name(struct deadline d)
 {
-    static const char *const is_active[] = {"systemctl", "is-active", "--quiet", "pacemaker", NULL};
     OCF_CIB struct cib saved = {0};
     const struct xml_node *self = local_cluster_saved_node(&saved);
 
     /* A Pacemaker that does not answer may still run resources. */
-    return node_is_drained(self) && program_run(is_active, NULL, d, NULL, NULL) == INACTIVE
+    return node_is_drained(self) && local_cluster_is_inactive("pacemaker", d)
                ? pool_format("%s", cib_attribute(self, "uname"))
                : NULL;
 }

@@ -25,4 +25,7 @@ bool node_is_drained(const struct xml_node *node);
 /*! \brief Return this node's name if it is drained and its Pacemaker is stopped, or else NULL. */
 const char *local_cluster_drained_name(struct deadline d);
 
+/*! \brief Whether systemd says that a unit does not run. No answer counts as false. */
+bool local_cluster_is_inactive(const char *unit, struct deadline d);
+
 #endif
