@@ -80,6 +80,12 @@ acquire(struct ocf_ctx *ctx, bool rewrite, struct err *e)
 }
 
 static int
+acquire_local(struct ocf_ctx *ctx, struct err *e)
+{
+    return active_marker_set(ctx, e);
+}
+
+static int
 release_local(struct ocf_ctx *ctx, struct err *e)
 {
     (void)e;
@@ -172,6 +178,7 @@ main(int argc, char **argv)
         .check = check,
         .probe = probe,
         .acquire = acquire,
+        .acquire_local = acquire_local,
         .release_local = release_local,
         .release_remote = release_remote,
         .check_traffic = check_traffic,

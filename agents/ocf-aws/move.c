@@ -24,26 +24,37 @@ patience_for(const struct operation *op, const struct service *s)
     return operation_limit(op, service_is_replicated(s) ? 90000 : SCHEDULER_MS);
 }
 
-/* Describe a failure of the service on a node that the earlier CIB does not have. */
+/* Return a failure of a resource on a node that the earlier CIB does not have. */
+static const struct xml_node *
+new_failure_of(const char *id, const char *node, const struct cib *const cibs[2])
+{
+    const struct xml_node *failed[2] = {0};
+
+    for (size_t k = 0; k < 2; k++) {
+        failed[k] =
+            xml_select(cibs[k]->status,
+                       "*[@uname='%s']/lrm/*/*[@id='%s']/*[" HISTORY_IS_FAILURE "]", node, id);
+    }
+    return failed[1] == NULL || cib_is(failed[0], "transition-magic",
+                                       cib_attribute(failed[1], "transition-magic"))
+               ? NULL
+               : failed[1];
+}
+
+/* Describe such a failure of any member of a service. */
 static const char *
 new_failure(const struct operation *op, const struct service *s, const char *node,
             const struct cib *const cibs[2])
 {
     for (size_t i = 0; i < s->n_members; i++) {
         const char *id = resource_id(s->members[i]);
-        const struct xml_node *failed[2] = {0};
+        const struct xml_node *failed = new_failure_of(id, node, cibs);
         struct err e = {0};
 
-        for (size_t k = 0; k < 2; k++) {
-            failed[k] =
-                xml_select(cibs[k]->status,
-                           "*[@uname='%s']/lrm/*/*[@id='%s']/*[" HISTORY_IS_FAILURE "]", node, id);
-        }
-        if (failed[1] != NULL &&
-            !cib_is(failed[0], "transition-magic", cib_attribute(failed[1], "transition-magic"))) {
-            (void)err_set(&e, ERR_SYSTEM, "%s", history_reason(failed[1]));
+        if (failed != NULL) {
+            (void)err_set(&e, ERR_SYSTEM, "%s", history_reason(failed));
             return TEXT(op, "the %s of %s has failed on %s: %s", "%s が失敗しました (%s、%s): %s",
-                        cib_attribute(failed[1], "operation"), id, node, operation_error(op, &e));
+                        cib_attribute(failed, "operation"), id, node, operation_error(op, &e));
         }
     }
     return NULL;
@@ -124,6 +135,48 @@ move_await_arrival(struct operation *op, const struct move *m, const struct cib 
 }
 
 /* --- the way back --- */
+
+/*
+ * Name the members that may give up on the target and return without AWS, from \p first on. A
+ * database with streaming replication has none: its former node catches up through the address.
+ */
+static enum status
+mark_returnable(struct operation *op, const struct move *m, size_t first)
+{
+    const struct service *s = NULL;
+    const char *ids = "";
+    struct err e = {0};
+
+    STEP(operation_service(op, m->service, &s));
+    for (size_t i = 0; i < s->n_members; i++) {
+        const struct xml_node *member = s->members[i];
+
+        if (resource_is_promotable(member) && (resource_has_type(op->o.cib, member, "pgsql") ||
+                                               resource_has_type(op->o.cib, member, "pgsqlms"))) {
+            return STATUS_OK;
+        }
+        ids = i < first ? ids : pool_add_word(ids, resource_id(member));
+    }
+    return operation_expect(op, lease_mark_move(&op->lease, m->from, ids, &e), &e);
+}
+
+/* The members before a failed start have led clients to the target, so they need AWS to return. */
+static enum status
+unmark_started(struct operation *op, const struct move *m, const struct cib *before)
+{
+    const struct service *s = NULL;
+    size_t i = 0;
+
+    STEP(operation_look(op));
+    STEP(operation_service(op, m->service, &s));
+    while (i < s->n_members &&
+           !cib_is(new_failure_of(resource_id(s->members[i]), m->to,
+                                  (const struct cib *const[]){before, op->o.cib}),
+                   "operation", "start")) {
+        i++;
+    }
+    return mark_returnable(op, m, i);
+}
 
 /*
  * Prefer the former node as soon as the scheduler would use it. For replicated data that is when
@@ -343,15 +396,17 @@ move_run(struct operation *op, const struct move *m)
     cib_copy(op->o.cib, &before);
     STEP(operation_begin(op, TEXT(op, "moving %s from %s to %s",
                                   "%s を %s から %s へ切り替えています", m->name, m->from, m->to)));
+    STEP(mark_returnable(op, m, 0));
     x.began_ms = deadline_now_ms(op->deadline);
     STEP(
         operation_expect(op, lease_constrain(&op->lease, op->o.cib, m->constraints, m->n, &e), &e));
     STEP(move_await_arrival(op, m, &before, &failure));
     STEP(failure == NULL ? await_answer(op, m, &before, &x, &failure) : STATUS_OK);
     if (failure == NULL) {
-        return STATUS_OK;
+        return mark_returnable(op, m, SIZE_MAX);
     }
     operation_tell(op, failure);
     STEP(operation_expect(op, lease_unconstrain(&op->lease, n_earlier, &e), &e));
+    STEP(unmark_started(op, m, &before));
     return take_back(op, m, &x);
 }

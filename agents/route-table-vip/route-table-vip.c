@@ -94,6 +94,14 @@ acquire(struct ocf_ctx *ctx, bool rewrite, struct err *e)
     return check > OCF_ACQUIRE_ACCEPTED ? check : link_take(ctx, rewrite, e);
 }
 
+static int
+acquire_local(struct ocf_ctx *ctx, struct err *e)
+{
+    struct route_table_vip *p = ctx->params;
+
+    return vip_acquire_local(ctx, &p->vip, &p->nic, e);
+}
+
 static bool
 restore_local(struct ocf_ctx *ctx)
 {
@@ -220,6 +228,7 @@ main(int argc, char **argv)
         .check = check,
         .probe = probe,
         .acquire = acquire,
+        .acquire_local = acquire_local,
         .restore_local = restore_local,
         .release_local = release_local,
         .write_deferred = unseen_routes_write,

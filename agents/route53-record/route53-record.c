@@ -58,6 +58,15 @@ acquire(struct ocf_ctx *ctx, bool rewrite, struct err *e)
     return result;
 }
 
+/* With delete_on_stop, only Route 53 knows whether the record still exists. */
+static int
+acquire_local(struct ocf_ctx *ctx, struct err *e)
+{
+    const struct record *r = ctx->params;
+
+    return r->delete_on_stop ? err_of(e, -ERR_NOT_FOUND) : active_marker_set(ctx, e);
+}
+
 static int
 release_local(struct ocf_ctx *ctx, struct err *e)
 {
@@ -159,6 +168,7 @@ main(int argc, char **argv)
         .check = record_check,
         .probe = probe,
         .acquire = acquire,
+        .acquire_local = acquire_local,
         .release_local = release_local,
         .release_remote = release_remote,
         .preflight = checks_preflight,

@@ -56,6 +56,14 @@ acquire(struct ocf_ctx *ctx, bool rewrite, struct err *e)
     return link_take(ctx, rewrite, e);
 }
 
+static int
+acquire_local(struct ocf_ctx *ctx, struct err *e)
+{
+    struct secondary *s = ctx->params;
+
+    return vip_acquire_local(ctx, &s->vip, &s->nic, e);
+}
+
 static bool
 restore_local(struct ocf_ctx *ctx)
 {
@@ -162,6 +170,7 @@ main(int argc, char **argv)
         .check = check,
         .probe = probe,
         .acquire = acquire,
+        .acquire_local = acquire_local,
         .restore_local = restore_local,
         .release_local = release_local,
         .release_remote = release_remote,

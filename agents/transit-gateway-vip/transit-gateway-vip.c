@@ -103,6 +103,14 @@ acquire(struct ocf_ctx *ctx, bool rewrite, struct err *e)
     return takeover_acquire(ctx, rewrite, e);
 }
 
+static int
+acquire_local(struct ocf_ctx *ctx, struct err *e)
+{
+    struct takeover *t = ctx->params;
+
+    return vip_acquire_local(ctx, &t->vip, &t->nic, e);
+}
+
 static bool
 restore_local(struct ocf_ctx *ctx)
 {
@@ -302,6 +310,7 @@ main(int argc, char **argv)
         .check = check,
         .probe = probe,
         .acquire = acquire,
+        .acquire_local = acquire_local,
         .restore_local = restore_local,
         .release_local = release_local,
         .write_deferred = takeover_write_deferred,

@@ -28,11 +28,11 @@
 #define PAUSE_MAX_MS       5000
 #define DOUBLINGS_MAX      5 /* after this many doublings, every pause has reached its limit */
 
-static void (*watcher)(void *arg, const struct err *e);
+static bool (*watcher)(void *arg, const struct err *e);
 static void *watcher_arg;
 
 void
-http_retry_watch(void (*see)(void *arg, const struct err *e), void *arg)
+http_retry_watch(bool (*see)(void *arg, const struct err *e), void *arg)
 {
     watcher = see;
     watcher_arg = arg;
@@ -98,10 +98,7 @@ plan_retry(const struct http_retry_ops *ops, struct http_job *job)
     log_debug("attempt %u failed: %s; retrying in %llu ms", job->attempts, job->error.text,
               (unsigned long long)pause_ms);
     job->due_ms = deadline_now_ms(job->deadline) + pause_ms;
-    if (watcher != NULL) {
-        watcher(watcher_arg, &job->error);
-    }
-    return true;
+    return watcher == NULL || watcher(watcher_arg, &job->error);
 }
 
 /* Build the request of the next attempt. Returns false if no attempt can be made. */

@@ -55,8 +55,12 @@ struct http_retry_ops {
 int http_retry_all(const struct http_transport *transport, const struct http_retry_ops *ops,
                    struct http_job *jobs, size_t n, struct deadline d) OCF_MUST_CHECK;
 
-/*! \brief Call \p see with the error before each back-off of this process. NULL ends that. */
-void http_retry_watch(void (*see)(void *arg, const struct err *e), void *arg);
+/*!
+ * \brief Call \p see with the error before each back-off of this process. NULL ends that
+ *
+ * If it returns false, the request fails with that error.
+ */
+void http_retry_watch(bool (*see)(void *arg, const struct err *e), void *arg);
 
 /*! \brief Add the line "name: value" to job->x.request. The value may be a secret. */
 void http_job_add_header(struct http_job *job, const char *name, const char *value);

@@ -24,6 +24,7 @@
 #define ELEMENTS       "*[self::crm_config or self::constraints]/*[starts-with(@id, '" LEASE_ID "')]"
 #define PROPERTY(name) "crm_config/*/*[@id='" LEASE_ID "-" name "']"
 #define IS_CURRENT     PROPERTY("end") "/@value > %" PRIu64
+#define IS_MOVING      "contains(concat(' ', " PROPERTY("moving") "/@value, ' '), ' %s ')"
 #define IS_OWN         PROPERTY("token") "/@value = '%s'"
 
 static struct deadline
@@ -280,6 +281,19 @@ lease_unconstrain(struct lease *l, unsigned n_kept, struct err *e)
 }
 
 int
+lease_mark_move(const struct lease *l, const char *origin, const char *resources, struct err *e)
+{
+    OCF_BUF struct buf xml = BUF_INIT(CIB_OUTPUT_MAX);
+
+    buf_adds(&xml, "<crm_config><cluster_property_set id='" LEASE_ID "'>"
+                   "<nvpair id='" LEASE_ID "-origin' name='" LEASE_ID "-origin' value=\"");
+    buf_add_xml(&xml, origin);
+    BUF_CAT(&xml, "\"/><nvpair id='" LEASE_ID "-moving' name='" LEASE_ID "-moving' value='",
+            resources, "'/></cluster_property_set></crm_config>");
+    return lease_merge(l, buf_str(&xml), e);
+}
+
+int
 lease_release(struct lease *l, struct err *e)
 {
     if (!l->is_held) {
@@ -300,6 +314,18 @@ lease_holder(const struct cib *c, uint64_t now_s)
 {
     return xml_attribute(xml_select(c->root, "self::*[" IS_CURRENT "]/" PROPERTY("holder"), now_s),
                          "value");
+}
+
+enum lease_move
+lease_move_of(const struct cib *c, uint64_t now_s, const char *resource, const char *node)
+{
+    const struct xml_node *origin = xml_select(
+        c->root, "self::*[" IS_CURRENT "][" IS_MOVING "]/" PROPERTY("origin"), now_s, resource);
+
+    if (origin == NULL) {
+        return LEASE_NO_MOVE;
+    }
+    return cib_is(origin, "value", node) ? LEASE_MOVE_BACK : LEASE_MOVE_AWAY;
 }
 
 void

@@ -70,6 +70,25 @@ int lease_constrain(struct lease *l, const struct cib *c, const struct lease_con
 /*! \brief Remove the constraints, except the \p n_kept oldest. */
 int lease_unconstrain(struct lease *l, unsigned n_kept, struct err *e) OCF_MUST_CHECK;
 
+/*!
+ * \brief Tell the agents which resources are on a planned move; see ocf/start.c
+ *
+ * \param[in] origin     the node that they leave
+ * \param[in] resources  their ids, separated by spaces; "" for none
+ */
+int lease_mark_move(const struct lease *l, const char *origin, const char *resources,
+                    struct err *e) OCF_MUST_CHECK;
+
+enum lease_move {
+    LEASE_NO_MOVE,
+    LEASE_MOVE_AWAY,
+    LEASE_MOVE_BACK, /* the node is the origin */
+};
+
+/*! \brief Find out whether the start of a resource on a node belongs to a planned move. */
+enum lease_move lease_move_of(const struct cib *c, uint64_t now_s, const char *resource,
+                              const char *node);
+
 /*! \brief Remove the lease with its constraints. After a failure they still expire. */
 int lease_release(struct lease *l, struct err *e) OCF_MUST_CHECK;
 

@@ -63,6 +63,12 @@ struct ocf_agent {
     enum ocf_acquired (*acquire)(struct ocf_ctx *ctx, bool rewrite, struct err *e);
 
     /*!
+     * Make only the changes of acquire() that are on this host, without an answer of the API. A
+     * start calls this when a planned move returns. NULL if the agent changes nothing at AWS.
+     */
+    int (*acquire_local)(struct ocf_ctx *ctx, struct err *e);
+
+    /*!
      * Restore what another program has removed from this host, if that is safe. Only a recurring
      * monitor with on_drift=repair calls this function. Returns whether it did. May be NULL.
      */

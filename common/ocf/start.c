@@ -11,9 +11,14 @@
  *   UNKNOWN              any                  wait, unless that cannot help: is_final() (rule 4)
  *   any other            recently accepted    wait (rule 6)
  *   any other            any other            write: acquire_if_due() (rules 5 and 7)
+ *
+ * A failover has no better choice than to wait for AWS. A planned move has one, because AWS still
+ * leads clients to the node that the service has just left. So after SHOW_ERROR_MS of errors, the
+ * start on the target fails, and the start on that node succeeds without AWS: end_move().
  */
 #include "aws/http_retry.h"
 #include "base/log.h"
+#include "cluster/lease.h"
 #include "ocf/actions.h"
 #include "ocf/region_guard.h"
 
@@ -35,6 +40,8 @@
 struct waiting {
     const struct ocf_ctx *ctx;
     uint64_t shown_ms; /* at first, when the start began */
+    bool must_wait;    /* a move cannot return without AWS, for example after a read has worked */
+    enum lease_move move;
 };
 
 /* The progress of a start or a reload. */
@@ -49,17 +56,39 @@ struct start {
     unsigned n_confirmed; /* number of extra reads after an error that may be stale */
 };
 
-/* `arg` is a struct waiting, or NULL for a reload. */
-static void
-show_error_if_due(void *arg, const struct err *e)
+static enum lease_move
+planned_move(const struct ocf_ctx *ctx)
+{
+    OCF_CIB struct cib c = {0};
+
+    if (ctx->agent->acquire_local == NULL || !ocf_is_run_by_cluster() ||
+        cib_read(ctx->deadline, &c, &(struct err){0}) < 0) {
+        return LEASE_NO_MOVE;
+    }
+    return lease_move_of(&c, (uint64_t)deadline_wall_s(ctx->deadline), ctx->instance,
+                         getenv("OCF_RESKEY_CRM_meta_on_node"));
+}
+
+static bool
+may_end_move(const struct waiting *w)
+{
+    return w != NULL &&
+           (w->move == LEASE_MOVE_AWAY || (w->move == LEASE_MOVE_BACK && !w->must_wait));
+}
+
+/* Returns whether to retry. `arg` is a struct waiting, or NULL for a reload. */
+static bool
+note_error(void *arg, const struct err *e)
 {
     struct waiting *w = arg;
 
     if (w != NULL && e->code < 0 &&
         deadline_now_ms(w->ctx->deadline) - w->shown_ms >= SHOW_ERROR_MS) {
         ocf_show_awaited(w->ctx, e);
+        w->move = planned_move(w->ctx);
         w->shown_ms = deadline_now_ms(w->ctx->deadline);
     }
+    return !may_end_move(w);
 }
 
 /*
@@ -204,8 +233,33 @@ note_probe(const struct ocf_ctx *ctx, struct start *s, const struct ocf_probe *p
         p->state == OCF_PROPAGATING || (p->state == OCF_UNKNOWN && s->is_propagating);
 }
 
+/* Results of end_move() and start_until_active(), besides 0 and errors. */
+enum { STARTED_WITHOUT_AWS = 1, KEEP_WAITING };
+
+/* End a start of a planned move, whose last request has failed. */
+static int
+end_move(struct ocf_ctx *ctx, struct waiting *w, const struct start *s, struct err *why)
+{
+    struct err e = {0};
+
+    if (w->move == LEASE_MOVE_AWAY && s->last != OCF_ACQUIRE_ACCEPTED) {
+        return end_waiting(ctx, s, -ERR_DEADLINE, why);
+    }
+    /* The stop may have released an address before the API failed. */
+    if (w->move == LEASE_MOVE_BACK &&
+        ((ctx->agent->links->shown_by_imds != NULL && link_ask_imds(ctx, SHOW_ERROR_MS) != 1) ||
+         ocf_ask_guard(ctx, &e) < 0 || ctx->agent->acquire_local(ctx, &e) < 0)) {
+        w->must_wait = true;
+        return KEEP_WAITING;
+    }
+    ocf_follow_connections(ctx);
+    ocf_warn(ctx, "started without a confirmation from AWS", why);
+    return STARTED_WITHOUT_AWS;
+}
+
 /*
- * Probe and acquire until everything is active. Returns 0, or an error. Stores the reason in *why.
+ * Probe and acquire until everything is active. Returns 0, STARTED_WITHOUT_AWS or an error. Stores
+ * the reason in *why.
  */
 static int
 start_until_active(struct ocf_ctx *ctx, struct waiting *w, struct err *why)
@@ -225,12 +279,20 @@ start_until_active(struct ocf_ctx *ctx, struct waiting *w, struct err *why)
             return 0;
         }
         note_probe(ctx, &s, &p, why);
-        if (p.state == OCF_UNKNOWN && err_class(why->code) == ERR_CLASS_THROTTLED) {
+        if (p.state == OCF_UNKNOWN && err_class(why->code) == ERR_CLASS_THROTTLED &&
+            !may_end_move(w)) {
             /* The AWS client has already retried the throttled call until the time ran out. */
             return end_waiting(ctx, &s, -ERR_DEADLINE, why);
         }
+        if (w != NULL && p.state != OCF_UNKNOWN) {
+            w->must_wait = true;
+        }
         TRY(act_on(ctx, &s, &p, why));
-        show_error_if_due(w, p.state == OCF_UNKNOWN ? why : &s.last_error);
+        if (!note_error(w, p.state == OCF_UNKNOWN ? why : &s.last_error) &&
+            (p.state == OCF_UNKNOWN || s.last_error.code < 0) &&
+            (rc = end_move(ctx, w, &s, why)) != KEEP_WAITING) {
+            return rc;
+        }
         rc = s.pause_ms == 0 ? 0 : deadline_sleep(ctx->deadline, s.pause_ms);
         if (rc < 0) {
             return end_waiting(ctx, &s, rc, why);
@@ -262,7 +324,7 @@ ocf_start(struct ocf_ctx *ctx)
     struct waiting w = {.ctx = ctx, .shown_ms = begun_ms};
     int rc = 0;
 
-    http_retry_watch(show_error_if_due, &w);
+    http_retry_watch(note_error, &w);
     rc = start_until_active(ctx, &w, &why);
     http_retry_watch(NULL, NULL);
     if (rc < 0) {
@@ -272,8 +334,10 @@ ocf_start(struct ocf_ctx *ctx)
         ocf_report(ctx, LOG_ERR, CLIENTS_NOT_HERE, is_late ? "timed out" : NULL, &why);
         return result_exit_code_of_error(rc == -ERR_DEADLINE || why.code == 0 ? rc : why.code);
     }
-    check_traffic(ctx);
-    ocf_forget_unknown(ctx); /* forget failures to reach AWS from before this start */
+    if (rc != STARTED_WITHOUT_AWS) {
+        check_traffic(ctx);
+        ocf_forget_unknown(ctx); /* forget failures to reach AWS from before this start */
+    }
     log_notice("start: active after %llu ms",
                (unsigned long long)(deadline_now_ms(ctx->deadline) - begun_ms));
     return PCMK_OCF_OK;

@@ -244,6 +244,14 @@ vip_assign(struct ocf_ctx *ctx, struct vip_params *v, const struct netif_link *l
     return 0;
 }
 
+int
+vip_acquire_local(struct ocf_ctx *ctx, struct vip_params *v, struct instance_nic *nic,
+                  struct err *e)
+{
+    TRY(ocf_nic(ctx, v->interface, nic, e));
+    return vip_assign(ctx, v, &nic->link, e);
+}
+
 bool
 vip_restore(struct ocf_ctx *ctx, struct vip_params *v, const struct instance_nic *nic)
 {

@@ -74,6 +74,10 @@ void vip_conclude(const struct ocf_ctx *ctx, const struct vip_params *v, struct 
 int vip_assign(struct ocf_ctx *ctx, struct vip_params *v, const struct netif_link *link,
                struct err *e) OCF_MUST_CHECK;
 
+/*! \brief For acquire_local(): find the interface, and call vip_assign(). */
+int vip_acquire_local(struct ocf_ctx *ctx, struct vip_params *v, struct instance_nic *nic,
+                      struct err *e) OCF_MUST_CHECK;
+
 /*!
  * \brief For restore_local(): add the addresses again that another program has removed
  *

@@ -12,8 +12,8 @@
 #include <sys/wait.h>
 
 #define ANSWERS_MAX 8
-#define WAITS       "3000" /* ms: a timeout that leaves time for a few looks */
-#define HARDLY      "200"  /* and one that leaves time for one */
+#define FEW_PROBES  "3000" /* ms: a timeout that leaves time for a few probes */
+#define ONE_PROBE   "200"  /* ms: a timeout that leaves time for one probe */
 
 /* What a callback says. */
 struct answer {
@@ -43,11 +43,13 @@ static struct {
     unsigned n_probes;
     unsigned n_acquires;
     unsigned n_rewrites; /* of these, while the start was */
+    unsigned n_local_acquires;
+    bool is_shown_by_imds;
     unsigned n_releases;
-    unsigned n_let_gos;
+    unsigned n_remote_releases;
     unsigned n_finishes;
     enum ocf_state found; /* by the probe, before finish */
-    uint64_t let_go_left_ms;
+    uint64_t remote_release_left_ms;
     uint64_t probe_left_ms; /* in the last probe */
 } the;
 
@@ -106,6 +108,22 @@ acquire(struct ocf_ctx *ctx, bool rewrite, struct err *e)
 }
 
 static int
+acquire_local(struct ocf_ctx *ctx, struct err *e)
+{
+    (void)ctx;
+    (void)e;
+    the.n_local_acquires++;
+    return 0;
+}
+
+static int
+shown_by_imds(struct ocf_ctx *ctx)
+{
+    (void)ctx;
+    return the.is_shown_by_imds;
+}
+
+static int
 release_local(struct ocf_ctx *ctx, struct err *e)
 {
     the.api_timeout_ms = ctx->aws_params->client.api_timeout_ms;
@@ -116,8 +134,8 @@ release_local(struct ocf_ctx *ctx, struct err *e)
 static int
 release_remote(struct ocf_ctx *ctx, struct err *e)
 {
-    the.n_let_gos++;
-    the.let_go_left_ms = deadline_left_ms(ctx->deadline);
+    the.n_remote_releases++;
+    the.remote_release_left_ms = deadline_left_ms(ctx->deadline);
     terminate();
     return say(&the.release_remote, e);
 }
@@ -226,7 +244,7 @@ run(const struct ocf_agent *a, const char *action, const char *timeout_ms)
     if (the.interval != NULL) {
         assert_int_equal(setenv(METADATA_PREFIX "interval", the.interval, 1), 0);
     }
-    the.n_probes = the.n_acquires = the.n_rewrites = the.n_releases = the.n_let_gos =
+    the.n_probes = the.n_acquires = the.n_rewrites = the.n_releases = the.n_remote_releases =
         the.n_finishes = 0;
     fake_instance_stderr_begin(&caught);
     code = ocf_main_on(a, &quick_clock, NULL, 2, argv);
@@ -288,18 +306,18 @@ ocf_stop_releases_then_lets_go(void **state)
     (void)state;
     assert_int_equal(run(&agent, "stop", "30000"), PCMK_OCF_OK);
     assert_int_equal(the.n_releases, 1);
-    assert_int_equal(the.n_let_gos, 1);
+    assert_int_equal(the.n_remote_releases, 1);
     assert_int_equal(the.n_probes, 0);
     assert_string_equal(told, "");
     /* What is left at AWS costs a stop ten seconds at most. */
-    assert_true(the.let_go_left_ms > 0 && the.let_go_left_ms <= 10000);
+    assert_true(the.remote_release_left_ms > 0 && the.remote_release_left_ms <= 10000);
     assert_int_equal(run(&keeps_all, "stop", "30000"), PCMK_OCF_OK);
     assert_int_equal(the.n_releases, 1);
-    assert_int_equal(the.n_let_gos, 0);
+    assert_int_equal(the.n_remote_releases, 0);
     assert_string_equal(told, "");
     /* And never more than there is. */
     assert_int_equal(run(&agent, "stop", "3000"), PCMK_OCF_OK);
-    assert_true(the.let_go_left_ms <= 2500);
+    assert_true(the.remote_release_left_ms <= 2500);
 }
 
 /* A stop that fails fences the node. */
@@ -337,7 +355,7 @@ ocf_stop_that_cannot_let_go_is_a_success_with_a_warning(void **state)
             continue;
         }
         assert_int_equal(run(&agent, "stop", "30000"), PCMK_OCF_OK);
-        assert_int_equal(the.n_let_gos, 1);
+        assert_int_equal(the.n_remote_releases, 1);
         assert_int_equal(strncmp(told, LEFT, strlen(LEFT)), 0);
         assert_ptr_equal(strchr(told, '\n'), told + strlen(told) - 1); /* one line */
         assert_null(strstr(told, "ocf-exit-reason:"));
@@ -362,7 +380,7 @@ ocf_stop_that_cannot_release_fails_and_lets_nothing_go(void **state)
     the.release_local = (struct answer){.code = -ERR_SYSTEM, .text = "cannot remove it"};
     assert_int_equal(run(&agent, "stop", "30000"), PCMK_OCF_UNKNOWN_ERROR);
     assert_int_equal(the.n_releases, 1);
-    assert_int_equal(the.n_let_gos, 0);
+    assert_int_equal(the.n_remote_releases, 0);
     assert_string_equal(
         told, "ocf-exit-reason:unknown if clients served, stop failed: cannot remove it\n");
 }
@@ -375,7 +393,7 @@ ocf_stop_with_a_wrong_parameter_releases_all_the_same(void **state)
     assert_int_equal(setenv("OCF_RESKEY_api_timeout", "soon", 1), 0);
     assert_int_equal(run(&agent, "stop", "30000"), PCMK_OCF_OK);
     assert_int_equal(the.n_releases, 1);
-    assert_int_equal(the.n_let_gos, 1);
+    assert_int_equal(the.n_remote_releases, 1);
     assert_int_equal(setenv("OCF_RESKEY_endpoint_url", "nowhere", 1), 0);
     assert_int_equal(run(&agent, "start", "30000"), PCMK_OCF_NOT_CONFIGURED);
     assert_int_equal(the.n_probes, 0);
@@ -702,7 +720,7 @@ ocf_start_settling_at_the_deadline_is_a_success_with_a_warning(void **state)
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         print_message("  %s\n", cases[i].name);
         memcpy(the.probes, cases[i].probes, sizeof(the.probes));
-        assert_int_equal(run(&agent, "start", WAITS), PCMK_OCF_OK);
+        assert_int_equal(run(&agent, "start", FEW_PROBES), PCMK_OCF_OK);
         assert_true(the.n_probes >= 2);
         assert_int_equal(the.n_acquires, 0);
         assert_ptr_equal(strstr(told, "WARNING: started: change C1 is PENDING"), told);
@@ -710,9 +728,66 @@ ocf_start_settling_at_the_deadline_is_a_success_with_a_warning(void **state)
     }
     /* Nor does it wait for what it has no time for. */
     memcpy(the.probes, cases[0].probes, sizeof(the.probes));
-    assert_int_equal(run(&agent, "start", HARDLY), PCMK_OCF_OK);
+    assert_int_equal(run(&agent, "start", ONE_PROBE), PCMK_OCF_OK);
     assert_int_equal(the.n_probes, 1);
     assert_string_equal(told, "WARNING: started: change C1 is PENDING\n");
+}
+
+/* The agent runs on n1. */
+static void
+ocf_start_of_a_planned_move_does_not_wait_for_aws(void **state)
+{
+    static const struct link_ops links = {.shown_by_imds = shown_by_imds};
+    static const struct ocf_agent movable = {AGENT("test-agent"), .links = &links,
+                                             .acquire_local = acquire_local};
+    static const struct {
+        const char *name;
+        const char *origin;
+        const char *moving;
+        const char *end;
+        bool has_written; /* a read and a write work before the outage */
+        bool is_released;
+        int code;
+        bool waits;
+        unsigned n_local_acquires;
+    } cases[] = {
+        {"the target gives up", "n2", "vip app", "9999999999", .code = 1},
+        {"the target has the links", "n2", "vip", "9999999999", .has_written = true},
+        {"the origin takes it back", "n1", "app vip", "9999999999", .n_local_acquires = 1},
+        {"the origin has released it", "n1", "vip", "9999999999", .is_released = true, .code = 1,
+         .waits = true},
+        {"the origin has seen it elsewhere", "n1", "vip", "9999999999", .has_written = true,
+         .code = 1, .waits = true},
+        {"another resource moves", "n1", "vip2", "9999999999", .code = 1, .waits = true},
+        {"the command is dead", "n1", "vip", "1", .code = 1, .waits = true},
+    };
+    const struct answer outage = {OCF_UNKNOWN, -ERR_CONNECT, "no API"};
+
+    (void)state;
+    fake_program("attrd_updater", "exit 0");
+    for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+        const uint64_t begun_ms = skipped_ms;
+        char script[1024];
+
+        print_message("  %s\n", cases[i].name);
+        (void)snprintf(script, sizeof(script),
+                       "echo \"<configuration><crm_config><cluster_property_set>"
+                       "<nvpair id='ocf-aws-operation-origin' value='%s'/>"
+                       "<nvpair id='ocf-aws-operation-moving' value='%s'/>"
+                       "<nvpair id='ocf-aws-operation-end' value='%s'/>"
+                       "</cluster_property_set></crm_config><nodes/><resources/></configuration>\"",
+                       cases[i].origin, cases[i].moving, cases[i].end);
+        fake_program("cibadmin", script);
+        the.probes[0] =
+            cases[i].has_written ? (struct answer){OCF_ELSEWHERE, -ERR_NOT_FOUND, "on n2"} : outage;
+        the.probes[1] = outage;
+        the.is_shown_by_imds = !cases[i].is_released;
+        the.n_local_acquires = 0;
+        assert_int_equal(run(&movable, "start", "60000"), cases[i].code);
+        assert_int_equal(skipped_ms - begun_ms > 30000, cases[i].waits);
+        assert_int_equal(the.n_local_acquires, cases[i].n_local_acquires);
+        assert_non_null(strstr(told, cases[i].code == 0 ? "without a confirmation" : "no API"));
+    }
 }
 
 static void
@@ -721,7 +796,7 @@ ocf_start_settling_then_here_has_no_warning(void **state)
     (void)state;
     the.probes[0] = (struct answer){OCF_PROPAGATING, -ERR_CONFLICT, "PENDING"};
     the.probes[1] = (struct answer){OCF_ACTIVE, 0, ""};
-    assert_int_equal(run(&agent, "start", WAITS), PCMK_OCF_OK);
+    assert_int_equal(run(&agent, "start", FEW_PROBES), PCMK_OCF_OK);
     assert_int_equal(the.n_probes, 2);
     assert_int_equal(the.n_acquires, 0);
     assert_string_equal(told, "");
@@ -734,7 +809,7 @@ ocf_start_settling_then_lost_is_acquired_again(void **state)
     (void)state;
     the.probes[0] = (struct answer){OCF_PROPAGATING, -ERR_CONFLICT, "PENDING"};
     the.probes[1] = (struct answer){OCF_ELSEWHERE, -ERR_NOT_FOUND, "another value"};
-    assert_int_equal(run(&agent, "start", WAITS), PCMK_OCF_UNKNOWN_ERROR);
+    assert_int_equal(run(&agent, "start", FEW_PROBES), PCMK_OCF_UNKNOWN_ERROR);
     assert_int_equal(the.n_acquires, 1);
     assert_string_equal(
         told, "ocf-exit-reason:clients not served by this node, timed out: another value\n");
@@ -783,7 +858,7 @@ ocf_start_that_wrote_nothing_writes_as_soon_as_it_sees_why(void **state)
     /* It does not ask without a pause for what does not come. */
     the.nothing_to_write = true;
     the.probes[2] = (struct answer){OCF_ELSEWHERE, -ERR_NOT_FOUND, "it leads to another"};
-    assert_int_equal(run(&agent, "start", WAITS), PCMK_OCF_UNKNOWN_ERROR);
+    assert_int_equal(run(&agent, "start", FEW_PROBES), PCMK_OCF_UNKNOWN_ERROR);
     assert_uint_in_range(the.n_acquires, 2, ANSWERS_MAX);
 }
 
@@ -794,13 +869,13 @@ ocf_start_whose_writes_stay_open_pauses_and_tells_why(void **state)
     (void)state;
     the.probes[0] = (struct answer){OCF_ELSEWHERE, -ERR_NOT_FOUND, "it leads to another"};
     the.acquire = (struct answer){OCF_UNKNOWN, -ERR_UNCERTAIN, "the answer was lost"};
-    assert_int_equal(run(&agent, "start", WAITS), PCMK_OCF_UNKNOWN_ERROR);
+    assert_int_equal(run(&agent, "start", FEW_PROBES), PCMK_OCF_UNKNOWN_ERROR);
     assert_uint_in_range(the.n_acquires, 3, ANSWERS_MAX);
     assert_non_null(
         strstr(told, "ocf-exit-reason:clients not served by this node: the answer was lost"));
     /* So it is when the time ends during a read. */
     the.probes[1] = (struct answer){OCF_UNKNOWN, -ERR_DEADLINE, "no time left"};
-    assert_int_equal(run(&agent, "start", HARDLY), PCMK_OCF_UNKNOWN_ERROR);
+    assert_int_equal(run(&agent, "start", ONE_PROBE), PCMK_OCF_UNKNOWN_ERROR);
     assert_non_null(
         strstr(told, "ocf-exit-reason:clients not served by this node: the answer was lost"));
     /* One that was looked for and not found is repeated at once. */
@@ -861,7 +936,7 @@ ocf_start_confirms_what_aws_does_not_show(void **state)
     assert_int_equal(the.n_acquires, 4);
     assert_non_null(strstr(told, "ocf-exit-reason:clients not served by this node: no route"));
     /* Without the time for it the fault is not certain. */
-    assert_int_equal(run(&agent, "start", HARDLY), PCMK_OCF_UNKNOWN_ERROR);
+    assert_int_equal(run(&agent, "start", ONE_PROBE), PCMK_OCF_UNKNOWN_ERROR);
     assert_non_null(strstr(told, "no route"));
     the.acquire_next = (struct answer){OCF_UNKNOWN, 0, "accepted"};
     the.probes[2] = (struct answer){OCF_ACTIVE, 0, ""};
@@ -886,7 +961,7 @@ ocf_start_anew_that_may_not_write_believes_what_it_sees(void **state)
     the.probes[1] = (struct answer){OCF_ELSEWHERE, -ERR_NOT_FOUND, "it leads to another"};
     the.probes[2] = (struct answer){OCF_ACTIVE, 0, ""};
     the.acquire_next = (struct answer){OCF_UNKNOWN, 0, "accepted"};
-    assert_int_equal(run(&agent, "start", WAITS), PCMK_OCF_OK);
+    assert_int_equal(run(&agent, "start", FEW_PROBES), PCMK_OCF_OK);
     assert_int_equal(the.n_acquires, 2);
     assert_int_equal(the.n_rewrites, 1);
 }
@@ -914,7 +989,7 @@ ocf_start_unknown_at_the_deadline_fails(void **state)
 {
     (void)state;
     the.probes[0] = (struct answer){OCF_UNKNOWN, -ERR_CONNECT, "nobody there"};
-    assert_int_equal(run(&agent, "start", HARDLY), PCMK_OCF_UNKNOWN_ERROR);
+    assert_int_equal(run(&agent, "start", ONE_PROBE), PCMK_OCF_UNKNOWN_ERROR);
     assert_int_equal(the.n_acquires, 0);
     assert_non_null(strstr(told, "ocf-exit-reason:clients not served by this node: nobody there"));
 }
@@ -942,7 +1017,7 @@ ocf_start_without_time_for_another_look_tells_what_it_saw(void **state)
     (void)state;
     the.probes[0] = (struct answer){OCF_UNKNOWN, -ERR_CONNECT, "cannot connect"};
     the.probes[1] = (struct answer){OCF_UNKNOWN, -ERR_DEADLINE, "no turn in time"};
-    assert_int_equal(run(&agent, "start", WAITS), PCMK_OCF_UNKNOWN_ERROR);
+    assert_int_equal(run(&agent, "start", FEW_PROBES), PCMK_OCF_UNKNOWN_ERROR);
     assert_true(the.n_probes > 1);
     assert_non_null(strstr(told, "cannot connect"));
     assert_null(strstr(told, "no turn in time"));
@@ -1011,7 +1086,7 @@ ocf_monitor_without_time_to_confirm_a_loss_cannot_tell(void **state)
                   "monitor timeout: it leads to another\n");
         assert_int_equal(the.n_probes, 1);
         /* Time for one more look, and the loss is one; so it is with the timeout we advise. */
-        assert_int_equal(run(&agent, "monitor", WAITS), PCMK_OCF_NOT_RUNNING);
+        assert_int_equal(run(&agent, "monitor", FEW_PROBES), PCMK_OCF_NOT_RUNNING);
         assert_int_equal(the.n_probes, 2);
     }
     assert_int_equal(run(&agent, "monitor", "30000"), PCMK_OCF_NOT_RUNNING);
@@ -1134,7 +1209,7 @@ ocf_reload_reports_the_error_of_its_first_read(void **state)
     the.local = OCF_ACTIVE;
     the.probes[0] = (struct answer){OCF_UNKNOWN, -ERR_TIMEOUT, "no answer in time: host"};
     the.probes[1] = (struct answer){OCF_UNKNOWN, -ERR_DEADLINE, "deadline reached"};
-    assert_int_equal(run(&agent, "reload-agent", HARDLY), PCMK_OCF_OK);
+    assert_int_equal(run(&agent, "reload-agent", ONE_PROBE), PCMK_OCF_OK);
     assert_string_equal(
         told,
         "ocf-exit-reason:unknown if clients served, not reloaded: no answer in time: host; check "
@@ -1479,7 +1554,7 @@ ocf_main_leaves_no_copy_of_its_memory(void **state)
     (void)state;
     assert_int_equal(setenv("SSLKEYLOGFILE", "/nonexistent/keys", 1), 0);
     assert_int_equal(prctl(PR_SET_DUMPABLE, 1, 0, 0, 0), 0);
-    assert_int_equal(run(&agent, "stop", WAITS), PCMK_OCF_OK);
+    assert_int_equal(run(&agent, "stop", FEW_PROBES), PCMK_OCF_OK);
     assert_int_equal(prctl(PR_GET_DUMPABLE, 0, 0, 0, 0), 0);
     assert_int_equal(getrlimit(RLIMIT_CORE, &core), 0);
     assert_int_equal(core.rlim_max, 0);
@@ -1528,6 +1603,7 @@ main(void)
         TEST(ocf_stop_that_cannot_release_fails_and_lets_nothing_go),
         TEST(ocf_stop_with_a_wrong_parameter_releases_all_the_same),
         TEST(ocf_start_uses_the_default_of_what_only_tunes),
+        TEST(ocf_start_of_a_planned_move_does_not_wait_for_aws),
         TEST(ocf_monitor_goes_on_with_the_old_parameters),
         TEST(ocf_monitor_with_old_parameters_claims_no_more_than_it_knows),
         TEST(ocf_reason_of_an_agent_without_clients_says_so),

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Failover with each agent, in a real cluster, in a group with a typical service.
 
-There are three tests for each agent: the active node is put on standby, it loses its power, and the
-agent's changes are undone by hand. A client sends requests during the tests. Its outages are
+For each agent, the active node is put on standby, it loses its power, the agent's changes are undone
+by hand, and AWS fails during a switchover. A client sends requests during the tests. Its outages are
 recorded in build/check/outages.jsonl, with the cluster's share: detection and fencing.
 """
 
@@ -150,6 +150,22 @@ def test_planned_move(cluster: Cluster, watch: Watch) -> None:
     watch.record_outage(cluster.method.access.agent, "planned move")
     assert watch.answered_by == [first, heir]
     assert watch.fail_count(ADDRESS) == 0
+    assert watch.fenced == []
+
+
+def test_switchover_without_aws(cluster: Cluster, watch: Watch) -> None:
+    """The service returns while AWS is still down. The load balancer's probe needs no AWS."""
+    lab, first = cluster.lab, watch.active
+    command = ["ocf-aws", "switchover-unchecked", GROUP, "--to", watch.other(first)]
+    for api in ("ec2", "route53"):
+        lab.fault(api, "refuse")
+    try:
+        done = lab.exec(first, *command, check=False, timeout_s=170)
+        assert done.returncode == (0 if cluster.method is PROBE else 2), done.stderr
+        watch.wait_served_by(watch.other(first) if cluster.method is PROBE else first)
+    finally:
+        lab.clear_faults()
+        lab.exec(first, "crm_resource", "--cleanup")
     assert watch.fenced == []
 
 

@@ -111,6 +111,33 @@ def test_failed_start_returns_and_stays(operator, tmp_path):
     assert max(each.began for each in outages(tmp_path)) < returned
 
 
+@pytest.mark.parametrize("fault", ["refuse", "hang", "throttle"])
+def test_outage_of_aws_after_the_check_returns(operator, tmp_path, fault):
+    active, standby = operator.roles("shop")
+    stop = "sed -i '1a while [ -e /tmp/hold ]; do sleep 0.1; done' /srv/shop/bin/stop"
+    for node in operator.nodes:
+        operator.run(node, "sh", "-c", stop)
+    with asking(operator, tmp_path), broken(operator, active, "touch /tmp/hold"):
+        command = operator.lab.command(active, "ocf-aws", "switchover", "shop")
+        try:
+            with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as moving:
+                assert any(line.startswith("moving") for line in moving.stdout)
+                operator.lab.fault("ec2", fault)
+                operator.run(active, "rm", "/tmp/hold")
+                said = moving.stdout.read()
+            print(said, outages(tmp_path))
+            assert f"shop runs on {active} and answers" in said
+            assert moving.returncode == INCOMPLETE
+            assert setup.served_by(operator.lab, "client", OWN.url) == f"shop {active}"
+            returned = time.monotonic()
+        finally:
+            operator.lab.clear_faults()
+            OWN.install_on(operator.lab, standby)
+    status.wait_for(operator.lab, active, None)
+    assert operator.roles("shop")[0] == active
+    assert max(each.began for each in outages(tmp_path)) < returned
+
+
 def test_service_that_starts_closed_to_clients_returns(operator):
     active, standby = operator.roles("shop")
     with broken(operator, standby, "sed -i s/0.0.0.0/127.0.0.1/ /srv/shop/etc/app.conf"):
@@ -173,6 +200,10 @@ def test_drained_node_tells_a_silent_cluster_from_a_stopped_one(operator):
     silent = "mkdir -p /tmp/silent; ln -s /bin/false /tmp/silent/cibadmin; PATH=/tmp/silent:$PATH"
     assert operator.attempt(standby, "sh", "-c", f"{silent} ocf-aws drain").returncode == WRONG_CALL
     operator.run(standby, "systemctl", "is-active", "pacemaker")
+    operator.run(standby, "systemctl", "stop", "pacemaker")
+    silent = "ln -s /bin/false /tmp/silent/corosync-quorumtool; PATH=/tmp/silent:$PATH"
+    assert operator.attempt(standby, "sh", "-c", f"{silent} ocf-aws drain").returncode == REFUSED
+    operator.run(standby, "systemctl", "is-active", "corosync")
     operator.verb(standby, "drain")
     remedy = status.ask(operator.lab, standby).finding("drained-here")["command"]
     operator.run(standby, "sh", "-c", remedy)
