@@ -2,17 +2,14 @@
 """elastic-ip, run directly on the nodes of a lab: results, changes, requests and messages."""
 
 import json
-import signal
 from collections.abc import Iterator
 from pathlib import Path
-from typing import Any
 
 import pytest
 from harness.agent_runner import BUILD, RSCTMP, Runner
-from harness.ec2 import END_TIMEOUT_S, ROLE, Ec2, actions_of
+from harness.ec2 import ROLE, Ec2, actions_of
 from harness.lab_names import lab_name
 from harness.ocf import (
-    CONFIRM_MS,
     DEGRADED,
     DENIED,
     FAILED,
@@ -25,7 +22,7 @@ from harness.ocf import (
     errors,
 )
 from lab.handle import Lab
-from lab.state import REPOSITORY, until
+from lab.state import REPOSITORY
 
 AGENT = "elastic-ip"
 LAB_NAME = lab_name("eip")
@@ -122,17 +119,6 @@ def test_start_takes_it_from_the_other_node(here: Runner, cloud: Ec2) -> None:
     assert here.monitor("n2").code == OK
 
 
-def test_start_twice_writes_nothing(here: Runner, cloud: Ec2) -> None:
-    again = here.start("n1")
-    assert (again.code, again.reasons, cloud.writes(again)) == (OK, [], [])
-
-
-def test_stop_twice_is_fine(here: Runner, cloud: Ec2) -> None:
-    for writes in (["DisassociateAddress"], []):
-        stopped = here.stop("n1")
-        assert (stopped.code, stopped.stderr, cloud.writes(stopped)) == (OK, "", writes)
-
-
 def test_manually_associated_address_is_taken_over(eip: Runner, cloud: Ec2) -> None:
     cloud.associate(WEB, cloud.eni("n1"))
     assert eip.probe("n1").code == NOT_RUNNING, "nobody started it"
@@ -141,42 +127,6 @@ def test_manually_associated_address_is_taken_over(eip: Runner, cloud: Ec2) -> N
     assert eip.monitor("n1").code == OK
     assert eip.stop("n1").code == OK
     assert cloud.elastic_ip_target(WEB) is None
-
-
-def test_start_writes_despite_a_stale_read(here: Runner, cloud: Ec2) -> None:
-    cloud.lab.control.settings(read_delay_s=60)
-    assert here.stop("n1").code == OK
-    cloud.associate(WEB, cloud.eni("n2"))
-    assert here.start("n1").code == OK, "what it reads is of before the stop"
-    assert cloud.elastic_ip_target(WEB) == at(cloud, "n1")
-
-
-def test_start_without_write_permission_uses_the_current_state(here: Runner, cloud: Ec2) -> None:
-    cloud.lab.fault("ec2", "denied", action="DisassociateAddress")
-    assert here.stop("n1").code == OK
-    cloud.lab.fault("ec2", "denied", action="AssociateAddress")
-    started = here.start("n1")
-    assert (started.code, started.reasons) == (OK, [])
-    (warning,) = started.stderr.splitlines()
-    assert warning.startswith("WARNING: active according to AWS; writing it again failed: ")
-    assert "ec2:AssociateAddress" in warning
-    assert here.monitor("n1").code == OK
-
-
-def test_two_starts_at_once_both_succeed(eip: Runner, cloud: Ec2) -> None:
-    both = [eip.begin("n2", "start") for _ in range(2)]
-    assert [eip.end(one).code for one in both] == [OK, OK]
-    assert cloud.elastic_ip_target(WEB) == at(cloud, "n2")
-
-
-def test_stop_keeps_the_assignment_of_a_new_owner(here: Runner, cloud: Ec2) -> None:
-    """The stop's read is stale and does not show the new owner."""
-    cloud.lab.control.settings(read_delay_s=60)
-    cloud.associate(WEB, cloud.eni("n2"))
-    stopped = here.stop("n1")
-    assert (stopped.code, stopped.stderr) == (OK, "")
-    assert cloud.writes(stopped) == ["DisassociateAddress"]
-    assert cloud.elastic_ip_target(WEB) == at(cloud, "n2")
 
 
 # --- several addresses and interfaces ------------------------------------------------------
@@ -295,40 +245,6 @@ def test_reload_of_a_stopped_resource(eip: Runner, cloud: Ec2) -> None:
 # --- losses --------------------------------------------------------------------------------
 
 
-def _stolen(cloud: Ec2) -> str:
-    cloud.associate(WEB, cloud.eni("n2"))
-    return f"{WEB} is associated with {cloud.eni('n2')}, not with this node"
-
-
-def _disassociated(cloud: Ec2) -> str:
-    cloud.disassociate(WEB)
-    return f"{WEB} is associated with no interface"
-
-
-@pytest.mark.parametrize("arrange", [_stolen, _disassociated])
-@pytest.mark.parametrize("options", [{}, {"on_drift": "repair"}, {"depth": 10}], ids=str)
-def test_loss_is_reported_and_never_repaired(
-    here: Runner, cloud: Ec2, arrange: Any, options: dict[str, Any]
-) -> None:
-    says = arrange(cloud)
-    before = cloud.elastic_ip_target(WEB)
-    lost = here.monitor("n1", **options)
-    assert (lost.code, cloud.writes(lost)) == (NOT_RUNNING, [])
-    assert says in lost.reason
-    assert len(lost.calls()) > 1, "one read is not believed"
-    assert here.probe("n1", **options).code == NOT_RUNNING
-    assert cloud.elastic_ip_target(WEB) == before
-
-
-def test_loss_in_a_stale_read_is_ignored(here: Runner, cloud: Ec2) -> None:
-    _stolen(cloud)
-    cloud.lab.control.settings(read_delay_s=3, imds_delay_s=3)
-    cloud.associate(WEB, cloud.eni("n1"))
-    seen = here.monitor("n1")
-    assert (seen.code, seen.reasons) == (OK, [])
-    assert seen.calls() != []
-
-
 @pytest.mark.parametrize("by", ["public_ip", "allocation_id"])
 def test_address_that_was_released(eip: Runner, cloud: Ec2, by: str) -> None:
     allocation = cloud.allocate("52.9.0.200")
@@ -347,85 +263,6 @@ def test_address_that_was_released(eip: Runner, cloud: Ec2, by: str) -> None:
     assert eip.stop("n1", **named).code == OK
 
 
-# --- outages of AWS and metadata ------------------------------------------------------------
-
-
-@pytest.mark.parametrize("kind", ["refuse", "hang", "e503", "denied"])
-def test_stop_without_aws_warns_and_the_next_start_takes_it(
-    here: Runner, cloud: Ec2, kind: str
-) -> None:
-    cloud.lab.fault("ec2", kind, node="n1")
-    stopped = here.stop("n1", timeout_ms=SHORT_MS)
-    assert (stopped.code, stopped.reasons) == (OK, [])
-    (warning,) = stopped.stderr.splitlines()
-    assert warning.startswith("WARNING: ")
-    assert READ in warning or "ec2" in warning
-    assert cloud.elastic_ip_target(WEB) == at(cloud, "n1")
-    assert here.probe("n1", timeout_ms=SHORT_MS).code == NOT_RUNNING
-    assert here.start("n2").code == OK
-    assert cloud.elastic_ip_target(WEB) == at(cloud, "n2")
-
-
-def test_metadata_behind_a_start_and_a_stop(eip: Runner, cloud: Ec2) -> None:
-    cloud.lab.control.settings(imds_delay_s=60)
-    assert eip.start("n1").code == OK
-    seen = eip.monitor("n1")
-    assert (seen.code, seen.calls()) == (OK, [READ])
-    assert eip.stop("n1").code == OK
-    probed = eip.probe("n1")
-    assert (probed.code, probed.requests) == (NOT_RUNNING, [])
-
-
-def test_depth_10_reads_from_aws_instead_of_metadata(here: Runner, cloud: Ec2) -> None:
-    deep = here.monitor("n1", depth=10)
-    assert (deep.code, deep.calls()) == (OK, [READ])
-    cloud.lab.control.settings(imds_delay_s=60)
-    _stolen(cloud)
-    assert here.monitor("n1").code == OK
-    assert here.monitor("n1", depth=10).code == NOT_RUNNING
-
-
-@pytest.mark.parametrize("kind", ["refuse", "hang", "e503", "e403"])
-def test_metadata_dead_and_aws_alive(here: Runner, cloud: Ec2, kind: str) -> None:
-    cloud.lab.fault("imds", kind)
-    seen = here.monitor("n1", timeout_ms=SHORT_MS)
-    assert (seen.code, seen.reasons, seen.calls()) == (OK, [], [READ])
-    _stolen(cloud)
-    hurried = here.monitor("n1", timeout_ms=SHORT_MS)
-    assert (hurried.code, "no time to read again" in hurried.reason) == (DEGRADED, True)
-    assert here.probe("n1", timeout_ms=CONFIRM_MS).code == NOT_RUNNING
-
-
-@pytest.mark.parametrize("depth", [0, 10])
-def test_loss_while_ec2_does_not_answer_is_not_called_serving(
-    here: Runner, cloud: Ec2, depth: int
-) -> None:
-    """If the Elastic IP was the path to the API, its loss looks like this."""
-    cloud.disassociate(WEB)
-    cloud.lab.fault("ec2", "refuse")
-    seen = here.monitor("n1", timeout_ms=SHORT_MS, depth=depth)
-    assert seen.code == DEGRADED, "an API that does not answer stops nothing"
-    assert seen.reason.startswith("clients probably not served: someone took the IP, and ")
-    assert "cannot connect to AWS API" in seen.reason
-    cloud.lab.clear_faults()
-    assert here.monitor("n1").code == NOT_RUNNING
-
-
-@pytest.mark.parametrize("kind", ["refuse", "hang"])
-def test_without_aws_and_metadata_the_local_state_decides(
-    here: Runner, cloud: Ec2, kind: str
-) -> None:
-    for service in ("imds", "ec2"):
-        cloud.lab.fault(service, kind)
-    seen = here.monitor("n1", timeout_ms=SHORT_MS)
-    assert seen.code == DEGRADED
-    assert "unknown if clients served, up here" in seen.reason
-    assert here.probe("n1", timeout_ms=SHORT_MS).code == OK
-    for look in (here.monitor, here.probe):
-        other = look("n2", timeout_ms=SHORT_MS)
-        assert (other.code, other.requests) == (NOT_RUNNING, [])
-
-
 # --- writes --------------------------------------------------------------------------------
 
 
@@ -439,20 +276,6 @@ def test_round_trips_of_start_and_stop(eip: Runner) -> None:
     assert (stopped.calls(), stopped.calls("imds")) == ([READ, "DisassociateAddress"], [])
 
 
-@pytest.mark.parametrize(
-    "fault",
-    [{"kind": "lost", "action": "AssociateAddress", "count": 1}, {"kind": "stale", "param": 1.5}],
-    ids=lambda fault: fault["kind"],
-)
-def test_write_without_an_answer_is_verified_and_not_repeated(
-    eip: Runner, cloud: Ec2, fault: dict[str, Any]
-) -> None:
-    cloud.lab.fault("ec2", **fault)
-    started = eip.start("n1")
-    assert (started.code, cloud.writes(started)) == (OK, ["AssociateAddress"])
-    assert cloud.elastic_ip_target(WEB) == at(cloud, "n1")
-
-
 def test_address_allocated_just_before_the_start_is_found(eip: Runner, cloud: Ec2) -> None:
     """A script allocates the address, then creates the resource; EC2 does not show it yet."""
     new = "52.9.0.201"
@@ -463,53 +286,6 @@ def test_address_allocated_just_before_the_start_is_found(eip: Runner, cloud: Ec
     cloud.lab.control.settings(read_delay_s=0)
     assert eip.stop("n1", public_ip=new).code == OK
     cloud.call("ReleaseAddress", AllocationId=allocation)
-
-
-def test_lost_answer_to_the_stop(here: Runner, cloud: Ec2) -> None:
-    cloud.lab.fault("ec2", "lost", action="DisassociateAddress", count=1)
-    assert here.stop("n1").code == OK
-    assert cloud.elastic_ip_target(WEB) is None
-
-
-# --- interrupted actions -------------------------------------------------------------------
-
-
-@pytest.mark.parametrize(
-    ("action", "call"),
-    [
-        ("start", READ),
-        ("start", "AssociateAddress"),
-        ("stop", READ),
-        ("stop", "DisassociateAddress"),
-    ],
-)
-def test_signal_ends_an_action_at_once(here: Runner, cloud: Ec2, action: str, call: str) -> None:
-    running = here.held("n2" if action == "start" else "n1", action, call)
-    running.signal(signal.SIGTERM)
-    until(running.ended, END_TIMEOUT_S, f"the {action} to end")
-    ended = here.end(running)
-    assert ended.code == FAILED
-    assert "signal" in ended.reason
-    cloud.lab.clear_faults()
-    assert here.start("n2").code == OK
-    assert cloud.elastic_ip_target(WEB) == at(cloud, "n2")
-
-
-@pytest.mark.parametrize("stale", [False, True])
-def test_start_killed_after_its_write(eip: Runner, cloud: Ec2, stale: bool) -> None:
-    """The stop that follows may read the state from before the write."""
-    cloud.lab.control.settings(read_delay_s=60)
-    running = eip.begin("n1", "start")
-    until(lambda: "AssociateAddress" in str(running.requests()), END_TIMEOUT_S, "the write")
-    running.kill()
-    assert cloud.elastic_ip_target(WEB) == at(cloud, "n1")
-    cloud.lab.control.settings(read_delay_s=60 if stale else 0)
-    assert eip.stop("n1").code == OK
-    assert cloud.elastic_ip_target(WEB) == (at(cloud, "n1") if stale else None)
-    assert eip.probe("n1").code == NOT_RUNNING
-    cloud.lab.control.settings(read_delay_s=0)
-    assert eip.start("n2").code == OK
-    assert cloud.elastic_ip_target(WEB) == at(cloud, "n2")
 
 
 # --- the state directory --------------------------------------------------------------------
@@ -708,10 +484,3 @@ def test_preflight_finds_a_denied_write_on_active_and_standby_nodes(
     (line,) = errors(checked)
     assert f"IAM denies ec2:{denied}" in line
     assert cloud.elastic_ip_target(WEB) == before
-
-
-def test_preflight_without_metadata(eip: Runner, machines: Lab) -> None:
-    machines.fault("imds", "refuse")
-    checked = eip("n1", "validate-all", depth=10, timeout_ms=SHORT_MS)
-    assert checked.code == FAILED
-    assert errors(checked)

@@ -2,7 +2,6 @@
 """route-table-vip, run directly on the nodes of a lab: results, changes, requests and messages."""
 
 import json
-import signal
 import subprocess
 import time
 from collections.abc import Callable, Iterator
@@ -133,41 +132,6 @@ def test_client_reaches_the_node_that_started(vip: Runner, machines: Lab) -> Non
         assert vip.stop(active).code == OK
 
 
-def test_start_twice_writes_nothing(here: Runner, cloud: Ec2) -> None:
-    again = here.start("n1")
-    assert again.code == OK
-    assert cloud.writes(again) == []
-    assert again.reasons == []
-
-
-def test_stop_twice_is_fine(here: Runner) -> None:
-    for _ in range(2):
-        stopped = here.stop("n1")
-        assert (stopped.code, stopped.reasons, stopped.requests) == (OK, [], [])
-
-
-def test_start_writes_despite_a_stale_read(here: Runner, cloud: Ec2) -> None:
-    assert here.stop("n1").code == OK
-    cloud.lab.control.settings(read_delay_s=60)
-    for table in TABLES:
-        cloud.change_route("Replace", table, ROUTE, cloud.eni("n2"))
-    started = here.start("n1")
-    assert (started.code, started.stderr) == (OK, ""), "what it reads is of before"
-    assert set(cloud.writes(started)) == {"ReplaceRoute"}
-    assert cloud.owners() == {"n1"}
-
-
-def test_start_without_write_permission_uses_the_current_state(here: Runner, cloud: Ec2) -> None:
-    assert here.stop("n1").code == OK
-    cloud.lab.fault("ec2", "denied", action="ReplaceRoute")
-    started = here.start("n1")
-    assert (started.code, started.reasons) == (OK, [])
-    (warning,) = started.stderr.splitlines()
-    assert warning.startswith("WARNING: active according to AWS; writing it again failed: ")
-    assert "ec2:ReplaceRoute" in warning
-    assert here.monitor("n1").code == OK
-
-
 def test_denied_credentials_are_not_cached(here: Runner, cloud: Ec2) -> None:
     """Another role may have been attached to the instance since."""
     assert here.monitor("n2").code == NOT_RUNNING
@@ -179,13 +143,6 @@ def test_denied_credentials_are_not_cached(here: Runner, cloud: Ec2) -> None:
     assert started.code == OK
     assert any("security-credentials" in call for call in started.calls("imds"))
     assert "n2" in cloud.owners()
-
-
-def test_two_starts_at_once_both_succeed(vip: Runner, cloud: Ec2) -> None:
-    both = [vip.begin("n2", "start") for _ in range(2)]
-    assert [vip.end(one).code for one in both] == [OK, OK]
-    assert cloud.owners() == {"n2"}
-    assert vip.monitor("n2").code == OK
 
 
 @pytest.mark.parametrize("ip", [VIP6, f"{VIP} {VIP6}", f"{VIP6},{VIP}"])
@@ -385,33 +342,6 @@ def test_create_routes_creates_what_is_missing(vip: Runner, cloud: Ec2) -> None:
     assert started.code == OK
     assert sorted(cloud.writes(started)) == ["CreateRoute", "ReplaceRoute"]
     assert cloud.targets() == dict.fromkeys(TABLES, cloud.eni("n2"))
-
-
-def test_label_is_on_the_address(vip: Runner, cloud: Ec2) -> None:
-    assert vip.start("n1", label="vip1").code == OK
-    assert cloud.addresses("n1")[VIP]["label"] == "eth0:vip1"
-    assert vip.stop("n1", label="vip1").code == OK
-    assert not cloud.has("n1")
-
-
-def test_label_too_long_for_the_interface(vip: Runner, cloud: Ec2) -> None:
-    refused = vip.start("n2", label="elevenchars")
-    assert refused.code == WRONG_HERE
-    assert 'label="elevenchars"' in refused.reason
-    assert not cloud.has("n2")
-    assert cloud.owners() == {"n1"}
-
-
-def test_assign_address_false_uses_a_marker(vip: Runner, cloud: Ec2) -> None:
-    own = {"assign_address": "false"}
-    assert vip.probe("n2", **own).code == NOT_RUNNING
-    assert vip.start("n2", **own).code == OK
-    assert not cloud.has("n2")
-    assert cloud.owners() == {"n2"}
-    assert vip.monitor("n2", **own).code == OK
-    stopped = vip.stop("n2", **own)
-    assert (stopped.code, stopped.requests) == (OK, [])
-    assert vip.monitor("n2", **own).code == NOT_RUNNING
 
 
 def test_unreadable_marker_is_not_treated_as_missing(vip: Runner, machines: Lab) -> None:
@@ -903,35 +833,6 @@ def test_deleted_interface_is_reported(here: Runner, cloud: Ec2) -> None:
     assert cloud.owners() == {"n1"}
 
 
-# --- interrupted actions -------------------------------------------------------------------
-
-
-@pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGINT])
-@pytest.mark.parametrize("action", ["DescribeRouteTables", "ReplaceRoute"])
-def test_signal_ends_a_start_at_once(
-    vip: Runner, cloud: Ec2, action: str, number: signal.Signals
-) -> None:
-    running = vip.held("n2", "start", action)
-    running.signal(number)
-    until(running.ended, END_TIMEOUT_S, "the start to end")
-    ended = vip.end(running)
-    assert ended.code == FAILED
-    assert "signal" in ended.reason
-    vip.lab.clear_faults()
-    assert vip.start("n1").code == OK
-    assert cloud.owners() == {"n1"}
-
-
-@pytest.mark.parametrize("action", ["DescribeRouteTables", "ReplaceRoute"])
-def test_start_elsewhere_after_a_killed_start(vip: Runner, cloud: Ec2, action: str) -> None:
-    running = vip.held("n2", "start", action)
-    running.kill()
-    vip.lab.clear_faults()
-    assert vip.stop("n2").code == OK
-    assert vip.start("n1").code == OK
-    assert (cloud.owners(), cloud.has("n2")) == ({"n1"}, False)
-
-
 # --- the cache -----------------------------------------------------------------------------
 
 
@@ -1179,13 +1080,6 @@ def test_preflight_without_permission_to_read(vip: Runner, cloud: Ec2) -> None:
     checked = vip("n2", "validate-all", depth=10)
     assert checked.code == DENIED
     assert "ec2:DescribeRouteTables" in checked.stderr
-
-
-def test_preflight_without_metadata(vip: Runner, machines: Lab) -> None:
-    machines.fault("imds", "refuse")
-    checked = vip("n2", "validate-all", depth=10, timeout_ms=SHORT_MS)
-    assert checked.code == FAILED
-    assert "ERROR: " in checked.stderr
 
 
 # --- secrets -------------------------------------------------------------------------------

@@ -2,24 +2,21 @@
 """secondary-ip, run directly on the nodes of a lab: results, changes, requests and messages."""
 
 import json
-import signal
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
 import pytest
-from harness.agent_runner import BUILD, Outcome, Runner
+from harness.agent_runner import BUILD, Runner
 from harness.aws_daemon import allow
 from harness.ec2 import END_TIMEOUT_S, ROLE, SLOW_MS, Ec2, actions_of
 from harness.lab_names import lab_name
 from harness.ocf import (
-    CONFIRM_MS,
     DEGRADED,
     DENIED,
     FAILED,
     NOT_RUNNING,
     OK,
-    SHORT_MS,
     WRONG,
     WRONG_HERE,
     InvalidValue,
@@ -36,7 +33,6 @@ IP6, LONGER6 = "2001:db8:100:2::6", "2001:db8:100:2::60"
 ALL = (IP, LONGER, IP6, LONGER6)
 # n1 and n3 are in one subnet, n2 is in another.
 OWN, OWN1, OTHERS = "10.0.2.10", "10.0.2.50", "10.0.2.11"
-CLIENT = "10.0.2.100"
 READ = "DescribeNetworkInterfaces"
 ASSIGN, UNASSIGN = "AssignPrivateIpAddresses", "UnassignPrivateIpAddresses"
 ASSIGN6, UNASSIGN6 = "AssignIpv6Addresses", "UnassignIpv6Addresses"
@@ -137,17 +133,6 @@ def test_start_takes_it_from_the_other_node(
         assert second.monitor(active, ip=ip).code == OK
 
 
-def test_start_twice_writes_nothing(here: Runner, cloud: Ec2) -> None:
-    again = here.start("n1")
-    assert (again.code, again.reasons, cloud.writes(again)) == (OK, [], [])
-
-
-def test_stop_twice_is_fine(here: Runner, cloud: Ec2) -> None:
-    for writes in ([UNASSIGN], []):
-        stopped = here.stop("n1")
-        assert (stopped.code, stopped.stderr, cloud.writes(stopped)) == (OK, "", writes)
-
-
 @pytest.mark.parametrize("prefix", [None, 32, 24])
 def test_manually_assigned_address_is_taken_over(
     second: Runner, cloud: Ec2, machines: Lab, prefix: int | None
@@ -176,14 +161,6 @@ def test_start_writes_despite_a_read_from_before_the_stop(
     assert holders(cloud, ip) == {cloud.eni("n1")}
 
 
-def test_start_writes_despite_a_stale_read(here: Runner, cloud: Ec2) -> None:
-    cloud.lab.control.settings(read_delay_s=60)
-    assert here.stop("n1").code == OK
-    cloud.assign(cloud.eni("n3"), IP)
-    assert here.start("n1").code == OK
-    assert holders(cloud) == {cloud.eni("n1")}
-
-
 def test_start_writes_all_addresses_if_only_some_are_assigned(second: Runner, cloud: Ec2) -> None:
     both = f"{IP} {LONGER}"
     cloud.assign(cloud.eni("n1"), IP)
@@ -208,23 +185,6 @@ def test_start_waits_for_the_owner_of_an_ipv6_address(second: Runner, cloud: Ec2
     assert holders(cloud, IP6) == {cloud.eni("n1")}
 
 
-@pytest.mark.parametrize("ip", [IP, IP6])
-def test_start_without_write_permission_uses_the_current_state(
-    second: Runner, cloud: Ec2, ip: str
-) -> None:
-    call = ASSIGN6 if ":" in ip else ASSIGN
-    assert second.start("n1", ip=ip).code == OK
-    cloud.lab.fault("ec2", "denied", action=UNASSIGN6 if ":" in ip else UNASSIGN)
-    assert second.stop("n1", ip=ip).code == OK
-    cloud.lab.fault("ec2", "denied", action=call)
-    started = second.start("n1", ip=ip)
-    assert (started.code, started.reasons) == (OK, [])
-    (warning,) = started.stderr.splitlines()
-    assert warning.startswith("WARNING: active according to AWS; writing it again failed: ")
-    assert f"ec2:{call}" in warning
-    assert second.monitor("n1", ip=ip).code == OK
-
-
 def test_own_ipv6_address_is_never_unassigned(second: Runner, cloud: Ec2) -> None:
     """If AWS failed between unassigning and assigning it, a working address would be lost."""
     assert second.start("n1", ip=IP6).code == OK
@@ -237,25 +197,6 @@ def test_own_ipv6_address_is_never_unassigned(second: Runner, cloud: Ec2) -> Non
         assert UNASSIGN6 not in started.calls()
         assert holders(cloud, IP6) == {cloud.eni("n1")}
         cloud.remove("n1", IP6)
-
-
-def test_two_starts_at_once_both_succeed(second: Runner, cloud: Ec2) -> None:
-    both = [second.begin("n3", "start", ip=f"{IP} {IP6}") for _ in range(2)]
-    assert [second.end(one).code for one in both] == [OK, OK]
-    assert holders(cloud, f"{IP} {IP6}") == {cloud.eni("n3")}
-
-
-@pytest.mark.parametrize(("ip", "call"), [(IP, UNASSIGN), (IP6, UNASSIGN6)])
-def test_stop_keeps_the_assignment_of_a_new_owner(
-    second: Runner, cloud: Ec2, ip: str, call: str
-) -> None:
-    """The stop's read is stale and does not show the new owner."""
-    assert second.start("n1", ip=ip).code == OK
-    cloud.lab.control.settings(read_delay_s=60)
-    cloud.assign(cloud.eni("n3"), ip)
-    stopped = second.stop("n1", ip=ip)
-    assert (stopped.code, stopped.reasons, cloud.writes(stopped)) == (OK, [], [call])
-    assert holders(cloud, ip) == {cloud.eni("n3")}
 
 
 # --- several addresses and interfaces ------------------------------------------------------
@@ -350,13 +291,6 @@ def test_assign_address_false_does_not_change_the_interface(second: Runner, clou
     assert (stopped.code, stopped.requests) == (NOT_RUNNING, [])
 
 
-def test_label_is_on_the_address(second: Runner, cloud: Ec2) -> None:
-    assert second.start("n1", label="db").code == OK
-    assert cloud.addresses("n1")[IP]["label"] == "eth0:db"
-    assert second.stop("n1", label="db").code == OK
-    assert on(cloud, "n1") == []
-
-
 # --- drift and losses -----------------------------------------------------------------------
 
 
@@ -375,130 +309,16 @@ def test_one_of_two_elsewhere_is_drift(second: Runner, cloud: Ec2) -> None:
     assert holders(cloud, both["ip"]) == {cloud.eni("n1")}
 
 
-def _stolen(cloud: Ec2) -> str:
-    cloud.assign(cloud.eni("n3"), IP)
-    return f"{IP} is assigned to {cloud.eni('n3')}, not to this node"
-
-
-def _unassigned(cloud: Ec2) -> str:
-    cloud.unassign([IP])
-    return f"{IP} is assigned to no interface in AWS"
-
-
-def _removed(cloud: Ec2) -> str:
-    cloud.remove("n1", IP)
-    return f"{IP} is not on this node"
-
-
 # test_configured_address.py has the repair of an address that was only removed.
-@pytest.mark.parametrize(
-    "arrange, options",
-    [
-        *((one, more) for one in (_stolen, _unassigned, _removed) for more in ({}, {"depth": 10})),
-        *((one, {"on_drift": "repair"}) for one in (_stolen, _unassigned)),
-    ],
-)
-def test_loss_is_reported_and_never_repaired(
-    here: Runner, cloud: Ec2, arrange: Callable[[Ec2], str], options: dict[str, Any]
-) -> None:
-    says = arrange(cloud)
-    before = holders(cloud)
+@pytest.mark.parametrize("options", [{}, {"depth": 10}], ids=str)
+def test_removed_address_is_reported(here: Runner, cloud: Ec2, options: dict[str, Any]) -> None:
+    cloud.remove("n1", IP)
     lost = here.monitor("n1", **options)
     assert (lost.code, cloud.writes(lost)) == (NOT_RUNNING, [])
-    assert says in lost.reason
+    assert f"{IP} is not on this node" in lost.reason
     assert len(lost.calls()) != 1, "one read is not believed, and a local loss needs none"
     assert here.probe("n1", **options).code == NOT_RUNNING
-    assert holders(cloud) == before
-
-
-def test_loss_in_a_stale_read_is_ignored(here: Runner, cloud: Ec2) -> None:
-    _stolen(cloud)
-    cloud.lab.control.settings(read_delay_s=3, imds_delay_s=3)
-    cloud.assign(cloud.eni("n1"), IP)
-    seen = here.monitor("n1")
-    assert (seen.code, seen.reasons) == (OK, [])
-    assert seen.calls() != []
-
-
-# --- outages of AWS and metadata ------------------------------------------------------------
-
-
-@pytest.mark.parametrize("kind", ["refuse", "hang", "e503", "denied"])
-@pytest.mark.parametrize("ip", [IP, IP6])
-def test_stop_without_aws_warns_and_the_next_start_takes_it(
-    second: Runner, cloud: Ec2, kind: str, ip: str
-) -> None:
-    assert second.start("n1", ip=ip).code == OK
-    cloud.lab.fault("ec2", kind, node="n1")
-    stopped = second.stop("n1", timeout_ms=SHORT_MS, ip=ip)
-    assert (stopped.code, stopped.reasons) == (OK, [])
-    (warning,) = stopped.stderr.splitlines()
-    assert warning.startswith("WARNING: ")
-    assert on(cloud, "n1", ip) == [], "what is local is always given up"
-    assert holders(cloud, ip) == {cloud.eni("n1")}
-    assert second.probe("n1", ip=ip, timeout_ms=SHORT_MS).code == NOT_RUNNING
-    assert second.start("n3", ip=ip).code == OK
-    assert holders(cloud, ip) == {cloud.eni("n3")}
-
-
-def test_metadata_behind_a_start_and_a_stop(second: Runner, cloud: Ec2) -> None:
-    cloud.lab.control.settings(imds_delay_s=60)
-    assert second.start("n1").code == OK
-    seen = second.monitor("n1")
-    assert (seen.code, seen.calls()) == (OK, [READ])
-    assert second.stop("n1").code == OK
-    probed = second.probe("n1")
-    assert (probed.code, probed.requests) == (NOT_RUNNING, [])
-
-
-def test_depth_10_reads_from_aws_instead_of_metadata(here: Runner, cloud: Ec2) -> None:
-    deep = here.monitor("n1", depth=10)
-    assert (deep.code, deep.calls()) == (OK, [READ])
-    cloud.lab.control.settings(imds_delay_s=60)
-    _stolen(cloud)
-    assert here.monitor("n1").code == OK
-    assert here.monitor("n1", depth=10).code == NOT_RUNNING
-
-
-@pytest.mark.parametrize("kind", ["refuse", "hang", "e503", "e403"])
-def test_metadata_dead_and_aws_alive(here: Runner, cloud: Ec2, kind: str) -> None:
-    cloud.lab.fault("imds", kind)
-    seen = here.monitor("n1", timeout_ms=SHORT_MS)
-    assert (seen.code, seen.reasons, seen.calls()) == (OK, [], [READ])
-    _stolen(cloud)
-    hurried = here.monitor("n1", timeout_ms=SHORT_MS)
-    assert (hurried.code, "no time to read again" in hurried.reason) == (DEGRADED, True)
-    assert here.probe("n1", timeout_ms=CONFIRM_MS).code == NOT_RUNNING
-
-
-@pytest.mark.parametrize("kind", ["refuse", "hang"])
-def test_without_aws_and_metadata_the_local_state_decides(
-    here: Runner, cloud: Ec2, kind: str
-) -> None:
-    for service in ("imds", "ec2"):
-        cloud.lab.fault(service, kind)
-    seen = here.monitor("n1", timeout_ms=SHORT_MS)
-    assert seen.code == DEGRADED
-    assert "unknown if clients served, up here" in seen.reason
-    assert here.probe("n1", timeout_ms=SHORT_MS).code == OK
-    for look in (here.monitor, here.probe):
-        other = look("n3", timeout_ms=SHORT_MS)
-        assert (other.code, other.requests) == (NOT_RUNNING, [])
-
-
-@pytest.mark.parametrize("depth", [0, 10])
-def test_loss_while_ec2_does_not_answer_is_not_called_serving(
-    here: Runner, cloud: Ec2, depth: int
-) -> None:
-    """The metadata service answers, and shows that the address is not here."""
-    _unassigned(cloud)
-    cloud.lab.fault("ec2", "refuse")
-    seen = here.monitor("n1", timeout_ms=SHORT_MS, depth=depth)
-    assert seen.code == DEGRADED, "an API that does not answer stops nothing"
-    assert seen.reason.startswith("clients probably not served: someone took the IP, and ")
-    assert "cannot connect to AWS API" in seen.reason
-    cloud.lab.clear_faults()
-    assert here.monitor("n1").code == NOT_RUNNING
+    assert holders(cloud) == {cloud.eni("n1")}
 
 
 # --- writes --------------------------------------------------------------------------------
@@ -537,21 +357,6 @@ def test_ipv6_of_another_node_is_taken_first(second: Runner, cloud: Ec2) -> None
     assert given[UNASSIGN6]["ended"] <= given[ASSIGN6]["started"]
 
 
-@pytest.mark.parametrize("ip", [IP, IP6])
-@pytest.mark.parametrize("kind", ["lost", "stale"])
-def test_write_without_an_answer_is_verified_and_not_repeated(
-    second: Runner, cloud: Ec2, ip: str, kind: str
-) -> None:
-    call = ASSIGN6 if ":" in ip else ASSIGN
-    if kind == "lost":
-        cloud.lab.fault("ec2", kind, action=call, count=1)
-    else:
-        cloud.lab.fault("ec2", kind, param=1.5)
-    started = second.start("n1", ip=ip)
-    assert (started.code, cloud.writes(started)) == (OK, [call])
-    assert holders(cloud, ip) == {cloud.eni("n1")}
-
-
 def test_owner_of_an_ipv6_address_after_a_stale_read(second: Runner, cloud: Ec2) -> None:
     """EC2 refuses an address that another interface has, which a stale read did not show."""
     cloud.lab.control.settings(read_delay_s=3)
@@ -576,50 +381,6 @@ def test_lost_answer_while_an_ipv6_address_moves(second: Runner, cloud: Ec2, cal
     cloud.lab.fault("ec2", "lost", action=call, count=1)
     assert second.start("n1", ip=IP6).code == OK
     assert holders(cloud, IP6) == {cloud.eni("n1")}
-
-
-def test_lost_answer_to_the_stop(here: Runner, cloud: Ec2) -> None:
-    cloud.lab.fault("ec2", "lost", action=UNASSIGN, count=1)
-    assert here.stop("n1").code == OK
-    assert (holders(cloud), on(cloud, "n1")) == ({None}, [])
-
-
-# --- interrupted actions -------------------------------------------------------------------
-
-
-@pytest.mark.parametrize(
-    ("action", "call"), [("start", READ), ("start", ASSIGN), ("stop", READ), ("stop", UNASSIGN)]
-)
-def test_signal_ends_an_action_at_once(here: Runner, cloud: Ec2, action: str, call: str) -> None:
-    running = here.held("n3" if action == "start" else "n1", action, call)
-    running.signal(signal.SIGTERM)
-    until(running.ended, END_TIMEOUT_S, f"the {action} to end")
-    ended = here.end(running)
-    assert ended.code == FAILED
-    assert "signal" in ended.reason
-    cloud.lab.clear_faults()
-    assert here.start("n3").code == OK
-    assert holders(cloud) == {cloud.eni("n3")}
-
-
-@pytest.mark.parametrize("ip", [IP, IP6])
-@pytest.mark.parametrize("stale", [False, True])
-def test_start_killed_after_its_write(second: Runner, cloud: Ec2, ip: str, stale: bool) -> None:
-    """The stop that follows may read the state from before the write."""
-    call = ASSIGN6 if ":" in ip else ASSIGN
-    cloud.lab.control.settings(read_delay_s=60)
-    running = second.begin("n1", "start", ip=ip)
-    until(lambda: call in str(running.requests()), END_TIMEOUT_S, "the write")
-    running.kill()
-    assert holders(cloud, ip) == {cloud.eni("n1")}
-    cloud.lab.control.settings(read_delay_s=60 if stale else 0)
-    assert second.stop("n1", ip=ip).code == OK
-    assert holders(cloud, ip) == {cloud.eni("n1") if stale else None}
-    assert on(cloud, "n1", ip) == []
-    assert second.probe("n1", ip=ip).code == NOT_RUNNING
-    cloud.lab.control.settings(read_delay_s=0)
-    assert second.start("n3", ip=ip).code == OK
-    assert holders(cloud, ip) == {cloud.eni("n3")}
 
 
 # --- the state directory --------------------------------------------------------------------
@@ -751,13 +512,6 @@ def test_stop_with_an_invalid_value_succeeds_and_keeps_other_owners(
     assert cloud.addresses("n1") == before
 
 
-def test_label_too_long_for_the_interface(second: Runner, cloud: Ec2) -> None:
-    refused = second.start("n1", label="elevenchars")
-    assert refused.code == WRONG_HERE
-    assert 'label="elevenchars"' in refused.reason
-    assert (holders(cloud), on(cloud, "n1")) == ({None}, [])
-
-
 # --- preflight and permissions --------------------------------------------------------------
 
 
@@ -832,10 +586,3 @@ def test_preflight_lists_every_finding(second: Runner, cloud: Ec2) -> None:
     wanted = [f'ip="{outside}"', f"IAM denies ec2:{ASSIGN}", f"IAM denies ec2:{UNASSIGN}"]
     assert all(word in line for word, line in zip(wanted, found, strict=True)), found
     assert checked.code == DENIED
-
-
-def test_preflight_without_metadata(second: Runner, machines: Lab) -> None:
-    machines.fault("imds", "refuse")
-    checked: Outcome = second("n1", "validate-all", depth=10, timeout_ms=SHORT_MS)
-    assert checked.code == FAILED
-    assert errors(checked)

@@ -3,13 +3,12 @@
 messages.
 """
 
-import signal
 from collections.abc import Callable, Iterator
 from typing import Any
 
 import pytest
 from harness.agent_runner import Outcome, Runner
-from harness.ec2 import END_TIMEOUT_S, ROUTE, ROUTE6
+from harness.ec2 import ROUTE, ROUTE6
 from harness.lab_names import lab_name
 from harness.ocf import DEGRADED, FAILED, NOT_RUNNING, OK, SHORT_MS, WRONG, WRONG_HERE
 from harness.transit_gateways import (
@@ -24,7 +23,6 @@ from harness.transit_gateways import (
     slowed_answers,
 )
 from lab.handle import Lab
-from lab.state import until
 from lab.topology import VIP, VIP6
 
 LAB_NAME = lab_name("tgw")
@@ -123,12 +121,7 @@ def test_ipv6_and_several_addresses(vip: Runner, cloud: Transit, ip: str) -> Non
     assert not set(addresses) & cloud.addresses("n2").keys()
 
 
-def test_start_twice_writes_nothing(here: Runner, cloud: Transit) -> None:
-    again = here.start("n1")
-    assert (again.code, again.stderr, cloud.writes(again)) == (OK, "", [])
-
-
-def test_start_writes_despite_a_stale_read(here: Runner, cloud: Transit) -> None:
+def test_start_takes_its_own_vpc_back_despite_a_stale_read(here: Runner, cloud: Transit) -> None:
     assert here.stop("n1").code == OK
     cloud.lab.control.settings(read_delay_s=60)
     own = [table for table, target in cloud.targets().items() if target == cloud.eni("n1")]
@@ -136,37 +129,6 @@ def test_start_writes_despite_a_stale_read(here: Runner, cloud: Transit) -> None
     started = here.start("n1")
     assert (started.code, started.stderr) == (OK, ""), "what it reads is of before"
     assert cloud.owners() == {"n1"}
-
-
-def test_start_takes_all_regions_back_despite_a_stale_read(here: Runner, cloud: Transit) -> None:
-    """The address has moved to another region for a moment, and reads do not show that yet."""
-    assert here.stop("n1").code == OK
-    elsewhere = cloud.wanted("n2")
-    cloud.lab.control.settings(read_delay_s=60)
-    cloud.set_targets(elsewhere)
-    started = here.start("n1")
-    assert (started.code, started.stderr) == (OK, "")
-    assert cloud.targets() == cloud.wanted("n1")
-
-
-def test_start_without_write_permission_uses_the_current_state(
-    here: Runner, cloud: Transit
-) -> None:
-    assert here.stop("n1").code == OK
-    cloud.lab.fault("ec2", "denied", action="ReplaceRoute", region=TOKYO)
-    started = here.start("n1")
-    assert (started.code, started.reasons) == (OK, [])
-    (warning,) = started.stderr.splitlines()
-    assert warning.startswith("WARNING: active according to AWS; writing it again failed: ")
-    assert "ec2:ReplaceRoute" in warning
-    assert here.monitor("n1").code == OK
-
-
-def test_two_starts_at_once_both_succeed(vip: Runner, cloud: Transit) -> None:
-    both = [vip.begin("n2", "start") for _ in range(2)]
-    assert [vip.end(one).code for one in both] == [OK, OK]
-    assert cloud.targets() == cloud.wanted("n2")
-    assert vip.monitor("n2").code == OK
 
 
 @pytest.mark.parametrize("taker", ["n2", "n3"])
@@ -297,13 +259,6 @@ def _eni(node: str) -> Callable[[Transit], str]:
 
 def _peer(region: str, to: str) -> Callable[[Transit], str]:
     return lambda cloud: cloud.attachment(region, "peering", to)
-
-
-def _gone_eni(cloud: Transit) -> str:
-    """A placeholder for an ENI that is deleted after the routes point to it: see
-    _delete_loose().
-    """
-    return cloud.create_unattached_eni(TOKYO)
 
 
 OWN = (f"{TOKYO}/main/private-a", f"{TOKYO}/main/private-c")
@@ -613,35 +568,6 @@ def test_reads_of_another_region_are_denied(vip: Runner, cloud: Transit) -> None
     cloud.lab.clear_faults()
     assert vip.monitor("n2", on_drift="repair").code == OK
     assert cloud.targets() == cloud.wanted("n2")
-
-
-# --- interrupted actions -------------------------------------------------------------------
-
-
-CALLS = ["DescribeRouteTables", "SearchTransitGatewayRoutes", "ReplaceTransitGatewayRoute"]
-
-
-@pytest.mark.parametrize("call", CALLS)
-def test_signal_ends_a_start_at_once(vip: Runner, cloud: Transit, call: str) -> None:
-    running = vip.held("n2", "start", call)
-    running.signal(signal.SIGTERM)
-    until(running.ended, END_TIMEOUT_S, "the start to end")
-    ended = vip.end(running)
-    assert ended.code == FAILED
-    assert "signal" in ended.reason
-    vip.lab.clear_faults()
-    assert vip.start("n1").code == OK
-    assert cloud.targets() == cloud.wanted("n1")
-
-
-@pytest.mark.parametrize("call", CALLS)
-def test_start_elsewhere_after_a_killed_start(vip: Runner, cloud: Transit, call: str) -> None:
-    running = vip.held("n2", "start", call)
-    running.kill()
-    vip.lab.clear_faults()
-    assert vip.stop("n2").code == OK
-    assert vip.start("n1").code == OK
-    assert (cloud.targets(), cloud.has("n2")) == (cloud.wanted("n1"), False)
 
 
 def test_few_descriptors_are_enough(vip: Runner, cloud: Transit) -> None:

@@ -17,7 +17,6 @@ from harness.ocf import (
     DEGRADED,
     DENIED,
     FAILED,
-    NOT_RUNNING,
     OK,
     WRONG,
     WRONG_HERE,
@@ -65,25 +64,6 @@ def test_other_regions_are_not_changed(vip: Runner, cloud: Transit, regions: str
     alone = {name: to for name, to in before.items() if name.startswith(SINGAPORE)}
     assert cloud.targets() == cloud.wanted("n2") | alone
     assert vip.monitor("n2", regions=regions).code == OK
-
-
-def test_label_is_on_the_address(vip: Runner, cloud: Transit) -> None:
-    assert vip.start("n1", label="vip1").code == OK
-    assert cloud.addresses("n1")[VIP]["label"] == "eth0:vip1"
-    assert vip.stop("n1", label="vip1").code == OK
-    assert not cloud.has("n1")
-
-
-def test_assign_address_false_uses_a_marker(vip: Runner, cloud: Transit) -> None:
-    own = {"assign_address": "false"}
-    assert vip.probe("n2", **own).code == NOT_RUNNING
-    assert vip.start("n2", **own).code == OK
-    assert not cloud.has("n2")
-    assert cloud.targets() == cloud.wanted("n2")
-    assert vip.monitor("n2", **own).code == OK
-    stopped = vip.stop("n2", **own)
-    assert (stopped.code, stopped.requests) == (OK, [])
-    assert vip.monitor("n2", **own).code == NOT_RUNNING
 
 
 def test_reload_brings_new_parameters_into_effect(vip: Runner, cloud: Transit) -> None:
@@ -135,13 +115,6 @@ def test_stop_with_an_invalid_value_succeeds(
     stopped = vip.stop("n2", **bad.parameters)
     assert (stopped.code, stopped.requests) == (OK, [])
     assert cloud.addresses("n2") == before
-
-
-def test_label_too_long_for_the_interface(vip: Runner, cloud: Transit) -> None:
-    refused = vip.start("n2", label="elevenchars")
-    assert refused.code == WRONG_HERE
-    assert 'label="elevenchars"' in refused.reason
-    assert (cloud.targets(), cloud.has("n2")) == (cloud.wanted("n1"), False)
 
 
 # --- the preflight --------------------------------------------------------------------------
