@@ -214,16 +214,6 @@ class Running:
             if entry["node"] == self._where
         ]
 
-    def takes(self, number: signal.Signals) -> bool:
-        """Return whether the agent has blocked a signal, in order to handle it itself."""
-        pid = self.agent_pid()
-        if pid is None:
-            return False
-        status = (PROC / str(pid) / "status").read_text()
-        held = re.search(r"^SigBlk:\s*(\w+)$", status, re.MULTILINE)
-        assert held is not None, status
-        return bool(int(held[1], 16) >> (number - 1) & 1)
-
     def signal(self, number: signal.Signals) -> None:
         """Send a signal to the agent only."""
         os.kill(until(self.agent_pid, BEGIN_TIMEOUT_S, f"{self._action} to run"), number)

@@ -15,7 +15,6 @@ from harness.service_watch import Watch, WatchedGroup
 
 GROUP, ADDRESS, PROGRAM = "web", "vip", "service"
 URL = f"http://{VIP}:{SERVICE_PORT}/"
-ROUTE = f"{VIP}/32"
 MONITOR_S = 5
 WATCHED = WatchedGroup(GROUP, [ADDRESS, PROGRAM], PROGRAM, lambda lab: owners.of_routes(lab, VIP))
 

@@ -6,7 +6,6 @@ from __future__ import annotations
 import contextlib
 import copy
 import io
-import logging
 import threading
 import time
 from collections import deque
@@ -36,8 +35,6 @@ from lab.aws import (
 )
 from lab.aws.accounts import Accounts
 from lab.aws.endpoints import SERVICES
-
-log = logging.getLogger(__name__)
 
 ACCOUNT = "123456789012"
 _acting = ContextVar("account", default=ACCOUNT)

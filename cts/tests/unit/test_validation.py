@@ -5,7 +5,6 @@ import pytest
 from harness.agent_metadata import CONFIGURATION, REQUIRED, parameters, run
 from harness.agent_runner import agents
 
-OK = 0
 NAMES = {agent: {each.name for each in parameters(agent)} for agent in REQUIRED}
 ADDRESSES = [
     (agent, name) for agent in REQUIRED for name in ("ip", "value") if name in NAMES[agent]
