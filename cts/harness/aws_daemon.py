@@ -279,3 +279,9 @@ def allow(*actions: str, resource: Any = "*", effect: str = "Allow", **more: Any
     """Return a policy document with one statement."""
     statement = {"Effect": effect, "Action": list(actions), "Resource": resource, **more}
     return {"Version": "2012-10-17", "Statement": [statement]}
+
+
+def trusting(caller: str, **more: Any) -> str:
+    """Return a trust policy that lets one role assume another."""
+    statement = {"Effect": "Allow", "Principal": {"AWS": caller}, "Action": "sts:AssumeRole"}
+    return json.dumps({"Version": "2012-10-17", "Statement": [statement | more]})

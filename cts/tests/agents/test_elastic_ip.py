@@ -6,7 +6,8 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from harness.agent_runner import BUILD, RSCTMP, Runner
+from harness.agent_runner import RSCTMP, Runner
+from harness.clusters import logged_lab
 from harness.ec2 import ROLE, Ec2, actions_of
 from harness.lab_names import lab_name
 from harness.ocf import (
@@ -42,7 +43,7 @@ POLICY = json.loads((REPOSITORY / "xml" / "iam" / f"{AGENT}.json").read_text())
 def machines(agents: Path) -> Iterator[Lab]:
     """Two nodes with two interfaces each, an internet gateway, and two Elastic IPs."""
     options = {"scenario": "two-interfaces", "with_cluster": False, "agents": agents}
-    with Lab.running(LAB_NAME, **options) as lab:
+    with logged_lab(LAB_NAME, **options) as lab:
         cloud = Ec2(lab)
         gateway = cloud.call("CreateInternetGateway")["InternetGateway"]["InternetGatewayId"]
         cloud.call("AttachInternetGateway", InternetGatewayId=gateway, VpcId=cloud.vpc())
@@ -51,7 +52,6 @@ def machines(agents: Path) -> Iterator[Lab]:
         for where, address in SECOND.items():
             cloud.assign(cloud.eni(where), address)
         yield lab
-        lab.collect(BUILD / "check" / LAB_NAME)
 
 
 @pytest.fixture

@@ -28,7 +28,7 @@ from harness.agent_runner import (
     ocf_environment,
 )
 from harness.aws_daemon import allow
-from harness.clusters import keep_connections
+from harness.clusters import keep_connections, logged_lab
 from harness.lab_names import lab_name
 from harness.manual import administrator
 from harness.ocf import DEGRADED, FAILED, NOT_RUNNING, OK, SHORT_MS, WRONG, WRONG_HERE
@@ -61,9 +61,8 @@ pytestmark = pytest.mark.usefixtures("probe")
 def machines(agents: Path) -> Iterator[Lab]:
     """Two nodes without a cluster, a client in each zone, and a balancer that checks the nodes."""
     options = {"scenario": "nlb", "with_cluster": False, "agents": agents}
-    with Lab.running(LAB_NAME, **options) as lab:
+    with logged_lab(LAB_NAME, **options) as lab:
         yield lab
-        lab.collect(BUILD / "check" / LAB_NAME)
 
 
 @pytest.fixture

@@ -10,8 +10,9 @@ from dataclasses import dataclass
 from pathlib import Path
 
 import pytest
-from harness.agent_runner import BUILD, Runner
+from harness.agent_runner import Runner
 from harness.aws_daemon import allow
+from harness.clusters import logged_lab
 from harness.ec2 import ROLE, Ec2, actions_of
 from harness.lab_names import lab_name
 from harness.ocf import DEGRADED, OK, SHORT_MS, WRONG_HERE, errors
@@ -66,13 +67,12 @@ def machines(agents: Path) -> Iterator[Lab]:
     scenario = SCENARIOS["regions"](2)
     n1 = scenario["nodes"]["n1"]
     n1["extra_enis"] = [{"subnet": n1["subnet"], "ip": ETH1, "ip6": ETH1_6}]
-    with Lab.running(LAB_NAME, scenario=scenario, with_cluster=False, agents=agents) as lab:
+    with logged_lab(LAB_NAME, scenario=scenario, with_cluster=False, agents=agents) as lab:
         cloud = Ec2(lab)
         gateway = cloud.call("CreateInternetGateway")["InternetGateway"]["InternetGatewayId"]
         cloud.call("AttachInternetGateway", InternetGatewayId=gateway, VpcId=cloud.vpc())
         cloud.allocate(PUBLIC_IP)
         yield lab
-        lab.collect(BUILD / "check" / LAB_NAME)
 
 
 @pytest.fixture

@@ -8,7 +8,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from harness.agent_runner import BUILD, RSCTMP, Outcome, Runner
+from harness.agent_runner import RSCTMP, Outcome, Runner
+from harness.clusters import logged_lab
 from harness.ec2 import ROLE, Ec2
 from harness.lab_names import lab_name
 from harness.ocf import (
@@ -147,9 +148,8 @@ def writes(outcome: Outcome) -> int:
 def machines(agents: Path) -> Iterator[Lab]:
     """Two nodes without a cluster, and two zones of one name."""
     options = {"scenario": "complete", "with_cluster": False, "agents": agents}
-    with Lab.running(LAB_NAME, **options) as lab:
+    with logged_lab(LAB_NAME, **options) as lab:
         yield lab
-        lab.collect(BUILD / "check" / LAB_NAME)
 
 
 @pytest.fixture

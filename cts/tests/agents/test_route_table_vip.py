@@ -12,8 +12,9 @@ from typing import Any
 
 import pytest
 from harness import connect_proxy
-from harness.agent_runner import BUILD, RSCTMP, Runner
-from harness.aws_daemon import allow
+from harness.agent_runner import RSCTMP, Runner
+from harness.aws_daemon import allow, trusting
+from harness.clusters import logged_lab
 from harness.ec2 import END_TIMEOUT_S, ROLE, ROUTE, ROUTE6, SLOW_MS, Ec2
 from harness.lab_names import lab_name
 from harness.ocf import (
@@ -54,11 +55,10 @@ def reset(cloud: Ec2) -> None:
 def machines(agents: Path) -> Iterator[Lab]:
     """Two nodes with two interfaces each and without a cluster."""
     options = {"scenario": "two-interfaces", "with_cluster": False, "agents": agents}
-    with Lab.running(LAB_NAME, **options) as lab:
+    with logged_lab(LAB_NAME, **options) as lab:
         for where in lab.topology.nodes:
             lab.exec(where, "sysctl", "-qw", "net.ipv4.ip_forward=1")
         yield lab
-        lab.collect(BUILD / "check" / LAB_NAME)
 
 
 @pytest.fixture
@@ -490,17 +490,6 @@ def test_reload_to_a_table_without_the_route_keeps_the_service(here: Runner, clo
 # --- credentials, endpoints and proxies ----------------------------------------------------
 
 
-def _trusting(caller: str, external_id: str) -> str:
-    """Return a trust policy that lets one role assume another."""
-    statement = {
-        "Effect": "Allow",
-        "Principal": {"AWS": caller},
-        "Action": "sts:AssumeRole",
-        "Condition": {"StringEquals": {"sts:ExternalId": external_id}},
-    }
-    return json.dumps({"Version": "2012-10-17", "Statement": [statement]})
-
-
 @pytest.fixture
 def other_role(cloud: Ec2) -> Iterator[str]:
     """A role that may change routes; the node's own role may only assume it."""
@@ -510,7 +499,7 @@ def other_role(cloud: Ec2) -> Iterator[str]:
 
     caller = iam("GetRole", RoleName=ROLE)["Role"]["Arn"]
     name = "vip-mover"
-    trust = _trusting(caller, "lab-42")
+    trust = trusting(caller, Condition={"StringEquals": {"sts:ExternalId": "lab-42"}})
     role = iam("CreateRole", RoleName=name, AssumeRolePolicyDocument=trust)["Role"]
     cloud.lab.control.set_policy(name, [allow("ec2:*")])
     cloud.lab.control.set_policy(ROLE, [allow("sts:AssumeRole")])

@@ -7,8 +7,9 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from harness.agent_runner import BUILD, Runner
+from harness.agent_runner import Runner
 from harness.aws_daemon import allow
+from harness.clusters import logged_lab
 from harness.ec2 import END_TIMEOUT_S, ROLE, SLOW_MS, Ec2, actions_of
 from harness.lab_names import lab_name
 from harness.ocf import (
@@ -43,9 +44,8 @@ POLICY = json.loads((REPOSITORY / "xml" / "iam" / f"{AGENT}.json").read_text())
 def machines(agents: Path) -> Iterator[Lab]:
     """Three nodes with two interfaces each."""
     options = {"scenario": "two-interfaces", "nodes": 3, "with_cluster": False, "agents": agents}
-    with Lab.running(LAB_NAME, **options) as lab:
+    with logged_lab(LAB_NAME, **options) as lab:
         yield lab
-        lab.collect(BUILD / "check" / LAB_NAME)
 
 
 @pytest.fixture

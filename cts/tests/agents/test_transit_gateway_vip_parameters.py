@@ -3,14 +3,13 @@
 region.
 """
 
-import json
 from collections import Counter
 from collections.abc import Callable, Iterator
 from typing import Any
 
 import pytest
 from harness.agent_runner import Runner
-from harness.aws_daemon import allow
+from harness.aws_daemon import allow, trusting
 from harness.ec2 import ROLE
 from harness.lab_names import lab_name
 from harness.ocf import (
@@ -182,12 +181,6 @@ def test_preflight_with_a_silent_region(vip: Runner, cloud: Transit, kind: str) 
 # --- roles by region ------------------------------------------------------------------------
 
 
-def _trusting(caller: str) -> str:
-    """Return a trust policy that lets one role assume another."""
-    statement = {"Effect": "Allow", "Principal": {"AWS": caller}, "Action": "sts:AssumeRole"}
-    return json.dumps({"Version": "2012-10-17", "Statement": [statement]})
-
-
 @pytest.fixture
 def roles(cloud: Transit) -> Iterator[dict[str, str]]:
     """One role for Tokyo and one for Singapore; the nodes' own role has no permissions there."""
@@ -195,7 +188,7 @@ def roles(cloud: Transit) -> Iterator[dict[str, str]]:
     def iam(operation: str, **params: Any) -> Any:
         return cloud.lab.control.aws(TOKYO, "iam", operation, **params)
 
-    trust = _trusting(iam("GetRole", RoleName=ROLE)["Role"]["Arn"])
+    trust = trusting(iam("GetRole", RoleName=ROLE)["Role"]["Arn"])
     names = {TOKYO: "mover-tokyo", SINGAPORE: "mover-singapore"}
     found = {}
     for region, name in names.items():

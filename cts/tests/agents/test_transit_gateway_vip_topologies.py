@@ -6,7 +6,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from harness.agent_runner import BUILD, Runner
+from harness.agent_runner import Runner
+from harness.clusters import logged_lab
 from harness.ec2 import ROUTE, ROUTE6
 from harness.lab_names import lab_name
 from harness.ocf import DEGRADED, NOT_RUNNING, OK
@@ -183,9 +184,8 @@ def _halls() -> dict[str, Any]:
 def halls(agents: Path) -> Iterator[Transit]:
     """Nodes in two VPCs of one region, without a cluster."""
     options = {"scenario": _halls(), "with_cluster": False, "agents": agents}
-    with Lab.running(HALLS, **options) as lab:
+    with logged_lab(HALLS, **options) as lab:
         yield Transit(lab)
-        lab.collect(BUILD / "check" / HALLS)
 
 
 @pytest.fixture
