@@ -220,14 +220,10 @@ enum ocf_acquired ocf_write_result(int rc);
 void ocf_warn(const struct ocf_ctx *ctx, const char *prefix, const struct err *e);
 
 /*! \brief Print a finding of preflight(), and keep it for the result. Use OCF_FINDING(). */
-void ocf_finding(const struct ocf_ctx *ctx, const struct err *e, const char *const *words);
+void ocf_finding(const struct ocf_ctx *ctx, const char *const *words);
 
 /* OCF_FINDING(ctx, "id", "name", text, ...); see FINDING(). */
-#define OCF_FINDING(ctx, ...) ocf_finding((ctx), NULL, (const char *const[]){__VA_ARGS__, NULL})
-
-/* The same, with the values of finding_set_error() too. */
-#define OCF_FINDING_WITH(ctx, e, ...)                                                              \
-    ocf_finding((ctx), (e), (const char *const[]){__VA_ARGS__, NULL})
+#define OCF_FINDING(ctx, ...) ocf_finding((ctx), (const char *const[]){__VA_ARGS__, NULL})
 
 /*! \brief Report a check of preflight() that has passed. */
 void ocf_passed(const struct ocf_ctx *ctx, const char *format, ...) OCF_PRINTF(2, 3);

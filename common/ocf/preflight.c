@@ -24,14 +24,11 @@ ocf_take_findings(const struct ocf_ctx *ctx, struct findings *list)
 }
 
 void
-ocf_finding(const struct ocf_ctx *ctx, const struct err *e, const char *const *words)
+ocf_finding(const struct ocf_ctx *ctx, const char *const *words)
 {
     struct findings list = {0};
-    struct finding *f = findings_add(&list, words);
 
-    if (e != NULL) {
-        finding_set_error(f, NULL, e);
-    }
+    (void)findings_add(&list, words);
     ocf_take_findings(ctx, &list);
 }
 

@@ -73,13 +73,9 @@ def uses(path: str, source: str) -> Iterator[Use]:
     later = {arguments[1] for _, arguments in calls(source, "finding_set")}
     if any(calls(source, "finding_set_error")):
         later |= SET_FROM_AN_ERROR
-    for name, arguments in calls(source, r"FINDING|OCF_FINDING\w*"):
-        has_error = name == "OCF_FINDING_WITH"
-        words = arguments[2 if has_error else 1 :]
+    for _, (_list, *words) in calls(source, "FINDING|OCF_FINDING"):
         if words[0]:
-            yield Use(
-                path, words[0], {*words[1::2], *later, *(SET_FROM_AN_ERROR if has_error else ())}
-            )
+            yield Use(path, words[0], {*words[1::2], *later})
     for _, arguments in calls(source, "catalogue_find"):
         if arguments[0]:
             yield Use(path, arguments[0], later if is_assigned(source, arguments[0]) else None)
@@ -169,12 +165,12 @@ def test_calls_are_read_from_the_source() -> None:
     source = """
         /* FINDING(list, "comment") */
         finding_set(FINDING(list, "one", "node", name(a, "),"), "text", "value"), "at", now);
-        OCF_FINDING_WITH(ctx, e, "two");
+        OCF_FINDING(ctx, "two");
         return finding_is(&list->items[0], "three");
     """
     assert [use[1:] for use in uses("", source)] == [
         ("one", {"node", "text", "at"}),
-        ("two", {"at", *SET_FROM_AN_ERROR}),
+        ("two", {"at"}),
         ("three", None),
     ]
 
