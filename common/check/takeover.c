@@ -315,6 +315,62 @@ try_standby(struct overview *o, const char *active, const char *node)
     }
 }
 
+/* --- a start that fails on all nodes --- */
+
+static bool
+is_unrepaired_start(const struct finding *f)
+{
+    return finding_is(f, "start-failed") ||
+           (finding_is(f, "action-failed") && strcmp(finding_get(f, "action"), "start") == 0);
+}
+
+static bool
+is_earlier_start(const struct finding *f)
+{
+    return finding_is(f, "failed-earlier") && strcmp(finding_get(f, "action"), "start") == 0;
+}
+
+static bool
+prevents_start(const struct finding *f)
+{
+    return is_unrepaired_start(f) || (blocks(f) && f->kind->scope != SCOPE_FENCING);
+}
+
+static bool
+fails_everywhere(const struct overview *o, const struct service *s,
+                 const struct xml_node *const *nodes)
+{
+    for (size_t i = 0; nodes[i] != NULL; i++) {
+        const char *node = cib_attribute(nodes[i], "name");
+
+        if (find(o, s, node, prevents_start) == NULL && find_ban(o, s, node) == NULL) {
+            return false;
+        }
+    }
+    /* For an agent of ocf-aws, validate-all tells whether the cause of a failed start lasts. */
+    return find(o, s, s->destination, is_unrepaired_start) != NULL ||
+           (s->obstacle != NULL && find(o, s, s->destination, is_earlier_start) != NULL);
+}
+
+static bool
+is_move_of(const struct overview *o, const struct finding *f, const void *service)
+{
+    return finding_is(f, "service-moving") && service_is_subject(o->cib, service, f);
+}
+
+/* Pacemaker forgets the failures after failure-timeout, so its next attempt looks like a move. */
+static void
+report_repeated_start(struct overview *o, struct service *s)
+{
+    s->state = SERVICE_DOWN;
+    if (s->obstacle == NULL) {
+        s->obstacle = find(o, s, s->destination, is_unrepaired_start);
+    }
+    (void)overview_drop(o, is_move_of, s);
+    FINDING(&o->findings, "start-repeated", "resource", s->id, "service", s->name, "destination",
+            s->destination);
+}
+
 /* --- the conclusion --- */
 
 static void
@@ -406,6 +462,9 @@ takeover_check(struct overview *o)
         if (s->destination[0] != '\0') {
             s->obstacle = find(o, s, s->destination, blocks);
             s->awaits_fencing = cib_is(placement_node(o, s->active), "unclean", "true");
+        }
+        if (s->state == SERVICE_MOVING && fails_everywhere(o, s, nodes)) {
+            report_repeated_start(o, s);
         }
         if (s->state != SERVICE_RUNNING) {
             continue;

@@ -28,6 +28,13 @@
     <remedy-ja>完了を待つ。1 つの手順に 3 分以上かかると、エラーとして表示される</remedy-ja>
     <command>crm_resource --wait</command>
   </finding>
+  <finding id="start-repeated" scope="resource" severity="error" clients="lost">
+    <cause>{service} has failed to start on each available node; Pacemaker tries again on {destination}</cause>
+    <cause-ja>{service} は利用できるすべてのノードで起動に失敗しました。Pacemaker が {destination} で再試行します</cause-ja>
+    <remedy>remove the causes that the other findings name; until then, the start fails again after each failure-timeout</remedy>
+    <remedy-ja>他の検出項目に示された原因を取り除く。それまでは failure-timeout が経過するたびに起動の失敗を繰り返す</remedy-ja>
+    <page>operate/troubleshooting.md</page>
+  </finding>
   <finding id="move-stands-still" scope="resource" severity="error" clients="lost">
     <cause>the move of {service} to {destination} has made no step since {at:time}</cause>
     <cause-ja>{service} の {destination} への移動が、{at:time} から進んでいません</cause-ja>

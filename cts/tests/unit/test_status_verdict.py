@@ -392,3 +392,37 @@ def test_plan_that_ends_halfway_is_a_move() -> None:
     ):
         add(CONSTRAINTS, constraint)(root)
     assert "service-moving" in problems(judged(ET.tostring(root, encoding="unicode")))
+
+
+def failed_start(node: str, finding_id: str = "start-failed"):
+    return add(
+        f"report[@node='{node}']/part[@kind='history']",
+        f'<finding id="{finding_id}" resource="job" action="start" at="1798353800" reason="error"/>',
+    )
+
+
+N1_IS_BACK = put(".//nvpair[@name='standby']", value="off")
+DENIED = add(
+    "report[@node='n2']/part[@resource='vip']", '<finding id="iam-denied" resource="vip"/>'
+)
+
+
+@pytest.mark.parametrize(
+    ("changes", "is_down"),
+    [
+        ([N1_IS_BACK, failed_start("n1"), failed_start("n2")], True),
+        ([failed_start("n2")], True),
+        ([DENIED], True),
+        ([N1_IS_BACK, failed_start("n2")], False),
+        ([failed_start("n1")], False),
+    ],
+    ids=["on both", "on the only node", "of an own agent", "a test of a repair", "elsewhere"],
+)
+def test_start_that_fails_everywhere_is_no_move(changes, is_down: bool) -> None:
+    """Pacemaker has forgotten the failures after failure-timeout, and starts the service on n2."""
+    text = changed("service-moving", *changes)
+    summary, _blank, _titles, row, *_more = status(text).stdout.splitlines()
+    found = set(problems(judged(text))) & {"service-moving", "start-repeated"}
+    assert found == {"start-repeated" if is_down else "service-moving"}
+    assert (summary == "CRITICAL: web: clients are not served") == is_down
+    assert ("taking over now" in row) != is_down
