@@ -126,6 +126,15 @@ is_usual_wait(const struct overview *o, const struct finding *f, const void *unu
            text_begins_with(finding_get(f, "text"), "no database is promoted;");
 }
 
+/* The agents' attribute outlasts a stop, and its advice is for a database that is to run. */
+static bool
+is_wait_of_disabled(const struct overview *o, const struct finding *f, const void *unused)
+{
+    (void)unused;
+    return finding_is(f, "database-waits") &&
+           resource_is_disabled(o->cib, resource_find(o->cib, "db"));
+}
+
 static void
 mark_passing(struct overview *o)
 {
@@ -314,4 +323,5 @@ databases_check(struct overview *o)
     extend_to_standbys(o);
     block_standbys(o);
     mark_passing(o);
+    (void)overview_drop(o, is_wait_of_disabled, NULL);
 }

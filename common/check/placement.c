@@ -68,7 +68,7 @@ explain_stop(struct overview *o, const struct service *s, const struct xml_node 
                 s->members[i], "ancestor-or-self::*[meta_attributes/*/@name='target-role'][1]");
 
             FINDING(&o->findings, "service-disabled", "resource",
-                    resource_id(setter == NULL ? s->members[i] : setter));
+                    resource_id(setter == NULL ? s->members[i] : setter), "service", s->name);
             return SERVICE_DISABLED;
         }
         if (awaits_ticket(o, s->members[i], &ticket)) {

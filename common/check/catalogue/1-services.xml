@@ -56,7 +56,7 @@
     <cause-ja>target-role が Stopped のため、{resource} は停止しています</cause-ja>
     <remedy>enable it when the work on it has ended</remedy>
     <remedy-ja>作業が終わったら有効にする</remedy-ja>
-    <command>ocf-aws start {resource}</command>
+    <command>ocf-aws start {service}</command>
   </finding>
   <finding id="operation-running" scope="resource" severity="warning" failover="suspended">
     <cause>a command keeps {resource} from {node}: {operation}</cause>

@@ -426,3 +426,22 @@ def test_start_that_fails_everywhere_is_no_move(changes, is_down: bool) -> None:
     assert found == {"start-repeated" if is_down else "service-moving"}
     assert (summary == "CRITICAL: web: clients are not served") == is_down
     assert ("taking over now" in row) != is_down
+
+
+def test_stopped_database_is_to_be_started_by_its_name() -> None:
+    advice = "commits may be only on n2; start all databases, or accept a loss with: ocf-aws resume db --force"
+    waits = add(
+        ".//node_state[@uname='n1']/transient_attributes/*",
+        f'<nvpair id="w" name="db-waiting" value="{advice}"/>',
+    )
+    stop = add(
+        ".//clone[@id='db-clone']/meta_attributes",
+        '<nvpair id="s" name="target-role" value="Stopped"/>',
+    )
+    assert "ocf-aws resume" in status(changed("postgresql-named", waits)).stdout
+    shown = status(changed("postgresql-named", waits, stop)).stdout
+    assert ("ocf-aws start db\n" in shown, "resume" in shown, "db-clone" in shown) == (
+        True,
+        False,
+        False,
+    )
