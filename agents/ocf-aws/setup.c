@@ -5,11 +5,17 @@
 #include "plan.h"
 
 static void
-add_step(struct terminal *t, const struct xml_node *plan, const char *directory, const char *name)
+add_command(struct terminal *t, const char *directory, const char *name, const char *options)
 {
     BUF_CAT(&t->text, "   sh ");
     shell_add_word(&t->text, pool_format("%s/%s.sh", directory, name));
-    buf_adds(&t->text, "\n");
+    BUF_CAT(&t->text, options, "\n");
+}
+
+static void
+add_step(struct terminal *t, const struct xml_node *plan, const char *directory, const char *name)
+{
+    add_command(t, directory, name, "");
     for (const struct xml_node **n = plan_ranked(plan, pool_format("step[@of='%s'][@en]", name));
          *n != NULL; n++) {
         BUF_CAT(&t->text, "     - ", parts_text(*n, t->language), "\n");
@@ -71,11 +77,17 @@ add_summary(struct terminal *t, const struct setup *s, const struct xml_node *pl
     add_step(t, plan, directory, "node");
     SAY(t, "3. On %s:\n", "3. %s で実行します:\n", parts_value(p, "first_node"));
     add_step(t, plan, directory, "cluster");
+    buf_adds(&t->text, "4. ocf-aws check\n");
+    if (s->earlier != NULL && setup_difference(p, s->earlier, s->options)[0] != '\0') {
+        SAY(t, "5. Former ports, routes and permissions stay until the administrator runs:\n",
+            "5. 不要になったポート、ルート、権限を削除するため、管理者権限で実行します:\n");
+        add_command(t, directory, "aws", " --revoke");
+    }
     SAY(t,
-        "4. ocf-aws check\n\nThe scripts can be run again, and with --dry-run they only show their "
+        "\nThe scripts can be run again, and with --dry-run they only show their "
         "plan.\n%s/sheet.md has each value with its "
         "reason.\n",
-        "4. ocf-aws check\n\nスクリプトは再実行できます。--dry-run "
+        "\nスクリプトは再実行できます。--dry-run "
         "を付けると、変更内容の表示だけを行います。\n設定値と設定理由は %s/sheet.ja.md "
         "にあります。\n",
         directory);

@@ -403,3 +403,10 @@ def test_one_service_has_the_notifications_of_the_cluster(web):
     assert parameters() == ["/srv/page"]
     web.apply(WEB, "removing=yes")
     assert parameters() == []
+
+
+def test_change_of_the_port_names_the_step_that_closes_the_old_one(empty):
+    setup = [PROGRAM, "setup", "--nodes", NODES, "--region", "eu-west-1"]
+    assert "--revoke" not in empty.run(*setup, *shlex.split(WEB)).stdout
+    said = empty.run(*setup, "--name", "web", "--check-port", "8081").stdout
+    assert "sh web/aws.sh --revoke\n" in said.partition("4. ocf-aws check")[2]
