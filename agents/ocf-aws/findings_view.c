@@ -103,12 +103,11 @@ add_subject(struct terminal *t, const struct findings *all, const struct finding
     }
 }
 
-static void
-add_headline(struct terminal *t, const struct findings *all, const struct finding *f)
+void
+view_cause(struct terminal *t, const struct findings *all, const struct finding *f)
 {
     uint64_t since_s = finding_get_number(f, "since");
 
-    terminal_add(t, f->kind->severity, label_of(t, f->kind->severity), LABEL_WIDTH);
     add_subject(t, all, f);
     finding_text(f, "cause", t->language, &t->text);
     if (f->kind->severity == SEVERITY_OK) {
@@ -121,6 +120,13 @@ add_headline(struct terminal *t, const struct findings *all, const struct findin
         buf_adds(&t->text, terminal_say(t, ")", " から)"));
     }
     BUF_CAT(&t->text, " [", f->kind->id, "]\n");
+}
+
+static void
+add_headline(struct terminal *t, const struct findings *all, const struct finding *f)
+{
+    terminal_add(t, f->kind->severity, label_of(t, f->kind->severity), LABEL_WIDTH);
+    view_cause(t, all, f);
 }
 
 static void

@@ -50,9 +50,24 @@ struct notification {
 /* The text of an alarm is short enough for a ledger of this length to fit into an attribute. */
 #define ALARMS_INIT ((struct ledger){.name = "aws-alarms", .max = 10})
 
-/*! \brief Enter an alarm, with the text of `ocf-aws status` for \p o. */
+/* A key stands for a problem: the id of a finding, its resource and its node. */
+#define PROBLEM_KEY_SIZE 9
+#define PROBLEMS_MAX     32
+
+/*!
+ * \brief Enter an alarm, with the text of `ocf-aws status` for \p o
+ *
+ * \param[in] subject  the finding for the subject, or NULL for the summary of the status
+ * \param[in] keys     of the problems that the alarm tells of, each after a comma
+ */
 void alarms_append(struct ledger *alarms, enum status level, const struct round *r,
-                   const struct overview *o);
+                   const struct overview *o, const struct finding *subject, const char *keys);
+
+/*! \brief Whether an alarm after the number \p after, and after the last recovery, has a key. */
+bool alarms_tell_of(const struct ledger *alarms, const char *key, uint64_t after);
+
+/*! \brief Return the number of the last alarm, or 0. */
+uint64_t alarms_last_number(const struct ledger *alarms);
 
 /*! \brief Whether the last alarm has this level. An empty ledger has STATUS_OK. */
 bool alarms_end_with(const struct ledger *alarms, enum status level);
@@ -73,6 +88,14 @@ enum condition {
     N_CONDITIONS
 };
 
+struct watched_problem {
+    char key[PROBLEM_KEY_SIZE]; /* "" in a free place */
+    uint64_t since_ms;          /* 0 while it is absent */
+    uint64_t seen_ms;
+    uint64_t after; /* alarms up to this number are about an earlier occurrence */
+    bool is_told;
+};
+
 /* A zeroed struct has seen nothing. */
 struct watch {
     /* Since when the status has been at least, or at most, as bad as a condition; else 0. */
@@ -80,11 +103,16 @@ struct watch {
     uint64_t at_most_ms[N_CONDITIONS];
     bool is_settled;
     enum status level; /* OK, WARNING or CRITICAL */
+    struct watched_problem problems[PROBLEMS_MAX];
 };
 
 /*! \brief Take a sample. Returns true if the level has settled for the first time, or changed. */
 bool watch_sample(struct watch *w, enum condition now, uint64_t now_ms, uint64_t delay_ms,
                   uint64_t planned_delay_ms);
+
+/*! \brief Take \p o as a sample. Returns true if an alarm was due, and is now in \p alarms. */
+bool watch_overview(struct watch *w, struct ledger *alarms, const struct round *r,
+                    const struct overview *o, uint64_t now_ms);
 
 /*! \brief Look at the status, and enter an alarm if one is due. */
 int watch_round(struct watch *w, struct ledger *alarms, const struct round *r,

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* Write the messages. An alarm is kept in its ledger as KIND "," TEXT, with percent-encoding. */
+/*
+ * Write the messages. An alarm is kept in its ledger as KIND "," TEXT, with percent-encoding. An
+ * encoded NUL may end the text, and is followed by "," KEY for each problem.
+ */
 #include "base/text.h"
 #include "history/history.h"
 #include "notify.h"
@@ -9,7 +12,8 @@
 #include <stdio.h>
 #include <time.h>
 
-#define ALARM_TEXT_MAX 3000
+#define ALARM_TEXT_MAX 2900
+#define END_OF_TEXT    "%00"
 #define DRAFT_MAX      (1024 * 1024)
 
 static const char *const alarm_kinds[] = {
@@ -48,7 +52,7 @@ compose(const struct round *r, const char *draft, struct notification *n)
 
 void
 alarms_append(struct ledger *alarms, enum status level, const struct round *r,
-              const struct overview *o)
+              const struct overview *o, const struct finding *subject, const char *keys)
 {
     struct terminal t = terminal_open();
     OCF_BUF struct buf value = BUF_INIT(DRAFT_MAX);
@@ -60,6 +64,11 @@ alarms_append(struct ledger *alarms, enum status level, const struct round *r,
     t.language = r->language;
     t.has_colour = false;
     finding_set_today(at);
+    if (subject != NULL) {
+        BUF_CAT(&t.text, view_status_name(view_status_of(o)), ": ");
+        view_cause(&t, &o->findings, subject);
+        buf_adds(&t.text, "\n");
+    }
     view_status(&t, o, false);
     clean(r->cib, buf_str(&t.text), text, sizeof(text));
     buf_done(&t.text);
@@ -71,7 +80,30 @@ alarms_append(struct ledger *alarms, enum status level, const struct round *r,
     buf_adds(&value, alarm_kinds[level]);
     buf_add_uri(&value, buf_str(&t.text), "");
     buf_done(&t.text);
+    BUF_CAT(&value, END_OF_TEXT, keys);
     ledger_append(alarms, 'a', buf_str(&value));
+}
+
+bool
+alarms_tell_of(const struct ledger *alarms, const char *key, uint64_t after)
+{
+    for (size_t i = alarms->n; i-- > 0 && ledger_number(alarms, i) > after;) {
+        const char *keys = strstr(ledger_value(alarms, i), END_OF_TEXT ",");
+
+        if (text_begins_with(ledger_value(alarms, i), alarm_kinds[STATUS_OK])) {
+            break;
+        }
+        if (keys != NULL && strstr(keys, key) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
+uint64_t
+alarms_last_number(const struct ledger *alarms)
+{
+    return alarms->n == 0 ? 0 : ledger_number(alarms, alarms->n - 1);
 }
 
 bool
@@ -87,7 +119,7 @@ add_decoded(const char *text, struct buf *ret)
 {
     static const char digits[] = "0123456789ABCDEF";
 
-    for (; *text != '\0'; text++) {
+    for (; *text != '\0' && !text_begins_with(text, END_OF_TEXT); text++) {
         char byte = *text;
 
         if (byte == '%' && strspn(text + 1, digits) >= 2) {

@@ -83,6 +83,157 @@ notification_of_alarm_is_plain_text_without_secrets(void **state)
     assert_string_equal(n.text, "[%s$(id)] \u7570 ?\n**** %2\nID: critical-7\n");
 }
 
+/* Two nodes that share a ledger. */
+struct cluster {
+    struct cib cib;
+    struct ledger alarms;
+    struct watch nodes[2];
+    uint64_t now_ms;
+};
+
+static int
+open_cluster(void **state)
+{
+    static const char xml[] = "<cib><configuration><crm_config/><nodes/><resources/>"
+                              "</configuration><status/></cib>";
+    struct cluster *c = NEW(struct cluster, 1);
+
+    *state = c;
+    c->alarms = ALARMS_INIT;
+    return cib_parse(xml, strlen(xml), &c->cib, NULL);
+}
+
+static int
+close_cluster(void **state)
+{
+    struct cluster *c = *state;
+
+    cib_done(&c->cib);
+    ledger_done(&c->alarms);
+    free(c);
+    return 0;
+}
+
+/* A letter is a problem of the resource with that name: a warning, or an error if it is a capital.
+ * A dot is planned work. */
+static void
+show(struct cluster *c, size_t node, const char *problems)
+{
+    const struct snapshot s = {.at_s = 1};
+    OCF_OVERVIEW struct overview o = {.snapshot = &s, .cib = &c->cib};
+
+    for (const char *p = problems; *p != '\0'; p++) {
+        const char name[] = {*p, '\0'};
+
+        if (*p == '.') {
+            FINDING(&o.findings, "node-in-standby", "node", "n2");
+        } else if (*p < 'a') {
+            FINDING(&o.findings, "service-down", "resource", name);
+        } else {
+            FINDING(&o.findings, "started-outside-cluster", "resource", name);
+        }
+    }
+    (void)watch_overview(&c->nodes[node], &c->alarms, &(struct round){.cib = &c->cib, .node = "n1"},
+                         &o, c->now_ms);
+}
+
+/* Let each node see its problems for some minutes. Returns the number of new alarms. */
+static size_t
+pass_apart(struct cluster *c, unsigned minutes, const char *on_first, const char *on_second)
+{
+    size_t before = c->alarms.n;
+
+    while (minutes-- > 0) {
+        c->now_ms += MINUTE_MS;
+        show(c, 0, on_first);
+        show(c, 1, on_second);
+    }
+    return c->alarms.n - before;
+}
+
+static size_t
+pass(struct cluster *c, unsigned minutes, const char *problems)
+{
+    return pass_apart(c, minutes, problems, problems);
+}
+
+static const struct notification *
+message(const struct cluster *c, size_t i)
+{
+    static struct notification n;
+
+    assert_true(i < c->alarms.n);
+    notification_of_alarm(&(struct round){.cib = &c->cib}, &c->alarms, i, &n);
+    return &n;
+}
+
+static void
+subject_of_a_warning_names_the_problem(void **state)
+{
+    struct cluster *c = *state;
+
+    assert_int_equal(pass(c, 4, "a"), 1);
+    assert_begins(message(c, 0)->subject, "[ocf-aws] WARNING: a was started by hand");
+    assert_non_null(strstr(message(c, 0)->text, "To do: "));
+}
+
+static void
+further_problem_is_sent_once_if_it_lasts(void **state)
+{
+    struct cluster *c = *state;
+
+    assert_int_equal(pass(c, 10, "a"), 1);
+    assert_int_equal(pass(c, 3, "ab") + pass(c, 1, "a") + pass(c, 3, "ab"), 0);
+    assert_int_equal(pass(c, 100, "ab"), 1);
+    assert_string_equal(message(c, 1)->id, "warning-2");
+    assert_begins(message(c, 1)->subject, "[ocf-aws] WARNING: b was started by hand");
+    assert_non_null(strstr(message(c, 1)->text, "ocf-aws status\n\nID: "));
+
+    /* A node that has restarted repeats nothing. */
+    c->nodes[0] = (struct watch){0};
+    assert_int_equal(pass(c, 10, "ab"), 0);
+
+    assert_int_equal(pass(c, 10, "Aab"), 1);
+    assert_int_equal(pass(c, 10, "Aabc"), 0);
+    assert_int_equal(pass(c, 10, "ABabc"), 1);
+    assert_begins(message(c, 3)->subject, "[ocf-aws] CRITICAL: B does not run");
+}
+
+static void
+returning_problem_is_new_after_an_hour_or_a_recovery(void **state)
+{
+    struct cluster *c = *state;
+
+    assert_int_equal(pass(c, 10, "a") + pass(c, 10, "ab"), 2);
+    for (int i = 0; i < 20; i++) {
+        assert_int_equal(pass(c, 10, "a") + pass(c, 10, "ab"), 0);
+    }
+    assert_int_equal(pass(c, 61, "a") + pass(c, 10, "ab"), 1);
+    assert_int_equal(pass(c, 2, "") + pass(c, 10, "a") + pass(c, 10, "ab"), 3);
+}
+
+static void
+further_warning_waits_during_planned_work(void **state)
+{
+    struct cluster *c = *state;
+
+    assert_int_equal(pass(c, 10, "a"), 1);
+    assert_int_equal(pass(c, 60, "a.b"), 0);
+    assert_int_equal(pass(c, 60, "a.b"), 1);
+}
+
+static void
+nodes_that_disagree_fall_silent(void **state)
+{
+    struct cluster *c = *state;
+
+    assert_int_equal(pass_apart(c, 500, "a", "b"), 2);
+    assert_int_equal(pass_apart(c, 500, "a", ""), 1);
+    assert_int_equal(pass_apart(c, 500, "ac", "B"), 2);
+}
+
+#define IN_CLUSTER(name) cmocka_unit_test_setup_teardown(name, open_cluster, close_cluster)
+
 int
 main(void)
 {
@@ -90,6 +241,11 @@ main(void)
         cmocka_unit_test(watch_sample_reports_only_what_lasts),
         cmocka_unit_test(ledger_merge_any_order_gives_the_newest_of_each_series),
         cmocka_unit_test(notification_of_alarm_is_plain_text_without_secrets),
+        IN_CLUSTER(subject_of_a_warning_names_the_problem),
+        IN_CLUSTER(further_problem_is_sent_once_if_it_lasts),
+        IN_CLUSTER(returning_problem_is_new_after_an_hour_or_a_recovery),
+        IN_CLUSTER(further_warning_waits_during_planned_work),
+        IN_CLUSTER(nodes_that_disagree_fall_silent),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
