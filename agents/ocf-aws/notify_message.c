@@ -142,6 +142,9 @@ notification_of_alarm(const struct round *r, const struct ledger *alarms, size_t
     (void)snprintf(ret->kind, sizeof(ret->kind), "%.*s", (int)len, value);
     /* Nodes that enter an alarm at the same moment give it the same id. */
     (void)snprintf(ret->id, sizeof(ret->id), "%s-%s", ret->kind, NUMBER(ledger_number(alarms, i)));
+    if (ledger_number(alarms, i) < alarms_last_number(alarms)) {
+        buf_adds(&draft, r->language == LANGUAGE_JA ? "(遅延) " : "(late) ");
+    }
     add_decoded(value + len + (value[len] == ','), &draft);
     compose(r, buf_str(&draft), ret);
 }

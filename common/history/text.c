@@ -123,6 +123,20 @@ add_cause(const struct xml_node *cause, enum language language, struct buf *ret)
     }
 }
 
+/* An exit reason may end with a remedy; see message_join(). Nothing tells that from a further fact.
+ */
+static void
+add_past_cause(const struct xml_node *cause, enum language language, struct buf *ret)
+{
+    const char *detail = cib_attribute(cause, "detail");
+
+    add_cause(cause, language, ret);
+    if (strstr(detail, "; ") != NULL || strstr(detail, ": aws ") != NULL) {
+        buf_adds(ret, say(language, " (reported at that time; ocf-aws status shows what to do now)",
+                          " (当時のメッセージ。現在必要な対処は ocf-aws status で確認)"));
+    }
+}
+
 static uint64_t
 rest_ms(const struct history_event *event)
 {
@@ -186,10 +200,10 @@ history_text(const struct history_event *event, enum language language, struct b
         buf_adds(ret, say(language, "; outage not known", "。停止時間は不明"));
     }
     BUF_CAT(ret, "\n" INDENT, say(language, "cause: ", "原因: "));
-    add_cause(xml_find(n, "cause"), language, ret);
+    add_past_cause(xml_find(n, "cause"), language, ret);
     if (xml_find(n, "setback") != NULL) {
         BUF_CAT(ret, "\n" INDENT, say(language, "then: ", "途中の障害: "));
-        add_cause(xml_find(n, "setback/cause"), language, ret);
+        add_past_cause(xml_find(n, "setback/cause"), language, ret);
     }
     add_steps(event, language, ret);
     buf_adds(ret, "\n");

@@ -2,6 +2,7 @@
 #include "tests/harness.h"
 
 #include "../notify.h"
+#include "history/record.h"
 
 #define MINUTE_MS 60000ULL
 
@@ -232,6 +233,35 @@ nodes_that_disagree_fall_silent(void **state)
     assert_int_equal(pass_apart(c, 500, "ac", "B"), 2);
 }
 
+static void
+alarm_that_has_a_successor_is_marked_as_late(void **state)
+{
+    struct cluster *c = *state;
+
+    ledger_merge(&c->alarms, "a00000001:critical,one a00000001:critical,twin");
+    assert_string_equal(message(c, 0)->subject, "[ocf-aws] one");
+    ledger_merge(&c->alarms, "a00000002:recovery,two");
+    assert_string_equal(message(c, 0)->subject, "[ocf-aws] (late) one");
+    assert_string_equal(message(c, 2)->subject, "[ocf-aws] two");
+}
+
+static void
+advice_in_the_cause_of_an_event_is_marked_as_past(void **state)
+{
+    static const char xml[] =
+        "<history><event id='a' kind='restart' service='web' from='n1' to='n1'>"
+        "<cause id='action-failed' detail='no route; add it'/>"
+        "<setback><cause id='action-failed' detail='timed out'/></setback></event></history>";
+    const struct cluster *c = *state;
+    OCF_HISTORY struct history h = {0};
+    struct notification n;
+
+    assert_int_equal(record_merge(&h, xml, NULL), 0);
+    notification_of_event(&(struct round){.cib = &c->cib}, h.events, &n);
+    assert_non_null(strstr(n.text, ": no route; add it (reported at that time; "));
+    assert_non_null(strstr(n.text, ": timed out\n"));
+}
+
 #define IN_CLUSTER(name) cmocka_unit_test_setup_teardown(name, open_cluster, close_cluster)
 
 int
@@ -246,6 +276,8 @@ main(void)
         IN_CLUSTER(returning_problem_is_new_after_an_hour_or_a_recovery),
         IN_CLUSTER(further_warning_waits_during_planned_work),
         IN_CLUSTER(nodes_that_disagree_fall_silent),
+        IN_CLUSTER(alarm_that_has_a_successor_is_marked_as_late),
+        IN_CLUSTER(advice_in_the_cause_of_an_event_is_marked_as_past),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
