@@ -97,6 +97,40 @@ def test_spot_notice_moves_the_service_like_an_operator(watch: Watch) -> None:
     assert watch.answered_by == [first, heir]
 
 
+def test_failure_during_the_transition_that_started_the_monitor(quiet_lab: Lab) -> None:
+    """Pacemaker itself misses it. The start of the second member keeps the transition running."""
+    lab = quiet_lab
+    create = """
+    touch /run/hold; printf '#!/bin/sh\\nwhile [ -e /run/hold ]; do sleep 1; done\\n' >/run/slow
+    pcs cluster cib >/run/new.xml
+    pcs -f /run/new.xml resource create early ocf:pacemaker:Dummy state=/run/early \\
+        op monitor interval=2s --group pair
+    pcs -f /run/new.xml resource create late ocf:aws:generic-service \\
+        start='sh /run/slow; touch /run/late' stop='rm -f /run/late' check='test -e /run/late' --group pair
+    pcs -f /run/new.xml constraint location pair prefers n1
+    pcs cluster cib-push /run/new.xml --config"""
+    lab.exec("n1", "sh", "-ec", create)
+
+    def has(condition: str) -> bool:
+        xpath = f"//lrm_resource[@id='early']/*[@interval=2000][{condition}]"
+        return lab.exec("n1", "cibadmin", "-Q", "--xpath", xpath, check=False).returncode == 0
+
+    try:
+        until(lambda: has("@rc-code=0"), SETTLE_S, "the first monitor")
+        lab.exec("n1", "rm", "/run/early")
+        until(lambda: has("@rc-code=7"), SETTLE_S, "the failed monitor")
+        lab.exec("n1", "rm", "/run/hold")
+        is_restarted = ["test", "-e", "/run/early"]
+        until(
+            lambda: lab.exec("n1", *is_restarted, check=False).returncode == 0,
+            SETTLE_S,
+            "the restart",
+            1,
+        )
+    finally:
+        lab.exec("n1", "sh", "-ec", "rm -f /run/hold; pcs resource delete pair")
+
+
 def test_service_stays_while_every_node_has_an_event(patient_watch: Watch) -> None:
     """It moves as soon as one event is withdrawn."""
     watch, lab, first = patient_watch, patient_watch.lab, patient_watch.active
