@@ -211,7 +211,7 @@ provide(struct operation *op, const char *service, const char *need)
         .resource = "db-clone", .node = op->own, .score = "-INFINITY"};
     struct err e = {0};
 
-    if (strcmp(need, "consent") == 0) {
+    if (text_begins_with(need, "consent")) {
         return ask_consent(op);
     }
     if (strcmp(need, "turn") == 0) {

@@ -8,10 +8,10 @@
  * The programs postgresql and mirror decide about the data, and change it. A program that needs
  * something from ocf-aws writes a word to descriptor 5, and ends with 0:
  *
- *   consent  the operator agrees to what the program has just printed
- *   turn     no other command changes the cluster
- *   ban      the cluster stops the database of this node
- *   start    that ban and the turn end
+ *   consent:QUESTION  the operator agrees to what the program has just printed, and to nothing else
+ *   turn              no other command changes the cluster
+ *   ban               the cluster stops the database of this node
+ *   start             that ban and the turn end
  *
  * It is then run again with that word in OCF_AWS_GRANTED, and checks everything anew. So nothing is
  * locked while the operator thinks. The word "changed" precedes its first change.

@@ -18,7 +18,7 @@ judge_discard() {
     verdict=$(decide may-discard own="$here" source="$described" shared="$shared")
     case $verdict in
     yes) ;;
-    loss) is_empty "$data" || has_got consent ||
+    loss) is_empty "$data" || has_got consent:erase ||
         echo "this node may have commits that the database on $source lacks; they are erased" ;;
     foreign) refuse_foreign ;;
     latest) unchanged "This node has taken over from the database on $source, and has later commits. See: ocf-aws status" ;;
@@ -39,7 +39,7 @@ discard() {
     if cluster_runs; then read_ticket; elif [ -e "$data/$lineage" ]; then own_lineage=$(read_lineage); fi
     [ -e "$passive" ] || unchanged "The cluster runs the database of this node."
     judge_discard
-    is_empty "$data" || need consent name_erased
+    is_empty "$data" || need consent:erase name_erased
     stop_moved_copy
     replace_data "$source"
     echo "this node has a new copy of the database on $source"

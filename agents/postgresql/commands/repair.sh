@@ -34,7 +34,7 @@ repair() {
         repair_role
     else
         read_password
-        is_restricted || need consent name_restriction
+        is_restricted || need consent:restrict name_restriction
         secure
     fi
 }

@@ -75,7 +75,7 @@ resume() {
     name=$(own_name)
     # Between regions only a grant may give up commits, because two histories in one epoch cannot be compared.
     [ -z "${remote-}" ] || set -- ''
-    [ -z "$1" ] || need consent echo "This promotes the database of $name, and gives up all commits that only other" \
+    [ -z "$1" ] || need consent:loss echo "This promotes the database of $name, and gives up all commits that only other" \
         "nodes have. Make sure that each node that does not answer is off."
     "resume_$agent" "$1"
 }

@@ -188,7 +188,7 @@ require_own_volume() {
     is_empty "$data" && [ -e "$drop_in" ] && [ ! -e "$replacing" ] && [ ! -e "$passive" ] || return 0
     [ "$1" = discard ] ||
         unchanged "The database in $data is gone. Mount its volume. If that is lost for good, run: $(verb discard)"
-    need consent name_new_place
+    need consent:new-place name_new_place
 }
 
 is_renamable() {
@@ -213,7 +213,7 @@ copy_standby() {
     require_source
     require_same_database
     require_no_inner_mount
-    is_empty "$data" || need consent name_erased
+    is_empty "$data" || need consent:erase name_erased
     stop_standby
     echo "copying the database on $source"
     [ "$agent" = pgsqlms ] || empty_files_of_agent

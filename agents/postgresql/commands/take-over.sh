@@ -254,14 +254,14 @@ take_grant() {
     [ ! -e "$passive" ] || [ -z "$own_lineage" ] || [ -e "$rewinding" ] || is_running || hindered_or_start
     read_own_data
     judge_takeover "$1"
-    [ "$verdict" = yes ] || need consent name_risk
+    [ "$verdict" = yes ] || need "consent:loss:$of_remote:$of_sibling" name_risk
     # A node that takes over does not answer. Of two that try at once, at least one therefore gives up.
     answering=$(echo "$far" | awk '$2 != "silent" { print $1 " silent" }') has_stopped=yes
     stop_passive
     judge_takeover "$1"
     [ -z "$answering" ] || ! echo "$far" | grep -qxF "$answering" ||
         unchanged "The other region has just stopped answering, and may be taking over. See there: ocf-aws status"
-    [ "$verdict" = yes ] || need consent name_risk
+    [ "$verdict" = yes ] || need "consent:loss:$of_remote:$of_sibling" name_risk
     [ -n "${2-}" ] || name_losses
     begin_changes
     grant

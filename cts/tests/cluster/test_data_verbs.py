@@ -88,6 +88,19 @@ def test_volume_that_is_not_mounted_gets_no_copy_unasked(nodes):
     )
 
 
+def test_consent_to_a_new_place_is_none_to_erase(nodes):
+    """The operator mounts the volume while the first question waits."""
+    standby = nodes[1]
+    standby.sh("systemctl stop pacemaker corosync; touch /srv/postgresql/mine")
+    standby.sh("mount -t tmpfs root-disk /srv; : >/tmp/said")
+    said = standby.attempt(
+        """{ until grep -q 'Type yes' /tmp/said; do sleep 0.2; done
+        umount -l /srv; printf 'yes\\nno\\n'; } | script -qfec 'ocf-aws discard db' /tmp/said"""
+    ).stdout
+    assert said.count("Type yes") == 2
+    standby.sh("rm /srv/postgresql/mine; systemctl start corosync pacemaker")
+
+
 def test_repair_confines_the_check_of_the_volume_too(nodes):
     nodes[0].sh("ocf-aws repair db --yes")
     assert "volume-clone-on-data-nodes" in nodes[0].sh("cibadmin --query --scope=constraints")
@@ -109,10 +122,13 @@ def test_start_needs_the_node_on_which_the_data_was_stopped(nodes):
 
 
 def test_stop_relaxes_the_order_of_earlier_versions(nodes):
+    if len(nodes) == 2:
+        pytest.skip("only three nodes have that order")
     query = "cibadmin --query --scope=constraints"
     nodes[0].sh(
         f"""{query} | sed '/demote-then-no/s/ kind="Optional"//' | cibadmin -R -o constraints -p"""
     )
-    nodes[0].sh("ocf-aws stop db; ocf-aws start db")
+    said = nodes[0].sh("ocf-aws stop db; ocf-aws start db")
+    assert "makes it optional" in said
     orders = [line for line in nodes[0].sh(query).splitlines() if "demote-then-no" in line]
-    assert ["Optional" in line for line in orders] == [True] * (len(nodes) == 3)
+    assert ["Optional" in line for line in orders] == [True]
