@@ -67,8 +67,9 @@ refuse_own_procedure(struct operation *op, const struct service *s, const struct
             "参照: ja/set-up/sap-ascs-ers.md",
             s->name);
     }
+    /* Only an asynchronous mirror has this rule. */
     if (strchr(disk, '\'') == NULL &&
-        xml_select(c->resources, REMOTE_COPIES "//*[@name='mirror'][@value='%s']", disk) != NULL) {
+        xml_select(c->root, "constraints/*[@id='%s-only-confirmed']", disk) != NULL) {
         return GIVE_UP(op,
                        "%s is mirrored to another region. Move it with ocf-aws release, and then "
                        "ocf-aws take-over on the other node",

@@ -84,6 +84,15 @@ def test_client_finds_its_last_commit_in_the_other_region():
         assert rows(lab) == operator.nodes
 
 
+def test_synchronous_mirror_switches_over():
+    with mirrored("mirrors", "xml") as (operator, name):
+        lab, (tokyo, osaka) = operator.lab, operator.nodes
+        ask(lab, "INSERT INTO t VALUES ('before')")
+        operator.run(tokyo, "ocf-aws", "switchover", name)
+        wait_served_by(lab, osaka)
+        assert rows(lab) == ["before"]
+
+
 def test_asynchronous_mirror_fails_over_only_by_command(tmp_path):
     with mirrored("mirrora", "crm", "--asynchronous") as (operator, name):
         lab, (tokyo, osaka) = operator.lab, operator.nodes

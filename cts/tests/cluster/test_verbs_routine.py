@@ -83,8 +83,9 @@ def test_replicated_disk():
 
         for node in operator.nodes:
             machines.copy(lab, Path(setup_job_server.__file__), node, "/opt/jobs.py")
+        disks = ",".join(f"{node}=/dev/nvme1n1" for node in operator.nodes)
         options = f"""--service scripts --stop true --check-url http://localhost:8100/
-            --disk /dev/nvme1n1 --ip {drawn.ip} --clients {CLIENTS}"""
+            --disk {disks} --ip {drawn.ip} --clients {CLIENTS}"""
         operator.protect(
             "db", "xml", "--start=python3 /opt/jobs.py 8100 /srv/db &", *options.split()
         )

@@ -447,3 +447,14 @@ def test_new_disk_with_only_the_signature_of_drbd_has_no_data(node):
     node.write("files/orders", "")
     node.run("mkfs.ext4", "-qF", "-d", "files", "volume", "4M")
     assert node.run("sh", "-euc", script) == ""
+
+
+@as_root
+@pytest.mark.parametrize("options", [[], ["--asynchronous"]])
+def test_only_an_asynchronous_mirror_has_its_own_way_to_switch_over(tmp_path, options):
+    node = DiskNode(tmp_path, *options)
+    node.tool("crm_node", "echo n2")
+    node.tool("attrd_updater", "exit 105")
+    said = verb(node, "switchover db --dry-run --timeout=0", 1)
+    assert ("ocf-aws release" in said) == bool(options), said
+    assert ("checking all nodes" in said) != bool(options)
