@@ -111,22 +111,18 @@ def test_failure_during_the_transition_that_started_the_monitor(quiet_lab: Lab) 
     pcs cluster cib-push /run/new.xml --config"""
     lab.exec("n1", "sh", "-ec", create)
 
-    def has(condition: str) -> bool:
-        xpath = f"//lrm_resource[@id='early']/*[@interval=2000][{condition}]"
-        return lab.exec("n1", "cibadmin", "-Q", "--xpath", xpath, check=False).returncode == 0
+    def await_success(what: str, *argv: str) -> None:
+        until(lambda: lab.exec("n1", *argv, check=False).returncode == 0, SETTLE_S, what, 1)
+
+    def await_in_cib(what: str, xpath: str) -> None:
+        await_success(what, "cibadmin", "--query", "--xpath", xpath)
 
     try:
-        until(lambda: has("@rc-code=0"), SETTLE_S, "the first monitor")
+        await_in_cib("the first monitor", "//*[@id='early_monitor_2000'][@rc-code=0]")
         lab.exec("n1", "rm", "/run/early")
-        until(lambda: has("@rc-code=7"), SETTLE_S, "the failed monitor")
+        await_in_cib("the fail count", "//*[@name='fail-count-early#monitor_2000'][@value=1]")
         lab.exec("n1", "rm", "/run/hold")
-        is_restarted = ["test", "-e", "/run/early"]
-        until(
-            lambda: lab.exec("n1", *is_restarted, check=False).returncode == 0,
-            SETTLE_S,
-            "the restart",
-            1,
-        )
+        await_success("the restart", "test", "-e", "/run/early")
     finally:
         lab.exec("n1", "sh", "-ec", "rm -f /run/hold; pcs resource delete pair")
 
