@@ -133,6 +133,13 @@ reporting_renew(struct ocf_ctx *ctx, bool is_for_all, struct err *why)
 
     if (cib_read_all(ctx->deadline, &c, &e) < 0) {
         log_info("no resource was checked: %s", e.text);
+        /* The next monitor fills an empty report. The next deep one is many minutes away. */
+        if (is_for_all && !has_report) {
+            buf_done(&text);
+            report_write(&r, &text);
+            ocf_entry_put(ctx, REPORT_KEY, &text);
+            ocf_entry_drop(ctx, SEEN_KEY);
+        }
         return true;
     }
     lease_sweep(&c, ctx->deadline);
