@@ -80,7 +80,7 @@ class Verbs(setup.Operator):
     def shut_down_and_start(self) -> None:
         self.verb(self.nodes[0], "stop", "--all")
         with ThreadPoolExecutor() as pool:
-            list(pool.map(self.lab.stop_cluster, self.nodes))
+            list(pool.map(lambda node: self.run(node, "systemctl", "stop", "corosync"), self.nodes))
         self.reboot(*self.nodes)
         self.verb(self.nodes[-1], "start", "--all")
 
