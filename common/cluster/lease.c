@@ -93,14 +93,22 @@ lease_delete(const struct lease *l, const char *path, struct err *e)
 /* --- XML --- */
 
 static void
+add_property(const char *name, const char *value, struct buf *ret)
+{
+    buf_addf(ret, "<nvpair id='" LEASE_ID "-%s' name='" LEASE_ID "-%s' value=\"", name, name);
+    buf_add_xml(ret, value);
+    buf_adds(ret, "\"/>");
+}
+
+static void
 add_properties(const struct lease *l, const char *holder, uint64_t term_s, struct buf *ret)
 {
     buf_adds(ret, "<crm_config><cluster_property_set id='" LEASE_ID "'>");
     if (holder != NULL) {
         buf_adds(ret, "<nvpair id='" LEASE_ID "-holder' name='" LEASE_ID "' value=\"");
         buf_add_xml(ret, holder);
-        BUF_CAT(ret, "\"/>", "<nvpair id='" LEASE_ID "-token' name='" LEASE_ID "-token' value='",
-                l->token, "'/>");
+        buf_adds(ret, "\"/>");
+        add_property("token", l->token, ret);
     }
     buf_addf(ret,
              "<nvpair id='" LEASE_ID "-end' name='" LEASE_ID "-end' value='%" PRIu64
@@ -285,11 +293,10 @@ lease_mark_move(const struct lease *l, const char *origin, const char *resources
 {
     OCF_BUF struct buf xml = BUF_INIT(CIB_OUTPUT_MAX);
 
-    buf_adds(&xml, "<crm_config><cluster_property_set id='" LEASE_ID "'>"
-                   "<nvpair id='" LEASE_ID "-origin' name='" LEASE_ID "-origin' value=\"");
-    buf_add_xml(&xml, origin);
-    BUF_CAT(&xml, "\"/><nvpair id='" LEASE_ID "-moving' name='" LEASE_ID "-moving' value='",
-            resources, "'/></cluster_property_set></crm_config>");
+    buf_adds(&xml, "<crm_config><cluster_property_set id='" LEASE_ID "'>");
+    add_property("origin", origin, &xml);
+    add_property("moving", resources, &xml);
+    buf_adds(&xml, "</cluster_property_set></crm_config>");
     return lease_merge(l, buf_str(&xml), e);
 }
 
