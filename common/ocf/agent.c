@@ -25,8 +25,16 @@
 #define MARGIN_MIN_MS  500
 
 /*
+ * During an outage of AWS, each monitor waits until its deadline, and one that is killed restarts a
+ * healthy service. An overloaded node needs seconds to start and to end a program, so monitors have
+ * this margin, as far as it leaves them the time for their work.
+ */
+#define MONITOR_MARGIN_MS 5000
+#define MONITOR_WORK_MS   15000
+
+/*
  * A monitor that has waited for AWS is at its deadline. It may use this share of its time beyond
- * that for each of two node attributes, which leaves three fifths of its safety margin.
+ * that for each of two node attributes, which leaves most of its safety margin.
  */
 #define GRACE_DIVISOR 100
 
@@ -288,14 +296,19 @@ environment_number(const char *name, uint64_t default_value)
 }
 
 static struct deadline
-action_deadline(const struct ocf_agent *agent, const char *action, struct deadline clock,
+action_deadline(const struct ocf_agent *agent, enum ocf_operation operation, struct deadline clock,
                 int cancel_fd)
 {
-    const struct metadata_action *a = metadata_action(&agent->metadata, action);
+    const struct metadata_action *a =
+        metadata_action(&agent->metadata, ocf_operation_name(operation));
     uint64_t timeout_ms = environment_number("OCF_RESKEY_CRM_meta_timeout",
                                              (a == NULL ? 30 : a->timeout_s) * MS_PER_S);
     uint64_t margin_ms = MAX(timeout_ms / MARGIN_DIVISOR, MARGIN_MIN_MS);
 
+    /* A user's check that is cut short has failed, so it would gain nothing. */
+    if (operation == OCF_OP_MONITOR && !agent->runs_user_commands && timeout_ms > MONITOR_WORK_MS) {
+        margin_ms = MAX(margin_ms, MIN(MONITOR_MARGIN_MS, timeout_ms - MONITOR_WORK_MS));
+    }
     return deadline_in(clock.ops, clock.arg,
                        timeout_ms > 2 * margin_ms ? timeout_ms - margin_ms : timeout_ms / 2,
                        cancel_fd);
@@ -343,7 +356,7 @@ run_action(const struct ocf_agent *agent, enum ocf_operation operation, struct d
         .findings = operation == OCF_OP_VALIDATE ? &findings : NULL,
         .operation = operation,
         .depth = (unsigned)environment_number("OCF_CHECK_LEVEL", 0),
-        .deadline = action_deadline(agent, ocf_operation_name(operation), clock, cancel_fd)};
+        .deadline = action_deadline(agent, operation, clock, cancel_fd)};
     char entity[256];
     int code = PCMK_OCF_UNKNOWN_ERROR;
 

@@ -1216,6 +1216,21 @@ ocf_reload_reports_the_error_of_its_first_read(void **state)
         "network and security group\n");
 }
 
+/* Pacemaker's timer also counts the loading and the exit, which take seconds under load. */
+static void
+ocf_monitor_leaves_an_overloaded_node_time_to_end_it(void **state)
+{
+    (void)state;
+    the.local = OCF_ACTIVE;
+    the.probes[0] = (struct answer){OCF_UNKNOWN, -ERR_TIMEOUT, "no answer in time: host"};
+    assert_int_equal(run(&agent, "monitor", "30000"), PCMK_OCF_DEGRADED);
+    assert_in_range(the.probe_left_ms, 15000, 25000);
+    assert_int_equal(run(&agent, "probe", "20000"), PCMK_OCF_OK);
+    assert_in_range(the.probe_left_ms, 10000, 15000);
+    assert_int_equal(run(&agent, "monitor", "10000"), PCMK_OCF_DEGRADED);
+    assert_in_range(the.probe_left_ms, 5001, 9500);
+}
+
 /* Pacemaker recovers nothing while a reload runs. */
 static void
 ocf_reload_does_not_wait_long_for_a_silent_aws(void **state)
@@ -1644,6 +1659,7 @@ main(void)
         TEST(ocf_monitor_finishes_what_a_start_left),
         TEST(ocf_monitor_repairs_what_finish_does_not),
         TEST(ocf_reload_reports_the_error_of_its_first_read),
+        TEST(ocf_monitor_leaves_an_overloaded_node_time_to_end_it),
         TEST(ocf_reload_does_not_wait_long_for_a_silent_aws),
         TEST(ocf_monitor_repairs_nothing_where_it_is_kept_stopped),
         TEST(ocf_monitor_looks_again_after_a_repair),
