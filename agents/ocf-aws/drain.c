@@ -431,7 +431,15 @@ undrain(struct operation *op)
 static enum status
 run_drain(struct terminal *t, const struct call *call)
 {
-    return operation_run(t, call, "drain", drain);
+    enum status status = operation_run(t, call, "drain", drain);
+
+    if (status == STATUS_CRITICAL) {
+        return FAIL(t, status,
+                    "do not patch the node yet; repeat the drain, or cancel it with undrain",
+                    "まだパッチを適用しないでください。drain を再実行するか、undrain "
+                    "で取り消してください");
+    }
+    return status;
 }
 
 static enum status

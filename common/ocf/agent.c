@@ -351,12 +351,11 @@ run_action(const struct ocf_agent *agent, enum ocf_operation operation, struct d
     const char *role = getenv("OCF_RESKEY_CRM_meta_role");
     OCF_FREE char *instance = NULL;
     OCF_FINDINGS struct findings findings = {0};
-    struct ocf_ctx ctx = {
-        .agent = agent,
-        .findings = operation == OCF_OP_VALIDATE ? &findings : NULL,
-        .operation = operation,
-        .depth = (unsigned)environment_number("OCF_CHECK_LEVEL", 0),
-        .deadline = action_deadline(agent, operation, clock, cancel_fd)};
+    struct ocf_ctx ctx = {.agent = agent,
+                          .findings = operation == OCF_OP_VALIDATE ? &findings : NULL,
+                          .operation = operation,
+                          .depth = (unsigned)environment_number("OCF_CHECK_LEVEL", 0),
+                          .deadline = action_deadline(agent, operation, clock, cancel_fd)};
     char entity[256];
     int code = PCMK_OCF_UNKNOWN_ERROR;
 

@@ -65,11 +65,11 @@ def outages(tmp_path):
 
 
 def signalled(operator, node, step, name, *words):
-    """Run a command that gets a signal after one of its steps, and return its exit code."""
+    """Run a command that gets a signal after one of its steps."""
     prepare = 'mkdir -p /tmp/killer; cd /tmp/killer; : >steps; echo "$0" >cibadmin; chmod +x *'
     operator.lab.exec(node, "sh", "-ec", prepare, KILLER)
     line = f'STEP={step} SIGNAL={name} PATH=/tmp/killer:$PATH ocf-aws "$@"; exit $?'
-    return operator.attempt(node, "sh", "-c", line, "sh", *words).returncode
+    return operator.attempt(node, "sh", "-c", line, "sh", *words)
 
 
 def wait_expired(operator):
@@ -258,7 +258,16 @@ def test_group_made_by_hand(operator):
 
 
 def test_interrupt_removes_the_constraints_at_once(operator):
-    assert signalled(operator, operator.nodes[0], 2, "INT", "switchover", "shop") == INCOMPLETE
+    done = signalled(operator, operator.nodes[0], 2, "INT", "switchover", "shop")
+    assert done.returncode == INCOMPLETE
+
+
+def test_interrupted_drain_says_how_to_go_on(operator):
+    _active, standby = operator.roles("shop")
+    done = signalled(operator, standby, 2, "INT", "drain")
+    assert done.returncode == INCOMPLETE
+    assert "repeat the drain, or cancel it with undrain" in done.stdout
+    operator.verb(standby, "undrain")
 
 
 def test_service_on_its_way_needs_a_target(operator):
@@ -276,7 +285,7 @@ def test_service_on_its_way_needs_a_target(operator):
 
 def test_lost_terminal_does_not_end_it(operator):
     active, standby = operator.roles("shop")
-    assert signalled(operator, active, 2, "HUP", "switchover", "shop") == 0
+    assert signalled(operator, active, 2, "HUP", "switchover", "shop").returncode == 0
     assert operator.roles("shop")[0] == standby
 
 
@@ -299,7 +308,7 @@ def test_killed_after_each_step(operator, pair):
         arguments = {"switchover": ["shop", "--to", standby], "stop start": ["shop"]}.get(pair, [])
         codes = []
         for verb in pair.split():
-            codes.append(signalled(operator, active, step, "KILL", verb, *arguments))
+            codes.append(signalled(operator, active, step, "KILL", verb, *arguments).returncode)
             if pair != "stop start":
                 setup.served_by(operator.lab, "client", OWN.url)
             operator.verb(active, verb, *arguments)
