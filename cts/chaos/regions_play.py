@@ -2,6 +2,7 @@
 """Plays a story of two regions, follows the advice of `ocf-aws status`, and judges the result."""
 
 import math
+import re
 import time
 from collections.abc import Callable
 from dataclasses import dataclass
@@ -17,7 +18,12 @@ from chaos.regions_story import Kind, Step
 RECOVERY_S = 600
 # Then the operator presses Ctrl-C.
 _PATIENCE_S = 150
-_ADVISED = ("no-region-active", "unreplicated-data-kept", "action-failed")
+_ADVISED = ("no-region-active", "unreplicated-data-kept", "action-failed", "start-failed")
+
+
+def _advice(finding: dict[str, str]) -> str:
+    """The remedy of a failed action ends with its command, because the cause must be removed first."""
+    return finding["command"] or re.findall("(?:crm_resource|ocf-aws) .*", finding["remedy"])[0]
 
 
 @dataclass
@@ -131,7 +137,7 @@ class Player:
         shown = status.ask(self._lab, site.nodes[0])
         self._note(f"{site.cluster}: {sorted(shown.problems)}")
         for finding in (one for one in shown.findings if one["id"] in _ADVISED):
-            node, command = finding["node"], finding["command"]
+            node, command = finding["node"], _advice(finding)
             is_done, said = self._run(site, node, command)
             if "each have commits" in said:
                 is_done, said = self._run(site, node, command := f"{command} --force")
