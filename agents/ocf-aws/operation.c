@@ -163,17 +163,26 @@ look_once(struct operation *op, struct findings *silent, struct err *e)
                : err_set(e, ERR_SYSTEM, "%s", finding_get(op->o.findings.items, "error"));
 }
 
+/* Pacemaker's tools may fail while the cluster elects a DC, or on a busy node. */
+static int
+look_patiently(struct operation *op, struct findings *silent, struct err *e)
+{
+    bool is_first = op->own[0] == '\0';
+    int rc = look_once(op, silent, e);
+    const struct deadline patience = operation_limit(op, is_first ? 0 : LOOK_MS);
+
+    while (rc < 0 && deadline_sleep(patience, PAUSE_MS) == 0) {
+        rc = look_once(op, silent, e);
+    }
+    return rc;
+}
+
 enum status
 operation_look(struct operation *op)
 {
-    /* Pacemaker's tools may fail while the cluster elects a DC. */
-    const struct deadline patience = operation_limit(op, op->own[0] == '\0' ? 0 : LOOK_MS);
     struct err e = {0};
-    int rc = 0;
+    int rc = look_patiently(op, NULL, &e);
 
-    do {
-        rc = look_once(op, NULL, &e);
-    } while (rc < 0 && deadline_sleep(patience, PAUSE_MS) == 0);
     if (rc < 0 && op->own[0] == '\0') {
         return FAIL(
             op->t, STATUS_UNKNOWN,
@@ -195,7 +204,7 @@ operation_check(struct operation *op)
     struct err e = {0};
 
     TELL(op, "checking all nodes now", "すべてのノードを確認しています");
-    STEP(operation_expect(op, look_once(op, &silent, &e), &e));
+    STEP(operation_expect(op, look_patiently(op, &silent, &e), &e));
     overview_add_silent(&op->o, &silent);
     return STATUS_OK;
 }

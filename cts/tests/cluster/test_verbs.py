@@ -89,6 +89,19 @@ def test_wrong_calls_and_dry_runs_change_nothing(operator):
     assert operator.roles("shop")[0] == active
 
 
+def test_check_outlasts_a_failed_read_of_the_cib(operator):
+    script = """
+        mkdir -p /tmp/once; cd /tmp/once; echo "$0" >cibadmin; chmod +x cibadmin
+        PATH=$PWD:$PATH ocf-aws switchover shop --dry-run >said
+        rmdir failed
+    """
+    tool = """#!/bin/sh
+        grep -q checking /tmp/once/said && mkdir /tmp/once/failed 2>/dev/null && exit 102
+        exec /usr/sbin/cibadmin "$@"
+    """
+    operator.run(operator.nodes[0], "sh", "-ec", script, tool)
+
+
 def test_visible_fault_of_the_standby_costs_no_request(operator, tmp_path):
     active, standby = operator.roles("shop")
     with broken(operator, standby, "rm /srv/shop/etc/app.conf"), asking(operator, tmp_path):
