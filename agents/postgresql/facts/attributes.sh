@@ -9,11 +9,10 @@ values() {
     printf '%s\n' "$_lines" | sed -n 's/^name="[^"]*" host="\([^"]*\)" value="\(..*\)"$/\1 \2/p'
 }
 
-# Prints the value of a node in the output of values().
+# Prints the value of a node in the output of values(). Pacemaker ignores the case of a node's name, and shows
+# it as it was first written: by the agent pgsql, in lower case.
 value_in() {
-    printf '%s\n' "$1" | while IFS= read -r _line; do
-        [ "${_line%% *}" != "$2" ] || printf '%s\n' "${_line#* }"
-    done
+    printf '%s\n' "$1" | LC_ALL=C awk -v node="$2" 'tolower($1) == tolower(node) && sub(/^[^ ]* /, "")'
 }
 
 value() {

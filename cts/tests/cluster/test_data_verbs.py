@@ -24,7 +24,9 @@ PATH=/srv/bin:$PATH ocf-aws discard db --yes
 
 @pytest.fixture(scope="module", params=[2, 3])
 def cluster(request, agents, tmp_path_factory):
-    with three_zones(lab_name(f"pgverbs{request.param}"), request.param, agents=agents) as lab:
+    # The agent pgsql writes these names in lower case.
+    options = {"agents": agents, "node_names": ["DB1", "DB2", "DB3"][: request.param]}
+    with three_zones(lab_name(f"pgverbs{request.param}"), request.param, **options) as lab:
         prepare(lab)
         load(lab)
         with writing(lab, tmp_path_factory.mktemp("client") / "record.jsonl") as writer:

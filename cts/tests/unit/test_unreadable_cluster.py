@@ -104,6 +104,14 @@ def test_postgresql_takes_no_failure_of_decide_for_a_verdict(function: str, tmp_
     assert (done.returncode, done.stdout) == (9, "")
 
 
+def test_node_with_capitals_has_the_attributes_of_its_agent(tmp_path: Path) -> None:
+    """The agent pgsql names its node in lower case, and attrd_updater repeats that."""
+    tool = """printf 'name="db-status" host="%s" value="%s"\\n' pgsrv1 HS:sync pgsrv11 PRI"""
+    given = "name=PGSRV1; has_left_cluster() { false; }; sql() { echo streaming; }"
+    done = run(tmp_path, postgresql(f"{given}; is_synchronous"), attrd_updater=tool)
+    assert (done.returncode, done.stderr) == (0, "")
+
+
 def test_force_outlasts_a_restart_but_no_promotion(tmp_path: Path) -> None:
     """The cluster restarts a database whose promotion was refused, perhaps just after the force."""
     steps = ("report_position", "judge", "publish_seen", "move_spare_wal", "admit_if_following")
