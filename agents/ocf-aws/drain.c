@@ -432,12 +432,14 @@ static enum status
 run_drain(struct terminal *t, const struct call *call)
 {
     enum status status = operation_run(t, call, "drain", drain);
+    const char *node = call->argument != NULL ? call->argument : "";
 
     if (status == STATUS_CRITICAL) {
         return FAIL(t, status,
-                    "do not patch the node yet; repeat the drain, or cancel it with undrain",
-                    "まだパッチを適用しないでください。drain を再実行するか、undrain "
-                    "で取り消してください");
+                    "do not patch the node yet; repeat the drain, or cancel it with undrain%s%s",
+                    "まだパッチを適用しないでください。drain を再実行するか、undrain%s%s "
+                    "で取り消してください",
+                    node[0] != '\0' ? " " : "", node);
     }
     return status;
 }

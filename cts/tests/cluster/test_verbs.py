@@ -276,11 +276,11 @@ def test_interrupt_removes_the_constraints_at_once(operator):
 
 
 def test_interrupted_drain_says_how_to_go_on(operator):
-    _active, standby = operator.roles("shop")
-    done = signalled(operator, standby, 2, "INT", "drain")
+    active, standby = operator.roles("shop")
+    done = signalled(operator, active, 2, "INT", "drain", standby)
     assert done.returncode == INCOMPLETE
-    assert "repeat the drain, or cancel it with undrain" in done.stdout
-    operator.verb(standby, "undrain")
+    assert f"repeat the drain, or cancel it with undrain {standby}" in done.stdout
+    operator.verb(active, "undrain", standby)
 
 
 def test_service_on_its_way_needs_a_target(operator):
