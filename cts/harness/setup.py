@@ -58,13 +58,13 @@ class Drawn:
     node_hosts: list[int]
 
 
-def draw(nodes: int = 2) -> Drawn:
+def draw(nodes: int = 2, prefixes: tuple[str, ...] = ("ip", "sv")) -> Drawn:
     """Return other names each time. They are printed, for pytest to show after a failure."""
     word = random.choice(("shop", "Kessai", "erp_prod", "a-1"))
     drawn = Drawn(
         name=f"{word}{random.randrange(100)}",
         ip=f"192.168.{random.randrange(256)}.{random.randrange(1, 255)}",
-        node_names=[f"{random.choice(('ip', 'sv'))}-{n}" for n in random.sample(range(99), nodes)],
+        node_names=[f"{random.choice(prefixes)}-{n}" for n in random.sample(range(99), nodes)],
         node_hosts=random.sample(range(11, 99), nodes),
     )
     print(drawn)

@@ -17,6 +17,8 @@ from truth.services import NGINX, OWN
 pytestmark = pytest.mark.long
 
 SWITCHOVERS = int(os.environ.get("SWITCHOVERS", "10"))
+# The agent pgsql writes the names of nodes in lower case.
+CAPITALS = ("SV", "Node")
 
 
 def switchovers(operator):
@@ -48,7 +50,7 @@ def routine(operator, names, patch=None):
 
 @pytest.mark.own_lab
 def test_own_service_and_nginx(agents):
-    with verbs.formed("routine", setup.draw(), agents=agents) as operator:
+    with verbs.formed("routine", setup.draw(2, CAPITALS), agents=agents) as operator:
         for service in (OWN, NGINX):
             service.protect(operator)
         ask = " && ".join(f"curl -sf -m 2 {each.url}" for each in (OWN, NGINX))
@@ -59,7 +61,7 @@ def test_own_service_and_nginx(agents):
 @pytest.mark.own_lab
 @pytest.mark.parametrize("nodes", [2, 3])
 def test_postgresql(nodes, agents):
-    drawn = setup.draw(nodes)
+    drawn = setup.draw(nodes, CAPITALS)
     with verbs.formed(f"routine{nodes}", drawn, agents=agents) as operator:
         options = f"--service postgresql --data replication --ip {drawn.ip} --clients {CLIENTS}"
         operator.protect(drawn.name, "xml", *options.split())
