@@ -17,8 +17,10 @@ from harness.agent_runner import BUILD
 from harness.clusters import logged_lab
 from harness.lab_names import lab_name, remove_left
 from harness.resource_usage import with_resource_usage
+from lab import node, volume
 from lab.aws import economy
 from lab.handle import Lab
+from lab.state import LabError
 
 # Each pytest process has its own lab.
 LAB_NAME = lab_name(os.environ.get("PYTEST_XDIST_WORKER", "main"))
@@ -65,12 +67,24 @@ def pytest_runtest_makereport(
     """Add what Pacemaker did last to the report of a failure. CI keeps only the output."""
     report = yield
     for used in item.funcargs.values() if report.failed else ():
-        its_lab = getattr(used, "lab", used)
-        if isinstance(its_lab, Lab):
-            for log in sorted(its_lab.files.dir.glob("nodes/*/log/pacemaker/pacemaker.log")):
-                events = EVENT.findall(log.read_text(errors="replace"))[-25:]
-                report.sections.append((str(log), "\n".join(map(" ".join, events))))
+        first = used[0] if isinstance(used, tuple) and used else used
+        its_lab = getattr(first, "lab", first)
+        if isinstance(its_lab, Lab) and its_lab.files.exists:
+            for name in its_lab.topology.nodes:
+                events = EVENT.findall(_pacemaker_log(its_lab, name))[-25:]
+                report.sections.append((f"Pacemaker on {name}", "\n".join(map(" ".join, events))))
     return report
+
+
+def _pacemaker_log(lab: Lab, name: str) -> str:
+    """A log on a root volume can be read only while its node runs."""
+    logs = lab.files.dir / "nodes" / name / "log"
+    with contextlib.suppress(LabError, OSError):
+        if volume.ROOT in volume.kinds_of(lab.files, name):
+            lab.release_volume(name, volume.ROOT)
+            logs = node.path_in(lab.files, name, "/var/log")
+        return (logs / "pacemaker" / "pacemaker.log").read_text(errors="replace")
+    return ""
 
 
 def pytest_itemcollected(item: pytest.Item) -> None:
