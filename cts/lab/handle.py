@@ -31,7 +31,7 @@ from lab import (
 from lab.aws.client import Control
 from lab.aws.settings import PROFILES, Settings
 from lab.machines import guest, set_up
-from lab.state import CLEAN_ENV, LabError, State, until, write_atomically
+from lab.state import CLEAN_ENV, LabError, State, slowdown, until, write_atomically
 from lab.topology import (
     REGION,
     Topology,
@@ -236,7 +236,7 @@ class Lab:
         node.wait_reachable(self.files, self.topology.member(where).name)
         command = self.command(where, *argv)
         done = subprocess.run(
-            command, capture_output=True, text=True, timeout=timeout_s, check=False
+            command, capture_output=True, text=True, timeout=timeout_s * slowdown(), check=False
         )
         if check and done.returncode != 0:
             said = (done.stderr or done.stdout).strip()

@@ -19,6 +19,9 @@ BUILD = Path(os.environ.get("OCF_AWS_BUILD", REPOSITORY / "build"))
 DEFAULT_NAME = "lab"
 LONG_PAUSE_S = 1.0
 LONGEST_PAUSE_S = 15
+# Time limits are chosen for this load average on each processor.
+USUAL_LOAD = 2
+MAX_SLOWDOWN = 3
 # Dashes are not allowed: they separate the parts of a namespace's name.
 NAME_PATTERN = re.compile(r"[a-z][a-z0-9_]{0,31}")
 
@@ -40,6 +43,12 @@ class LabError(Exception):
     """An error that the user of the lab can understand and fix."""
 
 
+def slowdown() -> float:
+    """Return the factor for a time limit. It must end a wait in vain, and not one on a busy host."""
+    load = max(os.getloadavg()[:2]) / (os.cpu_count() or 1)
+    return min(max(load / USUAL_LOAD, 1), MAX_SLOWDOWN)
+
+
 def until(
     condition: Callable[[], T | None], timeout_s: float, what: str, interval_s: float = 0.05
 ) -> T:
@@ -47,18 +56,17 @@ def until(
 
     The pauses are longer if the condition takes long, such as a command on a node: otherwise waiting
     would keep a processor busy. They grow during a long wait for such a condition. Raises LabError
-    with `what` after timeout_s seconds.
+    with `what` after timeout_s seconds, multiplied by slowdown().
     """
     first = time.monotonic()
-    deadline = first + timeout_s
     while True:
         began = time.monotonic()
         value = condition()
         if value:
             return value
         now = time.monotonic()
-        if now >= deadline:
-            raise LabError(f"gave up after {timeout_s:g} s waiting for {what}")
+        if now - first >= timeout_s * slowdown():
+            raise LabError(f"gave up after {now - first:.0f} s waiting for {what}")
         took = now - began
         grown = min(20 * took, (now - first) / 5, LONG_PAUSE_S)
         time.sleep(max(interval_s, min(3 * took, LONGEST_PAUSE_S), grown))

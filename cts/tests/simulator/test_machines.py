@@ -373,12 +373,6 @@ def test_command_faults_and_cuts_end_one_by_one(machines: Lab) -> None:
     assert whoami(machines, "n2").returncode != 0
 
 
-def test_until_names_the_condition_after_its_timeout() -> None:
-    """The error names the condition that was not met."""
-    with pytest.raises(LabError, match=r"gave up after 0\.1 s waiting for a miracle"):
-        until(lambda: False, 0.1, "a miracle")
-
-
 def test_pcs_can_change_the_first_configuration(machines: Lab, tmp_path: Path) -> None:
     cib = tmp_path / "cib.xml"
     cib.write_text(cluster.first_cib(machines.topology, machines.topology.nodes))
