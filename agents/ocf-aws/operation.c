@@ -163,13 +163,13 @@ look_once(struct operation *op, struct findings *silent, struct err *e)
                : err_set(e, ERR_SYSTEM, "%s", finding_get(op->o.findings.items, "error"));
 }
 
-/* Pacemaker's tools may fail while the cluster elects a DC, or on a busy node. */
+/* Pacemaker's tools may fail while this node joins or a DC is elected, or on a busy node. */
 static int
 look_patiently(struct operation *op, struct findings *silent, struct err *e)
 {
-    bool is_first = op->own[0] == '\0';
     int rc = look_once(op, silent, e);
-    const struct deadline patience = operation_limit(op, is_first ? 0 : LOOK_MS);
+    bool has_cluster = op->own[0] != '\0';
+    const struct deadline patience = operation_limit(op, has_cluster ? LOOK_MS : 0);
 
     while (rc < 0 && deadline_sleep(patience, PAUSE_MS) == 0) {
         rc = look_once(op, silent, e);

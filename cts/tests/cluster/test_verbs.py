@@ -102,6 +102,20 @@ def test_check_outlasts_a_failed_read_of_the_cib(operator):
     operator.run(operator.nodes[0], "sh", "-ec", script, tool)
 
 
+def test_command_outlasts_a_crash_of_its_first_simulation(operator):
+    """crm_simulate may abort on a node whose cluster has just started."""
+    script = """
+        cd "$(mktemp -d)"; echo "$0" >crm_simulate; chmod +x crm_simulate
+        PATH=$PWD:$PATH ocf-aws undrain
+        rmdir failed
+    """
+    tool = """#!/bin/sh
+        mkdir "${0%/*}/failed" 2>/dev/null && kill -ABRT $$
+        exec /usr/sbin/crm_simulate "$@"
+    """
+    operator.run(operator.nodes[0], "sh", "-ec", script, tool)
+
+
 def test_visible_fault_of_the_standby_costs_no_request(operator, tmp_path):
     active, standby = operator.roles("shop")
     with broken(operator, standby, "rm /srv/shop/etc/app.conf"), asking(operator, tmp_path):
