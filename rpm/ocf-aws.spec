@@ -9,7 +9,7 @@
 %global curl_version %(pkg-config --modversion libcurl 2>/dev/null | grep -o '^[0-9.]*' || echo 7.66)
 
 Name:           ocf-aws
-Version:        0.3.0
+Version:        0.4.0
 Release:        1%{?dist}
 Summary:        OCF resource agents that make Pacemaker clusters fail over on AWS
 License:        GPL-2.0-or-later
@@ -91,6 +91,9 @@ All are native programs and need no AWS CLI.
 %{_datadir}/bash-completion/completions/ocf-aws
 
 %changelog
+* Sat Jan 02 2027 ocf-aws maintainers - 0.4.0-1
+- See docs/operate/changes.md in the documentation of this package.
+
 * Sat Dec 26 2026 ocf-aws maintainers - 0.3.0-1
 - See docs/operate/changes.md in the documentation of this package.
 
