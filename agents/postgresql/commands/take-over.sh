@@ -301,8 +301,8 @@ take_over() {
     elif has_promoted; then
         unchanged "This region is active already. See: ocf-aws status"
     elif ! may_be_member; then
-        unchanged "This region has the ticket, but not for the data of this node. Start the other node. If that does" \
-            "not help, first run: $(verb release) --force"
+        unchanged "This region has the ticket, but not for the data of this node. Run this command on the other node," \
+            "after starting it if it is off. If that does not help, first run: $(verb release) --force"
     fi
     exec 7>&-
     begin_changes
