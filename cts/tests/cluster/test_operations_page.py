@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""The switchover, the patch, the full stop and the removal in docs/operate/operations.md, run from the page.
+"""The switchover, the patch, the full stop, the new address and the removal in docs/operate/operations.md.
 
 test_documented_commands.py runs the page's other commands.
 """
@@ -84,6 +84,20 @@ def test_stopping_and_starting_everything(watch: Watch) -> None:
     watch.wait_served(SETTLE_S)
     status.wait_for(lab, "n1", None)
     assert watch.fenced == []
+
+
+def test_changing_the_address_and_back(lab: Lab) -> None:
+    ec2 = Ec2(lab)
+    for old, new in ((VIP, "10.1.0.20"), ("10.1.0.20", VIP)):
+        tables = ec2.targets(f"{old}/32")
+        for table in tables:
+            ec2.set_route(table, ec2.eni("n1"), f"{new}/32")
+        update = f"pcs resource update {web_group.ADDRESS} ip={new}"
+        run(lab, "n1", f"ocf-aws stop web; {update}; ocf-aws start web; ocf-aws check")
+        lab.exec("client", "curl", "-fsS", "-m10", f"http://{new}:{SERVICE_PORT}/")
+        for table in tables:
+            ec2.change_route("Delete", table, f"{old}/32")
+        assert not any(ec2.has(node, old) for node in NODES)
 
 
 def test_removal_leaves_the_routes_to_the_administrator(lab: Lab) -> None:

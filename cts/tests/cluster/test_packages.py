@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from harness import ready_configurations, release, services, setup, web_group
+from harness import ready_configurations, release, services, setup, web_group, verbs
 from harness.lab_names import lab_name
 from harness.package import INSTALLED, PACKAGES, as_build
 from harness.service_watch import PATIENT_S, SETTLE_S, Watch
@@ -111,9 +111,12 @@ def test_installed_programs_set_up_a_cluster_that_fails_over(source, request, tm
     scenario = SCENARIOS["textbook"](2)
     with setup.formed(lab_name("installed"), scenario, drawn, agents=as_build(root)) as lab:
         services.nginx(lab)
-        operator = setup.Operator(lab)
+        operator = verbs.Verbs(lab)
         service = f"--service nginx --nginx-config /srv/nginx.conf --port {WEB_PORT}"
         operator.protect(drawn.name, "pcs", *service.split(), "--ip", drawn.ip)
+        active, standby = operator.roles(drawn.name)
+        operator.verb(active, "switchover", drawn.name)
+        assert operator.roles(drawn.name) == [standby, active]
         operator.accept(tmp_path, "client")
 
 
