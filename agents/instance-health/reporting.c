@@ -10,6 +10,7 @@
 #include "cluster/node_attribute.h"
 #include "cluster/resources.h"
 #include "evacuation.h"
+#include "lost_monitors.h"
 #include "missed_failures.h"
 #include "standby_readiness.h"
 
@@ -128,7 +129,7 @@ reporting_renew(struct ocf_ctx *ctx, bool is_for_all, struct err *why)
     OCF_CIB struct cib c = {0};
     bool has_report = ocf_entry_get(ctx, REPORT_KEY, &text) && report_parse(buf_str(&text), &r);
     bool is_published = true;
-    bool is_counted = false;
+    bool is_settled = false;
     struct err e = {0};
 
     if (cib_read_all(ctx->deadline, &c, &e) < 0) {
@@ -143,13 +144,14 @@ reporting_renew(struct ocf_ctx *ctx, bool is_for_all, struct err *why)
         return true;
     }
     lease_sweep(&c, ctx->deadline);
-    is_counted = missed_failures_count(&c, reporting_own_name(), ctx->deadline);
+    is_settled = missed_failures_count(&c, reporting_own_name(), ctx->deadline);
+    is_settled = lost_monitors_restart(ctx, &c, reporting_own_name()) && is_settled;
     if (has_report || is_for_all || report_request(&c, REPORT_REQUEST_ATTRIBUTE) > 0) {
         is_published = renew_and_publish(ctx, &c, is_for_all, &r);
     }
     if (!is_published) {
         ocf_entry_drop(ctx, SEEN_KEY);
-    } else if (is_counted) {
+    } else if (is_settled) {
         note_seen(ctx, &c, &r);
     }
     /* A location rule must not rely on a result that nothing renews. */

@@ -268,4 +268,8 @@ void ocf_time_note(const struct ocf_ctx *ctx, const char *what);
  */
 bool ocf_time_since(const struct ocf_ctx *ctx, const char *what, uint64_t *ret_ms) OCF_MUST_CHECK;
 
+/*! \brief Whether a monitor of any resource on this node has lately had a degraded result. */
+bool ocf_was_degraded_within(const struct ocf_ctx *ctx, const char *resource, const char *interval,
+                             uint64_t limit_ms);
+
 #endif

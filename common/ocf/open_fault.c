@@ -107,6 +107,29 @@ hide_fault(const struct ocf_ctx *ctx)
     cache_drop(&ctx->cache, key);
 }
 
+/* The key lacks the name of the agent, because another agent reads the entry. */
+static char *
+degraded_key(const char *resource, const char *interval)
+{
+    char *key = NULL;
+
+    if (asprintf(&key, "degraded-at %s#%s", resource, interval) < 0) {
+        no_memory();
+    }
+    return key;
+}
+
+bool
+ocf_was_degraded_within(const struct ocf_ctx *ctx, const char *resource, const char *interval,
+                        uint64_t limit_ms)
+{
+    OCF_FREE char *key = degraded_key(resource, interval);
+    uint64_t ago_ms = 0;
+
+    return cache_get_age(&ctx->cache, key, deadline_now_ms(ctx->deadline), &ago_ms) &&
+           ago_ms <= limit_ms;
+}
+
 void
 ocf_update_fault(const struct ocf_ctx *ctx, int exit_code)
 {
@@ -114,6 +137,9 @@ ocf_update_fault(const struct ocf_ctx *ctx, int exit_code)
         return;
     }
     if (exit_code == PCMK_OCF_DEGRADED) {
+        OCF_FREE char *key = degraded_key(ctx->instance, ctx->interval);
+
+        cache_put_time(&ctx->cache, key, deadline_now_ms(ctx->deadline));
         show_fault(ctx);
     } else if (exit_code == PCMK_OCF_OK) {
         hide_fault(ctx);

@@ -6,6 +6,7 @@ import xml.etree.ElementTree as ET
 from collections import Counter
 from pathlib import Path
 
+import pytest
 from harness import status
 from harness.clusters import degraded, logged_lab, started_on
 from harness.ec2 import Ec2
@@ -119,3 +120,40 @@ def test_cluster_stays_calm_and_status_recovers(agents: Path) -> None:
         done = [each for each in history.operations(lab) if each.t > began]
         assert [each for each in done if each.resource in ADDRESSES] == []
         assert history.stops(lab, "stopping") == []
+
+
+@pytest.mark.own_lab
+@pytest.mark.parametrize("begins", ["during", "after"])
+def test_monitors_resume_after_maintenance_mode(agents: Path, begins: str) -> None:
+    """Pacemaker takes a monitor for running as long as it has kept its degraded result."""
+
+    def entries(condition: str) -> int:
+        section = ET.fromstring(lab.exec("n1", "cibadmin", "--query", "--scope=status").stdout)
+        return len(section.findall(f".//lrm_rsc_op{condition}"))
+
+    with logged_lab(lab_name(f"resumed_{begins}"), agents=agents) as lab:
+        configure(lab)
+        deep = "health monitor interval=11s timeout=20s OCF_CHECK_LEVEL=10"
+        lab.exec("n1", "sh", "-ec", f"pcs resource op add {deep} --force; crm_resource --wait")
+        began = time.monotonic()
+        lab.fault("ec2", "denied", action="DescribeRouteTables")
+        until(lambda: entries(f"[@rc-code='{DEGRADED}']") == 4, SETTLE_S, "degraded monitors", 1)
+        if begins == "after":
+            lab.clear_faults()
+            status.wait_for(lab, "n1", None)
+        lab.exec("n1", "crm_attribute", "--name=maintenance-mode", "--update=true")
+        running = "[@operation='monitor'][@rc-code='0'][@interval!='0']"
+        until(lambda: not entries(running), SETTLE_S, "the monitors to end", 1)
+        lab.clear_faults()
+        lab.exec("n1", "crm_attribute", "--name=maintenance-mode", "--delete")
+
+        wanted = {"expiring_monitor_3000": 1, "lasting_monitor_3000": 1, "health_monitor_11000": 2}
+        until(
+            lambda: all(entries(f"[@id='{key}'][@rc-code='0']") == n for key, n in wanted.items()),
+            SETTLE_S,
+            "the monitors to resume",
+            1,
+        )
+        status.wait_for(lab, "n1", None)
+        done = [each for each in history.operations(lab) if each.t > began]
+        assert [each for each in done if each.resource in ADDRESSES] == []
