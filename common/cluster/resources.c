@@ -117,7 +117,8 @@ resource_is_disabled(const struct cib *c, const struct xml_node *resource)
 /*
  * The last one-time action of the resource on that node, or its last action of any kind, has
  * succeeded or is degraded. The one-time action is missing if a probe found the resource running, a
- * monitor was degraded, and the cluster has then elected a DC.
+ * monitor was degraded, and the cluster has then elected a DC. While a start is pending, the last
+ * result is that of a monitor from before the stop.
  */
 const char *
 resource_active_node(const struct xml_node *status, const char *id, bool is_promoted)
@@ -128,7 +129,8 @@ resource_active_node(const struct xml_node *status, const char *id, bool is_prom
 
     return cib_attribute(
         xml_select(status,
-                   "node_state[lrm/lrm_resources/lrm_resource[@id='%s']/lrm_rsc_op"
+                   "node_state[lrm/lrm_resources/lrm_resource[@id='%s']"
+                   "[not(*[@op-status=-1][@operation='start' or @operation='promote'])]/lrm_rsc_op"
                    "[@id=concat(../@id,'_last_0') or not(../lrm_rsc_op/@call-id > @call-id)][%s]]",
                    id, is_active),
         "uname");

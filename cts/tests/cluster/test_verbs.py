@@ -138,6 +138,17 @@ def test_failed_start_returns_and_stays(operator, tmp_path):
     assert max(each.began for each in outages(tmp_path)) < returned
 
 
+def test_start_that_answers_and_then_fails_is_no_success(operator):
+    """While the start is pending, the target has the result of a monitor from its last turn."""
+    standby, active = operator.roles("shop")
+    operator.verb(standby, "switchover", "shop")
+    late = """cd /srv/shop/bin; cp -p start first
+        printf '#!/bin/sh\\n%s/first; sleep 10; exit 1\\n' "$PWD" >start"""
+    with broken(operator, standby, late):
+        said = operator.verb(active, "switchover", "shop", "--force", code=INCOMPLETE)
+    assert f"has started on {standby}" not in said
+
+
 @pytest.mark.parametrize("fault", ["refuse", "hang", "throttle"])
 def test_outage_of_aws_after_the_check_returns(operator, tmp_path, fault):
     active, standby = operator.roles("shop")
