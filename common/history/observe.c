@@ -58,6 +58,43 @@ concerns_clients(const struct watch *w, const struct xml_node *member, const cha
            (cib_is(w->service, "node", node) && strcmp(action, "start") != 0);
 }
 
+/* A word for a digest of the parameters with which a resource runs on a node. */
+#define DIGEST_ID(op, node, name) RECORD_ID(resource_id(op), node, name, cib_attribute(op, name))
+
+/* Pacemaker records a reload as a start. Of the parameters, only reloadable ones have changed. */
+static bool
+is_reload(const struct watch *w, const struct xml_node *op, const char *node)
+{
+    const char *known = cib_attribute(w->service, "digests");
+
+    return cib_is(op, "operation", "start") && cib_is(op, "rc-code", "0") &&
+           xml_find(w->service, "open/op") == NULL &&
+           has_word(known, DIGEST_ID(op, node, "op-restart-digest")) &&
+           !has_word(known, DIGEST_ID(op, node, "op-digest"));
+}
+
+/* A pending action has the new digests already, so the old ones stay until it has ended. */
+static void
+remember_digests(const struct watch *w, const char *node)
+{
+    OCF_BUF struct buf words = BUF_INIT(CIB_OUTPUT_MAX);
+
+    for (size_t i = 0; i < w->s->n_members; i++) {
+        const struct xml_node *op =
+            xml_select(w->now->cib->status, "*[@uname='%s']/lrm/*/*/*[@id='%s_last_0']", node,
+                       resource_id(w->s->members[i]));
+
+        if (cib_is(op, "op-status", "-1")) {
+            return;
+        }
+        if (xml_attribute(op, "op-restart-digest") != NULL) {
+            BUF_CAT(&words, " ", DIGEST_ID(op, node, "op-digest"), " ",
+                    DIGEST_ID(op, node, "op-restart-digest"), " ");
+        }
+    }
+    RECORD_SET(w->service, "digests", buf_str(&words));
+}
+
 static void
 collect_op(struct watch *w, const struct xml_node *member, const struct xml_node *n)
 {
@@ -76,7 +113,7 @@ collect_op(struct watch *w, const struct xml_node *member, const struct xml_node
         cib_number(n, "last-rc-change") * MS_PER_S + IGNORED_MS < w->now->at_ms) {
         BUF_CAT(&w->keys, " ", key);
     }
-    if (has_word(cib_attribute(w->service, "seen"), key) ||
+    if (has_word(cib_attribute(w->service, "seen"), key) || is_reload(w, n, node) ||
         !has_word(cib_attribute(w->service, "members"), resource_id(member))) {
         return;
     }
@@ -143,6 +180,7 @@ settle(struct watch *w, const char *node)
     RECORD_SET(w->service, "node", node, "members", buf_str(&members));
     collect(w);
     remember_keys(w);
+    remember_digests(w, node);
     record_remove(w->service, "open");
     RECORD_ADD(w->service, "open", "decided", w->now->is_input ? NUMBER(w->now->at_ms) : "");
     collect(w);

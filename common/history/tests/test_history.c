@@ -107,6 +107,27 @@ a_move_keeps_its_cause_after_the_constraint_is_gone(void **state)
                 "    n1: stop web 0.5 s\n    n2: start web 0.5 s\n    between the steps: 0.2 s\n");
 }
 
+#define WITH_DIGESTS(second, all, restart)                                                         \
+    OP("last_0' op-digest='" all "' op-restart-digest='" restart, "start", second, 0, 0)
+#define PENDING(name)                                                                              \
+    "<lrm_rsc_op id='web_last_0' operation='" name "' call-id='-1' rc-code='193' op-status='-1'"   \
+    " interval='0' op-digest='b' op-restart-digest='x'/>" OP("monitor_10000", "monitor", 11, 0,    \
+                                                             10000)
+
+static void
+a_reload_is_no_restart(void **state)
+{
+    (void)state;
+    SEE(60000, WITH_DIGESTS(10, "a", "x"));
+    SEE(70100, PENDING("monitor"));
+    SEE(75000, WITH_DIGESTS(70, "b", "x"));
+    SEE(85000, WITH_DIGESTS(80, "a", "x"));
+    assert_int_equal(h.n, 0);
+    SEE(95000, WITH_DIGESTS(90, "a", "x"));
+    SEE(105000, WITH_DIGESTS(100, "c", "y"));
+    assert_int_equal(h.n, 2);
+}
+
 static void
 a_constraint_for_a_third_node_is_no_cause(void **state)
 {
@@ -281,6 +302,7 @@ main(void)
 {
     const struct CMUnitTest tests[] = {
         TEST(a_move_keeps_its_cause_after_the_constraint_is_gone),
+        TEST(a_reload_is_no_restart),
         TEST(a_constraint_for_a_third_node_is_no_cause),
         TEST(a_failed_switchover_is_one_event_and_uses_up_its_announcement),
         TEST(a_lost_node_is_fenced_once_and_fails_over),
