@@ -35,10 +35,13 @@ position_sql() {
     echo "upper(lpad($1, 8, '0') || '-' || lpad(to_hex(($2 - '0/0')::bigint), 16, '0'))"
 }
 
+# Our sessions must work with any settings of the applications. A standby refuses the level serializable.
+session_options='-c search_path=pg_catalog,pg_temp -c statement_timeout=0 -c default_transaction_isolation=read\ committed'
+
 # query COMMAND...: runs psql with a query that may be repeated. Clients can use up all connections, even
 # those for superusers. If psql gets none, it therefore takes one of those that are kept for replication.
 query() (
-    export PGOPTIONS='-c search_path=pg_catalog,pg_temp'
+    export PGOPTIONS="$session_options"
     for _ in 1 2 3 4 5 6 7 8 9 10; do
         code=0
         { complaint=$("$@" 2>&1 >&3) || code=$?; } 3>&1

@@ -7,7 +7,7 @@ postgres_home=~postgres
 # The user postgres can put a link in the place of any of its files, so root opens none of them.
 # The owner of a database can set its search_path, and any user can create a socket in /tmp.
 as_postgres() {
-    $become_postgres -- env --chdir=/ PGPASSFILE="$own/pgpass" PGOPTIONS='-c search_path=pg_catalog,pg_temp' \
+    $become_postgres -- env --chdir=/ PGPASSFILE="$own/pgpass" PGOPTIONS="$session_options" \
         PGREQUIREPEER=postgres HOME="$postgres_home" "$@"
 }
 

@@ -34,37 +34,30 @@ database_host(const struct cib *c, const struct xml_node *r)
 
 /*
  * Run psql with the parameters and the defaults of the resource's agent. Trust neither the
- * search_path, which the owner of a database can set, nor a socket of another user.
+ * settings, which the owner of a database can change, nor a socket of another user.
  */
 int
 database_query(const struct cib *c, const struct xml_node *r, const char *query, struct deadline d,
                struct buf *ret, struct err *e)
 {
+    static const char options[] = "PGOPTIONS=-c search_path=pg_catalog,pg_temp"
+                                  " -c statement_timeout=0"
+                                  " -c default_transaction_isolation=read\\ committed";
     bool is_paf = resource_has_type(c, r, "pgsqlms");
     const char *user = resource_parameter(c, r, is_paf ? "system_user" : "pgdba", "postgres");
     char peer[sizeof("PGREQUIREPEER=") + LOGIN_NAME_MAX];
     char psql[PATH_MAX];
     char beside[sizeof("OCF_RESKEY_pgctl=") + PATH_MAX];
-    const char *const argv[] = {"runuser",
-                                "-u",
-                                user,
-                                "--",
-                                "env",
-                                "--chdir=/",
-                                "PGOPTIONS=-c search_path=pg_catalog,pg_temp",
-                                peer,
-                                beside,
-                                psql,
-                                "-XAtqw",
-                                "--field-separator=\t",
-                                "--host",
-                                database_host(c, r),
-                                "--port",
-                                resource_parameter(c, r, "pgport", "5432"),
-                                "--dbname",
-                                resource_parameter(c, r, "pgdb", "template1"),
-                                "--command",
-                                query,
+    const char *const argv[] = {"runuser",   "-u",
+                                user,        "--",
+                                "env",       "--chdir=/",
+                                options,     peer,
+                                beside,      psql,
+                                "-XAtqw",    "--field-separator=\t",
+                                "--host",    database_host(c, r),
+                                "--port",    resource_parameter(c, r, "pgport", "5432"),
+                                "--dbname",  resource_parameter(c, r, "pgdb", "template1"),
+                                "--command", query,
                                 NULL};
     int rc = 0;
 

@@ -197,6 +197,15 @@ def test_queries_ignore_the_search_path_of_the_database(pair: Lab) -> None:
     assert ask(pair, "n1", STANDBYS).stdout == SYNC
 
 
+@pytest.mark.parametrize("hook", ["psql", "query"])
+def test_queries_ignore_the_preferences_of_the_administrator(pair: Lab, hook: str) -> None:
+    shell(pair, "n2", r"mount -t tmpfs home ~postgres; printf '%s\n' '\timing' >~postgres/.psqlrc")
+    settings = "default_transaction_isolation=serializable statement_timeout=100"
+    shell(pair, "n2", f"printf '%s\\n' {settings} >>{DATA}/postgresql.conf; {PG_CTL} restart")
+    assert ask(pair, "n2", ROLE, hook).stdout == "t\n"
+    assert ask(pair, "n2", "SELECT 1 FROM pg_sleep(0.2)", hook).stdout == "1\n"
+
+
 def test_failure_of_decide_neither_fails_a_monitor_nor_lets_commits_go_on(pair: Lab) -> None:
     for node in ("n1", "n2"):
         pair.exec(node, "mount", "--bind", "/bin/false", DECIDE)
