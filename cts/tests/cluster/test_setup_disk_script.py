@@ -297,6 +297,16 @@ def test_changed_check_that_fails_is_reported_until_it_is_undone(node):
     node.sh("sh shop/cluster.sh")
 
 
+@pytest.mark.parametrize("change", ["--start /opt/strat", "--stop '/srv/shop/sotp --now'"])
+def test_change_to_a_missing_program_is_refused(node, change):
+    node.setup(OWN)
+    node.sh("sh shop/node.sh; sh shop/cluster.sh xml")
+    node.setup(change)
+    assert "is no executable file" in node.without_change("cluster.sh", code=1)
+    node.setup(f"{change.split()[0]} '/bin/true&'")
+    node.sh("sh shop/cluster.sh --dry-run")
+
+
 def test_abandoned_disk_does_not_replace_its_original_in_another_place(node):
     node.setup(IMPORT)
     node.sh("sh shop/node.sh; sh shop/cluster.sh xml; sh shop/cluster.sh --remove")
