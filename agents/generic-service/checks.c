@@ -114,7 +114,7 @@ checks_try_changed(const struct ocf_ctx *ctx, struct err *e)
         return 0;
     }
     if (ctx->faults != NULL) {
-        FINDING(ctx->faults, "new-check-fails", "error", r.why.text);
+        FINDING(ctx->faults, "new-check-fails", "error", r.why.text, "shared", "1");
     }
     (void)err_set(e, ERR_PARAM, "%s", r.why.text);
     return err_advise(e, "correct the check");

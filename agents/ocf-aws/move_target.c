@@ -134,6 +134,20 @@ try_target(struct operation *op, const struct service *s, const struct standby *
     return why;
 }
 
+/* PostgreSQL ends its sessions first, and then waits for the archive. */
+static enum status
+require_quick_stop(struct operation *op, const struct service *s)
+{
+    if (op->call->option[OPTION_FORCE] != NULL || !operation_has_finding(op, s, "archive-behind")) {
+        return STATUS_OK;
+    }
+    operation_explain(op, s, "archive-behind");
+    return GIVE_UP(op, "clients of %s may wait for minutes; to move it all the same, add --force",
+                   "%s のクライアントが数分間待たされるおそれがあります。それでも切り替える場合は "
+                   "--force を指定してください",
+                   s->name);
+}
+
 enum status
 move_choose(struct operation *op, const struct service *s, const char *wanted, bool must_stay,
             struct move *ret)
@@ -142,6 +156,7 @@ move_choose(struct operation *op, const struct service *s, const char *wanted, b
     const char *reasons = NULL;
 
     STEP(move_require_movable(op, s));
+    STEP(require_quick_stop(op, s));
     /* Version 0.3.0 reports no answers, and its demoted database would not start again. */
     if (report != NULL && report_find(report, PART_ANSWER, s->id) == NULL &&
         resource_is_promotable(s->main) && resource_has_type(op->o.cib, s->main, "pgsql")) {

@@ -195,17 +195,13 @@ plan_stop(struct operation *op, const struct service *only, const char **ret_top
 static enum status
 require_aws(struct operation *op, const struct service *s)
 {
-    const struct findings *all = &op->o.findings;
-
-    for (const struct finding *f = all->items; f < all->items + all->n; f++) {
-        if (finding_is(f, "monitor-cannot-tell") && service_is_subject(op->o.cib, s, f)) {
-            operation_explain(op, s, f->kind->id);
-            return GIVE_UP(
-                op, "%s may not start again while that lasts; to stop it all the same, add --force",
-                "この状態が続く間、%s は再び起動できないおそれがあります。それでも停止する場合は "
-                "--force を指定してください",
-                s->name);
-        }
+    if (operation_has_finding(op, s, "monitor-cannot-tell")) {
+        operation_explain(op, s, "monitor-cannot-tell");
+        return GIVE_UP(
+            op, "%s may not start again while that lasts; to stop it all the same, add --force",
+            "この状態が続く間、%s は再び起動できないおそれがあります。それでも停止する場合は "
+            "--force を指定してください",
+            s->name);
     }
     return STATUS_OK;
 }

@@ -39,6 +39,13 @@
     "END "                                                                                         \
     "FROM rule WHERE auth_method <> 'reject' AND (last IS NULL OR line_number < last)"
 
+/* Prints a word and a comma for each setting that would undermine a failover. */
+#define SETTINGS_QUERY                                                                             \
+    "SELECT CASE WHEN sourcefile LIKE '%/postgresql.auto.conf' THEN 'overridden,' "                \
+    "WHEN setting = '' THEN 'asynchronous,' END, "                                                 \
+    "CASE WHEN current_setting('restore_command', true) !~ '^$|timeout' THEN 'unlimited,' END "    \
+    "FROM pg_settings WHERE name = 'synchronous_standby_names'"
+
 bool
 database_is_known(const struct cib *c, const struct xml_node *resource)
 {
@@ -121,14 +128,15 @@ check_role(const struct cib *c, const char *id, const char *active, struct deadl
 }
 
 static void
-check_access(const struct cib *c, const struct xml_node *resource, struct deadline d,
-             struct findings *ret)
+check_configuration(const struct cib *c, const struct xml_node *resource, const char *node,
+                    struct deadline d, struct findings *ret)
 {
     const char *id = resource_id(resource);
     OCF_BUF struct buf answer = BUF_INIT(CIB_OUTPUT_MAX);
     struct err e = {0};
 
-    if (database_query(c, resource, ACCESS_QUERY, d, &answer, &e) < 0) {
+    if (database_query(c, resource, ACCESS_QUERY " UNION ALL " SETTINGS_QUERY, d, &answer, &e) <
+        0) {
         FINDING(ret, "database-not-asked", "resource", id, "error", e.text);
         return;
     }
@@ -137,6 +145,15 @@ check_access(const struct cib *c, const struct xml_node *resource, struct deadli
     }
     if (strstr(buf_str(&answer), "plain,") != NULL && resource_find(c, "db-copy") != NULL) {
         FINDING(ret, "replication-unencrypted", "resource", id);
+    }
+    /* The agent pgsql empties the setting itself, and then promotes no standby. */
+    if (strstr(buf_str(&answer), "overridden,") != NULL ||
+        (strstr(buf_str(&answer), "asynchronous,") != NULL &&
+         resource_has_type(c, resource, "pgsqlms"))) {
+        FINDING(ret, "standby-names-overridden", "resource", id, "database", node);
+    }
+    if (strstr(buf_str(&answer), "unlimited,") != NULL) {
+        FINDING(ret, "restore-command-unlimited", "resource", id, "database", node);
     }
 }
 
@@ -158,7 +175,7 @@ check_replication(const struct cib *c, const struct xml_node *resource, const ch
         return;
     }
     if (has_program(id)) {
-        check_access(c, resource, d, ret);
+        check_configuration(c, resource, node, d, ret);
         if (strncmp(buf_str(&answer), "standby,", strlen("standby,")) != 0) {
             check_role(c, id, node, d, ret);
         }

@@ -39,6 +39,11 @@ static const char state_query[] =
     "FROM unnest(ARRAY['', '/pg_wal']) below "
     "UNION ALL SELECT 'directory', path FROM pg_tablespace, pg_tablespace_location(oid) path "
     "WHERE path LIKE '/%' "
+    "UNION ALL SELECT 'unarchived', '' FROM pg_ls_dir('pg_wal/archive_status') file "
+    "WHERE NOT pg_is_in_recovery() AND current_setting('archive_mode') <> 'off' "
+    "AND file LIKE '%.ready' "
+    "HAVING min((pg_stat_file('pg_wal/archive_status/' || file, true)).modification) "
+    "< now() - interval '2min' "
     "UNION ALL SELECT 'replayer', pid::text FROM pg_stat_activity WHERE backend_type = 'startup' "
     "UNION ALL SELECT CASE WHEN pg_is_wal_replay_paused() THEN 'paused' "
     "WHEN current_setting('recovery_min_apply_delay', true) <> '0' THEN 'delayed' "
@@ -132,6 +137,8 @@ report_rows(const struct database *db, char *rows, const struct findings *before
         } else if (strcmp(row[0], "unsafe") == 0 || (strcmp(row[0], "unsafe-if-replicated") == 0 &&
                                                      resource_is_promotable(db->resource))) {
             FINDING(ret, "commits-unsafe", "resource", id, "database", db->node, "name", row[1]);
+        } else if (strcmp(row[0], "unarchived") == 0) {
+            FINDING(ret, "archive-behind", "resource", id);
         } else if (strcmp(row[0], "directory") == 0) {
             check_room(db, row[1], is_standby, ret);
         } else if (strcmp(row[0], "paused") == 0) {

@@ -32,7 +32,8 @@ concerns(const struct overview *o, const struct finding *f, const struct service
     if (f->kind->scope == SCOPE_FENCING) {
         return is_any_or(node, s->active) && is_any_or(on, standby);
     }
-    /* A file that moves with the service is as wrong on each node as on the active one. */
+    /* A check or a file that moves with the service is as wrong on each node as on the active one.
+     */
     if (finding_get(f, "shared")[0] != '\0') {
         return service_is_subject(o->cib, s, f);
     }

@@ -119,8 +119,8 @@
   <finding id="new-check-fails" scope="resource" severity="error" failover="impossible">
     <cause>{resource} runs with its old checks, and a start on another node would fail with the new ones: {error}</cause>
     <cause-ja>{resource} は変更前の監視で稼働しています。変更後の監視では、他のノードでの起動に失敗します: {error}</cause-ja>
-    <remedy>correct the check, or undo the change</remedy>
-    <remedy-ja>監視の設定を修正するか、変更を元に戻す</remedy-ja>
+    <remedy>correct the check, or undo the change; if the service must first restart, as for another port, use ocf-aws stop and start</remedy>
+    <remedy-ja>監視の設定を修正するか、変更を元に戻す。ポートの変更などでサービスの再起動が必要な場合は、ocf-aws stop と start を実行する</remedy-ja>
     <page>reference/generic-service.md#checks</page>
   </finding>
   <finding id="started-outside-cluster" scope="resource" severity="warning">

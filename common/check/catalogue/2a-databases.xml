@@ -134,6 +134,22 @@
     <details-ja>synchronous_commit は remote_apply でも安全です。セッション、ロール、データベース単位の設定は確認しません。</details-ja>
     <page>operate/postgresql.md#changing-settings</page>
   </finding>
+  <finding id="standby-names-overridden" scope="resource" severity="error">
+    <cause>a failover can lose acknowledged commits of {resource}, because synchronous_standby_names was set by hand on {database}</cause>
+    <cause-ja>{database} で synchronous_standby_names が手動で設定されているため、フェイルオーバーで {resource} の確定済みのコミットが失われるおそれがあります</cause-ja>
+    <remedy>there, run ALTER SYSTEM RESET synchronous_standby_names, or undo the edit of the file, and reload</remedy>
+    <remedy-ja>そのノードで ALTER SYSTEM RESET synchronous_standby_names を実行するか、設定ファイルの編集を元に戻し、リロードする</remedy-ja>
+    <page>operate/postgresql.md#changing-settings</page>
+  </finding>
+  <finding id="restore-command-unlimited" scope="resource" severity="warning">
+    <cause>a promotion of {resource} on {database} would hang with the archive, because its restore_command has no timeout</cause>
+    <cause-ja>{database} の restore_command にタイムアウトがないため、アーカイブが応答しないと {resource} の昇格も止まります</cause-ja>
+    <remedy>remove the setting, which replication does not need, or begin the command with "timeout 2"; then reload</remedy>
+    <remedy-ja>この設定はレプリケーションには不要なため削除するか、コマンドの先頭に "timeout 2" を付けて、リロードする</remedy-ja>
+    <details>A promotion runs the command several times. Remove the timeout when you restore a backup, because PostgreSQL takes it for the end of the archive.</details>
+    <details-ja>昇格の際、このコマンドは複数回実行されます。PostgreSQL はタイムアウトをアーカイブの終端とみなすため、バックアップのリストア時にはタイムアウトを外してください。</details-ja>
+    <page>operate/postgresql.md#changing-settings</page>
+  </finding>
   <finding id="database-volume-full" scope="resource" severity="error" clients="some-lost">
     <cause>writes to {resource} fail, because the volume of {directory} is full</cause>
     <cause-ja>{directory} のボリュームに空きがないため、{resource} への書き込みが失敗します</cause-ja>
@@ -151,6 +167,12 @@
     <cause-ja>{node} の {directory} には、{resource} の昇格に必要な空きがありません</cause-ja>
     <remedy>enlarge the volume; never delete files in pg_wal</remedy>
     <remedy-ja>ボリュームを拡張する。pg_wal のファイルは決して削除しない</remedy-ja>
+  </finding>
+  <finding id="archive-behind" scope="resource" severity="warning">
+    <cause>{resource} has not archived WAL that is over 2 minutes old; the volume fills, and a switchover would wait for the archive</cause>
+    <cause-ja>{resource} に、2 分以上アーカイブされていない WAL があります。ボリュームの空きが減り、スイッチオーバーもアーカイブの完了を待つことになります</cause-ja>
+    <remedy>find out why archive_command fails, hangs or is slow; see the log of PostgreSQL on the active node</remedy>
+    <remedy-ja>稼働系の PostgreSQL のログを確認し、archive_command の失敗、ハング、遅延の原因を取り除く</remedy-ja>
   </finding>
   <finding id="standby-replay-paused" scope="resource" severity="warning" failover="impossible">
     <cause>the replay of {resource} on {node} is paused, so its backlog grows</cause>

@@ -95,7 +95,8 @@ def test_status_names_a_restart_by_hand_and_a_wrong_check(cluster: Lab) -> None:
     active = serving_node(cluster)
     before = processes(cluster, active)
     run(cluster, active, "crm_resource -r server -p check -v /srv/chek.sh")
-    status.wait_for(cluster, active, "new-check-fails")
+    (service,) = status.wait_for(cluster, active, "new-check-fails").services.values()
+    assert service["failover"] == "no"
     run(cluster, active, "crm_resource -r server -d check; crm_resource --wait")
     assert processes(cluster, active) == before
 

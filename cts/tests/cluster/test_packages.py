@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from harness import ready_configurations, release, services, setup, web_group, verbs
+from harness import ready_configurations, release, services, setup, verbs, web_group
 from harness.lab_names import lab_name
 from harness.package import INSTALLED, PACKAGES, as_build
 from harness.service_watch import PATIENT_S, SETTLE_S, Watch

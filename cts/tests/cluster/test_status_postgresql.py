@@ -113,9 +113,31 @@ def loaded(lab: Lab, nodes: list[str], file: str, line: str) -> Iterator[None]:
         yield
 
 
+def test_archive_that_is_behind_holds_up_a_switchover(lab: Lab) -> None:
+    restart = f"ocf-aws stop {CLONE}; ocf-aws start {CLONE}"
+    for node in lab.topology.nodes:
+        sql(lab, node, "ALTER SYSTEM SET archive_mode = on")
+        sql(lab, node, "ALTER SYSTEM SET archive_command = 'test ! -e /tmp/no-archive'")
+    lab.exec("n1", "sh", "-ec", restart, timeout_s=3 * SETTLE_S)
+    active = roles(lab)[0]
+    lab.exec(active, "touch", "/tmp/no-archive")
+    try:
+        sql(lab, active, "SELECT pg_create_restore_point('any'), pg_switch_wal()")
+        assert "archive-behind" not in check(lab).problems
+        lab.exec(active, "sh", "-ec", f"touch -cd-3min {DATA}/pg_wal/archive_status/*.ready")
+        move = ("ocf-aws", "switchover", CLONE, "--dry-run")
+        refused = lab.exec(active, *move, check=False, timeout_s=SETTLE_S)
+        assert (refused.returncode, "[archive-behind]" in refused.stdout) == (1, True)
+        lab.exec(active, *move, "--force", timeout_s=SETTLE_S)
+    finally:
+        lab.exec(active, "rm", "/tmp/no-archive")
+        sql(lab, active, "SELECT pg_create_restore_point('any'), pg_switch_wal()")
+
+
 RULE = "host all all 192.0.2.0/24 scram-sha-256"
 LDAP = f"host all all 192.0.2.0/24 ldap ldapserver=a ldapbasedn=b ldapbindpasswd={SECRET}"
 CONF, HBA, IDENT = "postgresql.conf", "pg_hba.conf", "pg_ident.conf"
+AUTO = "postgresql.auto.conf"
 # Where a line is added, to which file, and then the finding and the first standby's answer.
 EDITS = [
     ("active", HBA, RULE, "standby-rule-missing", "no"),
@@ -130,10 +152,19 @@ EDITS = [
     ("standby", CONF, "listen_addresses = localhost", "database-would-close", "yes"),
     ("standby", CONF, "recovery_min_apply_delay = 1ms", "standby-replay-delayed", "yes"),
     ("active", CONF, "synchronous_commit = local", "commits-unsafe", "yes"),
+    ("standby", AUTO, "synchronous_standby_names = ''", "standby-names-overridden", "yes"),
+    ("all", AUTO, "restore_command = 'cp /mnt/%f %p'", "restore-command-unlimited", "yes"),
+    ("all", AUTO, "restore_command = 'timeout 2 cp /mnt/%f %p'", None, "yes"),
     ("all", CONF, "fsync = off", "commits-unsafe", "yes"),
     ("all", CONF, "max_connections = 200", None, "yes"),
     ("all", HBA, RULE, None, "yes"),
 ]
+
+
+def test_asynchronous_replication_is_not_green(lab: Lab) -> None:
+    for file in (AUTO, CONF) if len(lab.topology.nodes) == 3 else (AUTO,):
+        with loaded(lab, roles(lab)[:1], file, "synchronous_standby_names = ''"):
+            assert "standby-names-overridden" in check(lab).problems
 
 
 def test_edits_of_the_configuration(lab: Lab) -> None:
