@@ -34,15 +34,18 @@ period_ms(const struct cib *c, const struct xml_node *resource, uint64_t interva
     return 0;
 }
 
-/* Without --force, the cleanup would take in the whole group. */
+/* --force spares the rest of a group. Of a clone it would take one instance, which may be
+ * elsewhere. */
 static void
-clean_up(const char *resource, const char *node, struct deadline d)
+clean_up(const struct xml_node *resource, const char *node, struct deadline d)
 {
-    const char *const argv[] = {"crm_resource", "--cleanup", "--force", "--resource",
-                                resource,       "--node",    node,      NULL};
+    const char *id = resource_id(resource);
+    const char *only = resource_is_cloned(resource) ? NULL : "--force";
+    const char *const argv[] = {"crm_resource", "--cleanup", "--resource", id,
+                                "--node",       node,        only,         NULL};
     struct err e = {0};
 
-    log_warning("Pacemaker has not resumed the monitor of %s; cleaning it up", resource);
+    log_warning("Pacemaker has not resumed the monitor of %s; cleaning it up", id);
     if (cib_ask(argv, deadline_cap(d, CLEANUP_MS), NULL, &e) < 0) {
         log_warning("%s; the next monitor tries again", e.text);
     }
@@ -63,7 +66,7 @@ lost_monitors_restart(const struct ocf_ctx *ctx, const struct cib *c, const char
         }
         /* A monitor that is still degraded may have the same entries, as after an election. */
         if (!ocf_was_degraded_within(ctx, id, cib_attribute(*r, "interval"), limit_ms)) {
-            clean_up(id, node, ctx->deadline);
+            clean_up(resource_find(c, id), node, ctx->deadline);
         }
         is_done = false;
     }
