@@ -60,7 +60,7 @@ names_of(const struct ocf_ctx *ctx)
     return n;
 }
 
-/* Publish the fault that this monitor has reported, unless it is published already. */
+/* Each monitor publishes its fault, because a restart of the cluster loses the attribute. */
 static void
 show_fault(const struct ocf_ctx *ctx)
 {
@@ -78,6 +78,8 @@ show_fault(const struct ocf_ctx *ctx)
     if (shown != NULL && shown->kind == f->kind &&
         (strcmp(finding_get(shown, "error"), finding_get(f, "error")) == 0 ||
          now_s - finding_get_number(shown, "at") < REWRITE_S)) {
+        buf_done(&text);
+        (void)publish(ctx, n.attribute, shown, &text);
         return;
     }
     finding_set(f, "since", shown == NULL ? NUMBER(now_s) : finding_get(shown, "since"));

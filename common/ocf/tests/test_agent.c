@@ -634,15 +634,19 @@ monitor(enum ocf_state state, int code)
 
 /* Since Pacemaker 2.1.7, each change of the status section by cibadmin starts an election. */
 static void
-ocf_monitor_publishes_a_fault_once_and_withdraws_it_without_cibadmin(void **state)
+ocf_monitor_repeats_its_fault_unchanged_and_withdraws_it_without_cibadmin(void **state)
 {
+    OCF_FREE char *first = NULL;
+
     (void)state;
     fake_program("cibadmin", "exit 0");
     (void)fake_program_arguments();
     monitor(OCF_DEGRADED, PCMK_OCF_DEGRADED);
-    assert_begins(fake_program_arguments(), "--name\n#aws-fault-vip#10000\n--update\n<finding id=");
+    first = must_have(strdup(fake_program_arguments()));
+    assert_begins(first, "--name\n#aws-fault-vip#10000\n--update\n<finding id=");
+    pass_one_interval();
     monitor(OCF_DEGRADED, PCMK_OCF_DEGRADED);
-    assert_string_equal(fake_program_arguments(), "");
+    assert_string_equal(fake_program_arguments(), first);
     monitor(OCF_ACTIVE, PCMK_OCF_OK);
     assert_string_equal(fake_program_arguments(), WITHDRAWN("10000"));
     assert_string_equal(told, "");
@@ -1633,7 +1637,7 @@ main(void)
         TEST(ocf_monitor_keeps_the_fault_of_another_monitor),
         TEST(ocf_stop_after_a_fault_runs_no_cibadmin),
         TEST(ocf_monitor_accepts_the_former_switch),
-        TEST(ocf_monitor_publishes_a_fault_once_and_withdraws_it_without_cibadmin),
+        TEST(ocf_monitor_repeats_its_fault_unchanged_and_withdraws_it_without_cibadmin),
         TEST(ocf_start_settling_at_the_deadline_is_a_success_with_a_warning),
         TEST(ocf_start_settling_then_here_has_no_warning),
         TEST(ocf_start_settling_then_lost_is_acquired_again),
