@@ -4,6 +4,7 @@
 #include "commands.h"
 #include "data_program.h"
 #include "local_cluster.h"
+#include "move.h"
 #include "parts.h"
 
 #define DATABASE_SETTINGS "/etc/ocf-aws/postgresql.conf"
@@ -116,6 +117,16 @@ find_data(struct operation *op, struct data *ret)
 }
 
 static enum status
+require_aws(struct operation *op, const struct data *data)
+{
+    const struct service *s = NULL;
+
+    STEP(operation_look(op));
+    s = find_service(op->o.cib, &op->o.services, data->service);
+    return s == NULL ? STATUS_OK : move_require_aws(op, s);
+}
+
+static enum status
 work(struct operation *op)
 {
     const char *force = op->call->option[OPTION_FORCE] == NULL ? NULL : "--force";
@@ -129,6 +140,7 @@ work(struct operation *op)
         return GIVE_UP(op, "--secret is for a replicated disk, and %s has none",
                        "--secret はミラーディスク用ですが、%s にはありません", data.service);
     }
+    STEP(is_verb(op, "release") && force == NULL ? require_aws(op, &data) : STATUS_OK);
     if (data.is_database) {
         return RUN(op, &data, "postgresql", op->verb, force);
     }

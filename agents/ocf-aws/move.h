@@ -84,4 +84,7 @@ bool readiness_accepts(const struct operation *op, const struct standby *b);
 const struct service *readiness_lacking(const struct operation *op, const char *node,
                                         const char *service);
 
+/*! \brief Refuse to stop a service while AWS does not answer, which its next start would need. */
+enum status move_require_aws(struct operation *op, const struct service *s);
+
 #endif

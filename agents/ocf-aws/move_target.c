@@ -134,11 +134,38 @@ try_target(struct operation *op, const struct service *s, const struct standby *
     return why;
 }
 
+static bool
+has_finding(const struct operation *op, const struct service *s, const char *id)
+{
+    const struct findings *all = &op->o.findings;
+
+    for (const struct finding *f = all->items; f < all->items + all->n; f++) {
+        if (finding_is(f, id) && service_is_subject(op->o.cib, s, f)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+enum status
+move_require_aws(struct operation *op, const struct service *s)
+{
+    if (has_finding(op, s, "monitor-cannot-tell")) {
+        operation_explain(op, s, "monitor-cannot-tell");
+        return GIVE_UP(
+            op, "%s may not start again while that lasts; to stop it all the same, add --force",
+            "この状態が続く間、%s は再び起動できないおそれがあります。それでも停止する場合は "
+            "--force を指定してください",
+            s->name);
+    }
+    return STATUS_OK;
+}
+
 /* PostgreSQL ends its sessions first, and then waits for the archive. */
 static enum status
 require_quick_stop(struct operation *op, const struct service *s)
 {
-    if (op->call->option[OPTION_FORCE] != NULL || !operation_has_finding(op, s, "archive-behind")) {
+    if (op->call->option[OPTION_FORCE] != NULL || !has_finding(op, s, "archive-behind")) {
         return STATUS_OK;
     }
     operation_explain(op, s, "archive-behind");

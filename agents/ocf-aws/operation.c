@@ -118,19 +118,6 @@ operation_expect(struct operation *op, int rc, const struct err *e)
     return rc < 0 ? operation_give_up(op, operation_error(op, e)) : STATUS_OK;
 }
 
-bool
-operation_has_finding(const struct operation *op, const struct service *s, const char *id)
-{
-    const struct findings *all = &op->o.findings;
-
-    for (const struct finding *f = all->items; f < all->items + all->n; f++) {
-        if (finding_is(f, id) && service_is_subject(op->o.cib, s, f)) {
-            return true;
-        }
-    }
-    return false;
-}
-
 void
 operation_explain(struct operation *op, const struct service *s, const char *id)
 {

@@ -88,8 +88,6 @@ enum status operation_follow(struct operation *op, uint64_t pause_ms);
 /*! \brief Return the first finding with an id, or NULL. */
 const struct finding *operation_finding(const struct operation *op, const char *id);
 
-bool operation_has_finding(const struct operation *op, const struct service *s, const char *id);
-
 /*! \brief Release the lease, if the command holds it. */
 void operation_end_turn(struct operation *op);
 

@@ -191,21 +191,6 @@ plan_stop(struct operation *op, const struct service *only, const char **ret_top
     return require_stop(op, &result, *ret_tops);
 }
 
-/* A stop needs nothing from AWS, but the next start does. */
-static enum status
-require_aws(struct operation *op, const struct service *s)
-{
-    if (operation_has_finding(op, s, "monitor-cannot-tell")) {
-        operation_explain(op, s, "monitor-cannot-tell");
-        return GIVE_UP(
-            op, "%s may not start again while that lasts; to stop it all the same, add --force",
-            "この状態が続く間、%s は再び起動できないおそれがあります。それでも停止する場合は "
-            "--force を指定してください",
-            s->name);
-    }
-    return STATUS_OK;
-}
-
 static enum status
 stop(struct operation *op)
 {
@@ -227,7 +212,7 @@ stop(struct operation *op)
             "%s はサービス %s (%s) の一部です。全体を停止する場合は、サービス名を指定してください",
             op->call->argument, only->name, add_tops("", only));
     }
-    STEP(only == NULL || is_forced(op) ? STATUS_OK : require_aws(op, only));
+    STEP(only == NULL || is_forced(op) ? STATUS_OK : move_require_aws(op, only));
     STEP(plan_stop(op, only, &tops, &xml));
     name =
         only == NULL ? TEXT(op, "all services", "すべてのサービス") : pool_format("%s", only->name);

@@ -94,6 +94,19 @@ def test_client_in_the_other_region_is_reset_and_served_after_a_failover(scene, 
         check_shut_out(lab, address, 5432)
 
 
+def test_release_is_refused_during_an_outage_of_aws(scene):
+    lab, node = scene.lab, scene.home.active()
+    for service in ("ec2", "route53"):
+        lab.fault(service, "refuse")
+    try:
+        status.wait_for(lab, node, "monitor-cannot-tell")
+        done = lab.exec(node, "ocf-aws", "release", "db", check=False)
+        assert (done.returncode, "may not start again" in done.stderr) == (1, True)
+        assert scene.home.active() == node
+    finally:
+        lab.clear_faults()
+
+
 def test_commands_in_the_wrong_place_change_nothing(scene):
     assert "is active already" in scene.home.refusal("take-over", "--force")
     assert "The cluster runs the database" in scene.home.refusal("discard")
