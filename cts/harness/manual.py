@@ -16,7 +16,8 @@ from harness.pages import blocks, section
 
 _PLACEHOLDER = re.compile(r"(?:arn:[a-z:]+:|[a-z-]+-)\.\.\.")
 # Some blocks call pcs several times, which takes seconds each on a busy machine.
-_TIMEOUT_S = 300
+# pcs alone waits three minutes for a node that is gone.
+_TIMEOUT_S = 600
 # Debian creates the directory for PostgreSQL's sockets at each boot. The lab's nodes run the command
 # when their cluster starts. They share the host's /etc/nginx.
 _LIKE_DEBIAN = """

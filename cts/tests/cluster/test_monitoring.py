@@ -224,9 +224,8 @@ def test_snmp_reports_a_degraded_resource(lab: Lab, tool: str) -> None:
     try:
         lab.fault("ec2", "denied", action="DescribeRouteTables", node="n1")
         until(lambda: "ReturnCode i 190" in sent("snmptrap"), SETTLE_S, "the trap", 0.5)
-        lab.clear_faults()
-        wait_for_silence(lab)
     finally:
+        lab.clear_faults()
         lab.exec("n1", "pcs", "alert", "delete", "snmp")
     assert "-c public 10.0.2.100" in sent("snmptrap")
 
