@@ -3,6 +3,7 @@
 #include "association.h"
 #include "check/check.h"
 #include "ocf/active_marker.h"
+#include "public_subnet.h"
 #include "vip/open_connections.h"
 #include "vip/replies.h"
 
@@ -152,6 +153,7 @@ preflight(struct ocf_ctx *ctx)
     } else {
         link_try(ctx, LINK_RELEASE);
     }
+    public_subnet_check(ctx, &p->nic);
 }
 
 int

@@ -53,6 +53,7 @@ explain_target(const struct elbv2_target *t, struct err *why)
     if (strcmp(t->state, "unused") == 0) {
         (void)err_advise(why, "use the target group in a listener");
     } else if (strcmp(t->state, "draining") == 0) {
+        why->code = -ERR_NOT_FOUND;
         (void)err_advise(why, "register the target again");
     } else if (is_wrong_status) {
         (void)err_advise(why, "check the path");

@@ -6,6 +6,7 @@
 #include "base/text.h"
 #include "check/check.h"
 #include "cluster/resources.h"
+#include "cluster/rules.h"
 
 #include <strings.h>
 #include <sys/param.h>
@@ -139,6 +140,44 @@ check_instance_health(const struct cib *c, const struct xml_node *resource, stru
     }
 }
 
+static bool
+are_alike_on(const struct cib *c, const struct xml_node *a, const struct xml_node *b,
+             const char *node, const char *parameter)
+{
+    const char *of_a = rules_parameter(c, a, node, parameter);
+    const char *of_b = rules_parameter(c, b, node, parameter);
+
+    return of_a != NULL && of_b != NULL && strcmp(of_a, of_b) == 0;
+}
+
+static bool
+may_share_private_address(const struct cib *c, const struct xml_node *a, const struct xml_node *b)
+{
+    for (const struct xml_node *n = xml_first(c->nodes); n != NULL; n = xml_next(n)) {
+        const char *node = cib_attribute(n, "uname");
+
+        if (!rules_exclude(c, resource_id(a), node) && !rules_exclude(c, resource_id(b), node) &&
+            are_alike_on(c, a, b, node, "interface") && are_alike_on(c, a, b, node, "private_ip")) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void
+check_elastic_ip(const struct cib *c, const struct xml_node *resource, struct findings *ret)
+{
+    OCF_FREE const struct xml_node **all = resource_primitives(c->resources);
+
+    for (size_t i = 0; all[i] != NULL; i++) {
+        if (all[i] != resource && resource_has_type(c, all[i], "elastic-ip") &&
+            !resource_is_disabled(c, all[i]) && may_share_private_address(c, resource, all[i])) {
+            FINDING(ret, "elastic-ips-collide", "resource", resource_id(resource), "other",
+                    resource_id(all[i]));
+        }
+    }
+}
+
 /* --- location constraints --------------------------------------------------------------------- */
 
 /* A resource together with the rest of its group or clone. */
@@ -268,6 +307,9 @@ resource_settings_check(const struct cib *c, const struct xml_node *resource, st
     }
     if (resource_has_type(c, resource, "instance-health")) {
         check_instance_health(c, resource, ret);
+    }
+    if (resource_has_type(c, resource, "elastic-ip")) {
+        check_elastic_ip(c, resource, ret);
     }
     for (size_t i = 0; locations[i] != NULL; i++) {
         check_location(&placed, locations[i], ret);

@@ -24,6 +24,11 @@
     en="{spelling}: the resource {rival} has the same value, and the two would stop each other. To change that service, give its --name."
     ja="{spelling}: リソース {rival} と同じ値のため、互いの動作を妨げます。既存のサービスを変更する場合は、そのサービスの --name を指定してください。"/>
 
+  <set name="other_elastic_ip" cib="{others}[@type='elastic-ip'][not(*/nvpair[@name='private_ip' or @name='interface'])]"/>
+  <refuse if="elastic_ip other_elastic_ip"
+    en="--elastic-ip: a node's address takes only one Elastic IP, and the resource {other_elastic_ip} uses it. Give that resource another interface or private_ip, or take a load balancer."
+    ja="--elastic-ip: ノードのアドレスに関連付けられる Elastic IP は 1 つだけで、リソース {other_elastic_ip} が使用しています。そのリソースに別の interface または private_ip を設定するか、ロードバランサーを使用してください。"/>
+
   <set name="same_unit" cib="{others}[contains(' {unit_owners} ', concat(' ', @id, ' '))]"/>
   <refuse if="same_unit"
     en="--service: the resource {same_unit} runs this unit or its server already. To change that service, give its --name."

@@ -66,7 +66,7 @@
   <step of="aws" file="transit-gateways.sh" rank="31" uses="ip transit_gateway transit_gateway_ip transit_gateways transit_gateway_role_arn"/>
   <step of="aws" file="addresses.sh" rank="40" uses="elastic_ip secondary_ip"/>
   <step of="aws" file="records.sh" rank="41" uses="dns_name dns_zone"/>
-  <step of="aws" file="target-groups.sh" rank="42" uses="target_group probe_port"/>
+  <step of="aws" file="target-groups.sh" rank="42" uses="checks_targets target_group probe_port"/>
   <step of="aws" file="topic.sh" rank="43" uses="notify_topic"/>
   <step of="aws" file="in-use.sh" rank="50"/>
   <step of="aws" file="terraform.sh" rank="80"/>

@@ -6,6 +6,9 @@
     ja="--probe-port {probe_port} はサービスのポートです。ヘルスチェックには別のポートを指定してください。"/>
   <notice if="!target_group" en="The target group must have all nodes, and check port {probe_port} by HTTP. With --target-group, aws.sh sees to that, and admits the load balancer instead of the whole VPC."
     ja="ターゲットグループに全ノードを登録し、ポート {probe_port} を HTTP で確認するよう設定してください。--target-group を指定すると aws.sh が設定し、VPC 全体ではなくロードバランサーだけに通信を許可します。"/>
+  <set name="checks_targets" value="yes" if="target_group calls_aws !regions"/>
+  <notice if="checks_targets" en="To check the targets, the nodes must reach the API of Elastic Load Balancing. A failover does not need it."
+    ja="ターゲットの確認のため、ノードから Elastic Load Balancing の API に到達できる必要があります。フェイルオーバーには不要です。"/>
   <add name="ways" value="{prefix}probe"/>
   <!-- Without the target group, the addresses of the load balancer are unknown. -->
   <set name="balancer" value="vpc"/>
@@ -19,6 +22,10 @@
       en="The health check of the target group."
       ja="ターゲットグループのヘルスチェックと同じ値にする。"/>
     <param name="protocol" value="http"/>
+    <param name="target_group_arn" value="{target_group}" if="checks_targets"
+      en="The checks report a node that is missing in this group." ja="このグループに登録されていないノードを検出する。"/>
+    <param name="probe_timeout" value="60s" if="target_group"
+      en="The monitor warns if no health check arrives for so long." ja="この時間ヘルスチェックが届かない場合、監視が警告する。"/>
     <op name="monitor" interval="10s" timeout="30s"/>
   </resource>
 </part>

@@ -62,8 +62,8 @@
   <finding id="path-never-open" scope="resource" severity="note">
     <cause>{from} has never reached {place}, so it cannot see whether clients are served</cause>
     <cause-ja>{from} は {place} に一度も到達していないため、クライアントが利用できるかを観測できません</cause-ja>
-    <remedy>admit the nodes to this port in the security groups and firewalls, as the aws.sh of a new run of ocf-aws setup does; until then, test from a client</remedy>
-    <remedy-ja>セキュリティグループとファイアウォールで、ノードからこのポートへの通信を許可する (ocf-aws setup を再実行して作成した aws.sh でも許可される)。それまではクライアントから確認する</remedy-ja>
+    <remedy>admit the nodes to this port in the security groups and firewalls, as the aws.sh of a new run of ocf-aws setup does; for a name with an AAAA record, let the service listen on IPv6 too; until then, test from a client</remedy>
+    <remedy-ja>セキュリティグループとファイアウォールで、ノードからこのポートへの通信を許可する (ocf-aws setup を再実行して作成した aws.sh でも許可される)。AAAA レコードのある名前では、サービスを IPv6 でも待ち受けさせる。それまではクライアントから確認する</remedy-ja>
     <page>operate/monitoring.md#what-served-means</page>
   </finding>
   <finding id="service-never-answered" scope="resource" severity="note">

@@ -33,6 +33,27 @@
     <details-ja>AWS がこのノードに応答しないか、スロットリングしています。稼働中のサービスは動き続けますが、その間はフェイルオーバーできません。</details-ja>
     <page>decide/limits.md#what-fails-and-what-follows</page>
   </finding>
+  <finding id="subnet-not-public" scope="resource" severity="warning" failover="impossible" presumed="yes">
+    <cause>the Elastic IP serves nobody in {subnet}, because {table} has no route to an internet gateway</cause>
+    <cause-ja>{table} にインターネットゲートウェイへのルートがないため、{subnet} では Elastic IP で通信できません</cause-ja>
+    <remedy>give the subnet a route table with that route, or replace the node by one in a public subnet</remedy>
+    <remedy-ja>そのルートを持つルートテーブルをサブネットに関連付けるか、パブリックサブネットのノードに置き換える</remedy-ja>
+    <details>A default route to a firewall's endpoint or interface counts too. Routes for prefix lists are not seen.</details>
+    <details-ja>ファイアウォールのエンドポイントやインターフェイスへのデフォルトルートも有効とみなします。プレフィックスリスト宛のルートは確認しません。</details-ja>
+  </finding>
+  <finding id="public-subnet-not-checked" scope="resource" severity="note">
+    <cause>it is unknown whether the node's subnet has a route to an internet gateway: {error}</cause>
+    <cause-ja>ノードのサブネットにインターネットゲートウェイへのルートがあるかは不明です: {error}</cause-ja>
+    <remedy>if IAM denies it, allow ec2:DescribeRouteTables</remedy>
+    <remedy-ja>IAM で拒否されている場合は、ec2:DescribeRouteTables を許可する</remedy-ja>
+  </finding>
+  <finding id="elastic-ips-collide" scope="resource" severity="warning" failover="impossible" presumed="yes">
+    <cause>on one node, {resource} and {other} would displace each other, because a private address takes only one Elastic IP</cause>
+    <cause-ja>1 つのプライベートアドレスに関連付けられる Elastic IP は 1 つのため、同じノードでは {resource} と {other} が互いを追い出します</cause-ja>
+    <remedy>give one of them another interface or private_ip</remedy>
+    <remedy-ja>どちらかに別の interface または private_ip を設定する</remedy-ja>
+    <page>reference/elastic-ip.md</page>
+  </finding>
   <finding id="elastic-ip-needs-api" scope="resource" severity="note">
     <cause>a node must reach the EC2 API without the Elastic IP, and an internet gateway serves only nodes with a public address</cause>
     <cause-ja>ノードは Elastic IP なしで EC2 API に到達できる必要があります。インターネットゲートウェイを使えるのは、パブリックアドレスを持つノードだけです</cause-ja>

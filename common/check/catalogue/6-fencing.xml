@@ -155,6 +155,8 @@
     <cause-ja>IAM で拒否されるため、{node} をフェンシングできません</cause-ja>
     <remedy>allow ec2:StopInstances for {instance} in the IAM policy</remedy>
     <remedy-ja>IAM ポリシーで {instance} への ec2:StopInstances を許可する</remedy-ja>
+    <details>For a new instance, run ocf-aws setup and its scripts again for each service that it has made.</details>
+    <details-ja>新しいインスタンスの場合は、ocf-aws setup で構築した各サービスについて、setup とスクリプトを再実行してください。</details-ja>
     <page>reference/fence_ec2_instance.md#daily-dry-run</page>
   </finding>
   <finding id="start-denied" scope="fencing" severity="warning">

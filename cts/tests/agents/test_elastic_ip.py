@@ -30,6 +30,7 @@ LAB_NAME = lab_name("eip")
 # The text of the first is the beginning of the second.
 WEB, OTHER = "52.9.0.12", "52.9.0.123"
 NOBODYS = "52.9.0.99"
+ALL = "0.0.0.0/0"
 PRIMARY = {"n1": "10.0.2.10", "n2": "10.0.4.10"}
 # A second private address of eth0, and the address of eth1.
 SECOND = {"n1": "10.0.2.60", "n2": "10.0.4.60"}
@@ -47,6 +48,10 @@ def machines(agents: Path) -> Iterator[Lab]:
         cloud = Ec2(lab)
         gateway = cloud.call("CreateInternetGateway")["InternetGateway"]["InternetGatewayId"]
         cloud.call("AttachInternetGateway", InternetGatewayId=gateway, VpcId=cloud.vpc())
+        for table in map(cloud.table, ("private-a", "private-c")):
+            cloud.call(
+                "CreateRoute", RouteTableId=table, DestinationCidrBlock=ALL, GatewayId=gateway
+            )
         for public_ip in (WEB, OTHER):
             cloud.allocate(public_ip)
         for where, address in SECOND.items():
@@ -484,3 +489,17 @@ def test_preflight_finds_a_denied_write_on_active_and_standby_nodes(
     (line,) = errors(checked)
     assert f"IAM denies ec2:{denied}" in line
     assert cloud.elastic_ip_target(WEB) == before
+
+
+def test_preflight_finds_a_private_subnet(eip: Runner, cloud: Ec2) -> None:
+    route = {"RouteTableId": cloud.table("private-c"), "DestinationCidrBlock": ALL}
+    gateway = cloud.targets(ALL)["private-c"]
+    cloud.call("DeleteRoute", **route)
+    try:
+        assert "serves nobody" not in eip("n1", "validate-all", depth=10).stderr
+        assert "serves nobody" in eip("n2", "validate-all", depth=10).stderr
+        cloud.lab.fault("ec2", "denied", action="DescribeRouteTables")
+        denied = eip("n2", "validate-all", depth=10)
+        assert (denied.code, "allow ec2:DescribeRouteTables" in denied.stderr) == (OK, True)
+    finally:
+        cloud.call("CreateRoute", **route, GatewayId=gateway)

@@ -127,6 +127,8 @@ def policy_of(agent: str) -> dict[str, Any]:
 UNUSED = {
     # Only a node with two interfaces needs this; test_packet_path.py tests that.
     ("elastic-ip", "ec2:DescribeNetworkInterfaces"),
+    # Its lack is only a note; test_elastic_ip.py tests that.
+    ("elastic-ip", "ec2:DescribeRouteTables"),
     # Only a resource without `drain` uses this; test_nlb_health_probe.py tests that.
     ("nlb-health-probe", "elasticloadbalancing:DescribeTargetGroupAttributes"),
 }
