@@ -37,11 +37,12 @@
     "WHERE user_name = '{replicator}') "                                                           \
     "SELECT CASE WHEN last IS NULL THEN 'open,' END, CASE WHEN type <> 'hostssl' THEN 'plain,' "   \
     "END "                                                                                         \
-    "FROM rule WHERE auth_method <> 'reject' AND (last IS NULL OR line_number < last)"
+    "FROM rule WHERE auth_method <> 'reject' AND (last IS NULL OR line_number < last) "            \
+    "UNION ALL " SETTINGS_QUERY
 
-/* Prints a word and a comma for each setting that would undermine a failover. */
+/* Adds to that a word and a comma for each setting that would undermine a failover. */
 #define SETTINGS_QUERY                                                                             \
-    "SELECT CASE WHEN sourcefile LIKE '%/postgresql.auto.conf' THEN 'overridden,' "                \
+    "SELECT CASE WHEN sourcefile NOT LIKE '/srv/postgresql-node/%' THEN 'overridden,' "            \
     "WHEN setting = '' THEN 'asynchronous,' END, "                                                 \
     "CASE WHEN current_setting('restore_command', true) !~ '^$|timeout' THEN 'unlimited,' END "    \
     "FROM pg_settings WHERE name = 'synchronous_standby_names'"
@@ -135,8 +136,7 @@ check_configuration(const struct cib *c, const struct xml_node *resource, const 
     OCF_BUF struct buf answer = BUF_INIT(CIB_OUTPUT_MAX);
     struct err e = {0};
 
-    if (database_query(c, resource, ACCESS_QUERY " UNION ALL " SETTINGS_QUERY, d, &answer, &e) <
-        0) {
+    if (database_query(c, resource, ACCESS_QUERY, d, &answer, &e) < 0) {
         FINDING(ret, "database-not-asked", "resource", id, "error", e.text);
         return;
     }

@@ -152,7 +152,7 @@ EDITS = [
     ("standby", CONF, "listen_addresses = localhost", "database-would-close", "yes"),
     ("standby", CONF, "recovery_min_apply_delay = 1ms", "standby-replay-delayed", "yes"),
     ("active", CONF, "synchronous_commit = local", "commits-unsafe", "yes"),
-    ("standby", AUTO, "synchronous_standby_names = ''", "standby-names-overridden", "yes"),
+    ("standby", CONF, "synchronous_standby_names = '*'", "standby-names-overridden", "yes"),
     ("all", AUTO, "restore_command = 'cp /mnt/%f %p'", "restore-command-unlimited", "yes"),
     ("all", AUTO, "restore_command = 'timeout 2 cp /mnt/%f %p'", None, "yes"),
     ("all", CONF, "fsync = off", "commits-unsafe", "yes"),
@@ -162,7 +162,7 @@ EDITS = [
 
 
 def test_asynchronous_replication_is_not_green(lab: Lab) -> None:
-    for file in (AUTO, CONF) if len(lab.topology.nodes) == 3 else (AUTO,):
+    for file in (AUTO, CONF):
         with loaded(lab, roles(lab)[:1], file, "synchronous_standby_names = ''"):
             assert "standby-names-overridden" in check(lab).problems
 
