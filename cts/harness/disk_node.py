@@ -22,6 +22,7 @@ _LOG = 'echo "${0##*/} $*" >>calls'
 _TOOLS = {
     "id": "echo 0",
     "uname": "echo n2",
+    "crm_node": "echo n2",
     "sleep": ":",
     "debugfs": f"echo {TIME}",
     "findmnt": "case $* in *drbd0) echo $PWD/srv ;; *) exit 1 ;; esac",

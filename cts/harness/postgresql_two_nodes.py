@@ -12,7 +12,7 @@ from lab.handle import Lab
 from lab.state import LabError, until
 
 from harness import manual
-from harness.clusters import attribute
+from harness.clusters import attribute, on_standby
 from harness.replicated_postgresql import (
     ALERT,
     CLONE,
@@ -184,8 +184,9 @@ def switch_over(lab: Lab, active: str, others: list[str]) -> None:
     lab.exec(active, SCRIPT, "switchover", others[0], timeout_s=SETTLE_S)
 
 
-def _move_by_standby(lab: Lab, active: str, _others: list[str]) -> None:
-    rejoin(lab, active)
+def _move_by_standby(lab: Lab, active: str, others: list[str]) -> None:
+    with on_standby(lab, active):
+        until(lambda: promoted(lab.cluster()) == others[0], RECOVERY_S, "the promotion", 1)
 
 
 def _move_by_constraint(lab: Lab, active: str, others: list[str]) -> None:

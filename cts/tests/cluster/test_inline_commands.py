@@ -53,7 +53,7 @@ NOT_RUN = {
     "needs the bucket of the stack": ("aws s3",),
     "has a test of its own here": (UNBLOCK,),
     "is run by test_setup_pages.py": ("ocf-aws setup --name",),
-    "is a message": ("crm_resource returned",),
+    "is a message": ("attrd_updater shows", "crm_resource returned"),
     "is run by test_crmsh_pages.py or test_documented_commands.py, for one of the nodes": (
         "crm node clearstate",
         "pcs cluster destroy",
@@ -145,6 +145,7 @@ def values(lab: Lab) -> dict[str, str]:
     return {
         "i-NEW": instance(lab, "n1"),
         "i-UNCHANGED": instance(lab, "n2"),
+        "i-...": instance(lab, "n2"),
         "REGION": REGION,
         " ...": "",
         "=FILE": "=/tmp/report",
