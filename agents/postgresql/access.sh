@@ -74,9 +74,10 @@ access_for_cluster() {
     done
 }
 
+# A client on the active node has the service's address as its source, which is in none of the networks.
 access_for_clients() {
     echo "local    all                   all         peer"
-    for range in $network; do
+    for range in samehost $network; do
         echo "host     all                   all         $range  scram-sha-256"
     done
 }

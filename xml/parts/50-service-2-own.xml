@@ -14,6 +14,10 @@
   <notice if="!ready !without.ready !example"
     en="With --ready COMMAND, ocf-aws check also runs your own test of whether a standby could start the service."
     ja="--ready COMMAND を指定すると、待機系でサービスを起動できるかどうかを、ocf-aws check がそのコマンドでも確認します。"/>
+  <set name="other_database" cib="resources//primitive[@type='pgsql' or @type='pgsqlms' or @type='mysql']"/>
+  <notice if="other_database !installed"
+    en="If {name} cannot start without the database of this cluster, add the order in docs/set-up/service.md after cluster.sh."
+    ja="{name} の起動にこのクラスターのデータベースが必要な場合は、cluster.sh の実行後に docs/ja/set-up/service.md の順序制約を追加してください。"/>
   <set name="port" value="{check_url_port}"/>
   <set name="port" value="{check_port}" if="check_port"/>
   <!-- The check of the resource may have been changed by hand, so the record tells the port of the clients. -->

@@ -210,6 +210,15 @@ def test_password_is_in_no_log_or_statistics(nodes):
     assert admits(first, nodes[1])
 
 
+def test_application_on_the_active_node_is_admitted(nodes):
+    first = nodes[0]
+    first.sh(f"{FOUND}\nip address replace 10.1.0.77/32 dev lo")
+    first.sql("CREATE ROLE app LOGIN PASSWORD 'secret'")
+    source = "PGPASSWORD=secret psql -h 10.1.0.77 -U app postgres -Atc 'SELECT inet_client_addr()'"
+    assert first.sh(source) == "10.1.0.77\n"
+    assert not admits(first, first, "host=10.1.0.77")
+
+
 def test_queries_ignore_the_search_path_of_the_database(nodes):
     first = nodes[0]
     set_up(nodes[:3])

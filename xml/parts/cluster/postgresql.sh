@@ -13,7 +13,8 @@ create_database() {
         install -d -o "$service_user" -g "$service_user" -m 700 "$pg_data"
         as_owner "$programs/initdb" -D "$pg_data" --data-checksums -E UTF8 --locale=C.UTF-8 \
             --auth-local=peer --auth-host=scram-sha-256 >/dev/null
-        for network in $clients; do
+        # A client on the active node has the service's address as its source.
+        for network in samehost $clients; do
             echo "host all all $network scram-sha-256"
         done | as_owner tee -a "$pg_data/pg_hba.conf" >/dev/null
     fi
