@@ -51,4 +51,4 @@ def test_no_start_fails_in_a_full_start_or_after_the_loss_of_the_database(agents
             2,
         )
         assert setup.served_by(lab, "client", f"http://{SHOP}:8080/") == left
-        assert history.messages(lab, "fail-count-shop-service") == []
+        assert history.messages(lab, "fail-count-shop-service#start") == []
