@@ -2,7 +2,7 @@
 /*
  * Pacemaker keeps the degraded result of a monitor when it cancels that monitor, as in maintenance
  * mode. The scheduler takes the result for a running monitor, and never starts it again. Only a
- * cleanup removes the result.
+ * refresh always removes the result: --cleanup overlooks one whose failure-timeout has passed.
  */
 #include "lost_monitors.h"
 
@@ -41,7 +41,7 @@ clean_up(const struct xml_node *resource, const char *node, struct deadline d)
 {
     const char *id = resource_id(resource);
     const char *only = resource_is_cloned(resource) ? NULL : "--force";
-    const char *const argv[] = {"crm_resource", "--cleanup", "--resource", id,
+    const char *const argv[] = {"crm_resource", "--refresh", "--resource", id,
                                 "--node",       node,        only,         NULL};
     struct err e = {0};
 
