@@ -9,7 +9,7 @@
 #include "base/log.h"
 #include "cluster/resources.h"
 
-#define CLEANUP_MS 5000
+#define REFRESH_MS 5000
 
 /* Degraded results without a later result of their monitor, and without a later start or stop. */
 #define LAST_RESULTS                                                                               \
@@ -37,7 +37,7 @@ period_ms(const struct cib *c, const struct xml_node *resource, uint64_t interva
 /* --force spares the rest of a group. Of a clone it would take one instance, which may be
  * elsewhere. */
 static void
-clean_up(const struct xml_node *resource, const char *node, struct deadline d)
+refresh(const struct xml_node *resource, const char *node, struct deadline d)
 {
     const char *id = resource_id(resource);
     const char *only = resource_is_cloned(resource) ? NULL : "--force";
@@ -45,8 +45,8 @@ clean_up(const struct xml_node *resource, const char *node, struct deadline d)
                                 "--node",       node,        only,         NULL};
     struct err e = {0};
 
-    log_warning("Pacemaker has not resumed the monitor of %s; cleaning it up", id);
-    if (cib_ask(argv, deadline_cap(d, CLEANUP_MS), NULL, &e) < 0) {
+    log_warning("Pacemaker has not resumed the monitor of %s; refreshing it", id);
+    if (cib_ask(argv, deadline_cap(d, REFRESH_MS), NULL, &e) < 0) {
         log_warning("%s; the next monitor tries again", e.text);
     }
 }
@@ -66,7 +66,7 @@ lost_monitors_restart(const struct ocf_ctx *ctx, const struct cib *c, const char
         }
         /* A monitor that is still degraded may have the same entries, as after an election. */
         if (!ocf_was_degraded_within(ctx, id, cib_attribute(*r, "interval"), limit_ms)) {
-            clean_up(resource_find(c, id), node, ctx->deadline);
+            refresh(resource_find(c, id), node, ctx->deadline);
         }
         is_done = false;
     }
