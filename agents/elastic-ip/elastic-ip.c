@@ -153,7 +153,7 @@ preflight(struct ocf_ctx *ctx)
     } else {
         link_try(ctx, LINK_RELEASE);
     }
-    public_subnet_check(ctx, &p->nic);
+    public_subnet_check(ctx, &p->nic, &p->private_ip);
 }
 
 int

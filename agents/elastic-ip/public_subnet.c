@@ -8,18 +8,35 @@
 /* `ocf-aws check` gives the whole validation 10 s. */
 #define LIMIT_MS 3000
 
-/* A default route to an endpoint or an interface may lead through a firewall to the gateway. */
+/* A firewall also gets what comes in for the node, by the gateway's table. A NAT instance does not.
+ */
 static bool
-may_lead_out(const struct ec2_route_table *t)
+is_firewall(const struct ec2_route_tables *all, const char *target, const struct addr *node)
+{
+    for (size_t i = 0; i < all->n; i++) {
+        for (size_t k = 0; k < all->tables[i].n_routes; k++) {
+            const struct ec2_route *r = &all->tables[i].routes[k];
+
+            /* An appliance may have an interface for each side. No VPC is larger than /16. */
+            if (r->destination.prefix_len >= 16 && addr_contains(&r->destination, node) &&
+                text_begins_with(r->target, "eni-") && text_begins_with(target, "eni-")) {
+                return true;
+            }
+        }
+    }
+    return text_begins_with(target, "vpce-");
+}
+
+static bool
+may_lead_out(const struct ec2_route_tables *all, const struct ec2_route_table *t,
+             const struct addr *node)
 {
     for (size_t i = 0; i < t->n_routes; i++) {
         const struct ec2_route *r = &t->routes[i];
-        bool is_firewall =
-            r->destination.prefix_len == 0 &&
-            (text_begins_with(r->target, "vpce-") || text_begins_with(r->target, "eni-"));
 
         if (r->destination.family == AF_INET && !r->blackhole &&
-            (is_firewall || text_begins_with(r->target, "igw-"))) {
+            (text_begins_with(r->target, "igw-") ||
+             (r->destination.prefix_len == 0 && is_firewall(all, r->target, node)))) {
             return true;
         }
     }
@@ -27,7 +44,7 @@ may_lead_out(const struct ec2_route_table *t)
 }
 
 void
-public_subnet_check(struct ocf_ctx *ctx, const struct instance_nic *nic)
+public_subnet_check(struct ocf_ctx *ctx, const struct instance_nic *nic, const struct addr *address)
 {
     const struct ec2_table_query query = {
         .vpc_id = nic->vpc_id, .every_route = true, .with_subnets = true};
@@ -44,7 +61,9 @@ public_subnet_check(struct ocf_ctx *ctx, const struct instance_nic *nic)
     }
     ocf_passed(ctx, "ec2:DescribeRouteTables");
     table = ec2_table_of_subnet(&all, nic->subnet_id);
-    if (table != NULL && !may_lead_out(table)) {
+    if (table == NULL) {
+        OCF_FINDING(ctx, "public-subnet-not-checked", "error", "EC2 lists no route table for it");
+    } else if (!may_lead_out(&all, table, address)) {
         OCF_FINDING(ctx, "subnet-not-public", "subnet", nic->subnet_id, "table", table->id);
     }
 }

@@ -5,6 +5,7 @@
 #include "ocf/agent.h"
 
 /*! \brief Report a subnet from which replies would not reach the internet; for preflight(). */
-void public_subnet_check(struct ocf_ctx *ctx, const struct instance_nic *nic);
+void public_subnet_check(struct ocf_ctx *ctx, const struct instance_nic *nic,
+                         const struct addr *address);
 
 #endif

@@ -38,8 +38,8 @@
     <cause-ja>{table} にインターネットゲートウェイへのルートがないため、{subnet} では Elastic IP で通信できません</cause-ja>
     <remedy>give the subnet a route table with that route, or replace the node by one in a public subnet</remedy>
     <remedy-ja>そのルートを持つルートテーブルをサブネットに関連付けるか、パブリックサブネットのノードに置き換える</remedy-ja>
-    <details>A default route to a firewall's endpoint or interface counts too. Routes for prefix lists are not seen.</details>
-    <details-ja>ファイアウォールのエンドポイントやインターフェイスへのデフォルトルートも有効とみなします。プレフィックスリスト宛のルートは確認しません。</details-ja>
+    <details>A default route to a firewall's endpoint counts too, and one to an interface if the node's subnet is also routed to an interface, unlike with a NAT instance. Routes for prefix lists are not seen.</details>
+    <details-ja>ファイアウォールのエンドポイントへのデフォルトルートも有効とみなします。インターフェイスへのデフォルトルートは、NAT インスタンスと区別するため、ノードのサブネット宛のルートもインターフェイスに向いている場合に限ります。プレフィックスリスト宛のルートは確認しません。</details-ja>
   </finding>
   <finding id="public-subnet-not-checked" scope="resource" severity="note">
     <cause>it is unknown whether the node's subnet has a route to an internet gateway: {error}</cause>

@@ -3,6 +3,7 @@
 
 import json
 from collections.abc import Iterator
+from contextlib import ExitStack
 from pathlib import Path
 
 import pytest
@@ -489,6 +490,20 @@ def test_preflight_finds_a_denied_write_on_active_and_standby_nodes(
     (line,) = errors(checked)
     assert f"IAM denies ec2:{denied}" in line
     assert cloud.elastic_ip_target(WEB) == before
+
+
+def test_preflight_tells_a_nat_instance_from_a_firewall(eip: Runner, cloud: Ec2) -> None:
+    route = {"RouteTableId": cloud.table("private-c"), "DestinationCidrBlock": ALL}
+    gateway, appliance = cloud.targets(ALL)["private-c"], cloud.eni("client")
+    subnet = "10.0.4.0/24"
+    with ExitStack() as undo:
+        cloud.set_route("private-c", appliance, ALL)
+        undo.callback(cloud.call, "ReplaceRoute", **route, GatewayId=gateway)
+        assert "serves nobody" in eip("n2", "validate-all", depth=10).stderr
+        cloud.set_route("private-a", appliance, subnet)
+        undo.callback(cloud.change_route, "Delete", "private-a", subnet)
+        checked = eip("n2", "validate-all", depth=10)
+        assert (checked.code, "serves nobody" in checked.stderr) == (OK, False)
 
 
 def test_preflight_finds_a_private_subnet(eip: Runner, cloud: Ec2) -> None:
