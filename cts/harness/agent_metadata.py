@@ -81,7 +81,8 @@ class Parameter:
     def only_tunes(self) -> bool:
         """Return whether a start uses the default instead of a wrong value."""
         is_duration = re.fullmatch(r"\d+(ms|s|min)?", self.default or "") is not None
-        return is_duration or self.name in ("on_unknown", "on_drift", "reset_connections")
+        others = ("on_unknown", "on_drift", "reset_connections", "notify_")
+        return is_duration or self.name.startswith(others)
 
 
 def metadata(agent: str) -> ElementTree.Element:

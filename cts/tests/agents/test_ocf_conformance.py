@@ -185,8 +185,11 @@ def test_wrong_value_is_named_with_its_parameter(agent: str) -> None:
 def test_unusual_value_is_printed_as_text_lines(agent: str, value: str) -> None:
     for each in parameters(agent):
         done = run(agent, "validate-all", **REQUIRED[agent] | {each.name: value, "nonsense": value})
-        assert done.code in CONFIGURATION, each.name
-        assert each.name in done.reason
+        if each.name in ("notify_topic", "notify_command") and value.isprintable():
+            assert done.code == OK, "a wrong receiver is a finding, and must not stop the clone"
+        else:
+            assert done.code in CONFIGURATION, each.name
+            assert each.name in done.reason
         lines = done.stderr.splitlines()
         assert len(lines) <= 2, "what the exit reason has no room for, and the reason"
         assert all(line.isprintable() and line.isascii() for line in lines), lines
