@@ -71,7 +71,7 @@ class Parameter:
             return "maybe"
         if self.type == "integer" or re.fullmatch(r"\d+(ms|s|min)?", self.default or ""):
             return "-1"
-        if self.name.endswith("_url") or self.name == "proxy":
+        if self.name.endswith("_url") or self.name.endswith("proxy"):
             return "ftp://nowhere"
         if re.fullmatch(r"[a-z]+", self.default or ""):
             return "no-such-choice"

@@ -338,7 +338,7 @@ def test_stop_with_changed_parameters_releases_what_was_started(runner: Runner, 
 
 def test_start_uses_the_default_of_what_only_tunes(runner: Runner, agent: str) -> None:
     """After a failure, a spelling error in such a parameter must not keep the service down."""
-    wrong = {each.name: str(each.wrong) for each in parameters(agent) if each.only_tunes}
+    wrong = {each.name: each.wrong for each in parameters(agent) if each.only_tunes and each.wrong}
     assert wrong
     started = runner.start("n1", **wrong)
     assert started.code == OK

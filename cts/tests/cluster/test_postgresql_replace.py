@@ -11,7 +11,7 @@ from lab.handle import Lab
 
 VOLUME, SPACE = "/srv/volume", "/srv/a b=c"
 DATA = f"{VOLUME}/postgresql"
-REPLACE = "replace_data 10.0.2.10"
+REPLACE = "in_cluster=$(whether cluster_runs); replace_data 10.0.2.10"
 DIGEST = f"find {DATA} '{SPACE}'/PG_* /srv/postgresql-state -type f -exec cksum {{}} + | sort"
 # Ends the program before the step with the number $last.
 INTERRUPT = """
@@ -69,7 +69,7 @@ def test_data_is_erased_first_only_without_room(node, size, erases_first):
     ("change", "message"),
     [
         ("pg truncate -s 0 /srv/postgresql-node/pgpass", "on 10.0.2.10 cannot be read"),
-        (f"mount -o remount,size=70M {VOLUME}", f"would not fit in its place: {VOLUME} lacks"),
+        (f"mount -o remount,size=70M {VOLUME}", f"Enlarge the volume: {VOLUME} lacks"),
         (f"mount --bind {DATA} {DATA}", "is a mount point, which"),
         (f"mount --bind {DATA}/pg_wal {DATA}/pg_wal", "is a mount point inside"),
         (f"chown root '{SPACE}'", "cannot write the tablespace"),

@@ -273,7 +273,7 @@ def test_a_region_has_addresses_of_its_own(aws: Aws) -> None:
     assert len(set(addresses)) == len(addresses)
     for region in NETS:
         mine = {item["service"] for item in services if item["region"] == region}
-        assert mine == {"ec2", "sts", "elasticloadbalancing"}
+        assert mine == {"ec2", "sts", "sns", "elasticloadbalancing"}
 
 
 @pytest.fixture
@@ -991,7 +991,7 @@ def test_a_region_can_be_cut_off_by_its_addresses(aws: Aws) -> None:
     blocked: set[str] = set()
     _fault_table(blocked).add({"service": "*", "kind": "drop", "region": OSAKA})
     assert blocked == set(_addresses_in_osaka(aws).values())
-    assert len(blocked) == 3
+    assert len(blocked) == 4
 
 
 def test_faults_of_a_region_leave_the_others_alone(aws: Aws, ec2: Ec2) -> None:
