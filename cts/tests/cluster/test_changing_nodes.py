@@ -4,6 +4,7 @@
 import pytest
 from harness import manual, pcsd, status
 from harness.lab_names import lab_name
+from lab.topology import REGION
 from truth import chores, site
 from truth.services import NGINX, POSTGRESQL
 
@@ -19,10 +20,11 @@ def add_node(cluster, services):
 
 def change_type(cluster):
     instance = cluster.lab.topology.member("n2").instance
+    login = [*cluster.operator.as_administrator(), f"AWS_DEFAULT_REGION={REGION}"]
     (block,) = manual.commands("docs/operate/changing.md", "Changing the instance type")
     for where, *argv in map(str.split, block.replace("i-...", instance).splitlines()):
         if where == "admin#":
-            cluster.operator.run("client", *cluster.operator.as_administrator(), *argv)
+            cluster.operator.run("client", *login, *argv)
         else:
             assert site.within(site.HEALTHY_S, lambda: cluster.lab.is_running("n2"))
             cluster.operator.run("n2", *argv)
