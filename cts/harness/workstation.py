@@ -154,7 +154,8 @@ def wait_restored(lab: Lab, cluster: str | None = None) -> None:
     def is_restored() -> bool:
         nodes = lab.topology.cluster(cluster)
         wrong = (
-            "failure",
+            # Pacemaker 2.1.5 lists a degraded result until a cleanup, though its cause has ended.
+            "failure[@exitcode!='190']",
             "node[@standby='true']",
             "resource[@failed='true']",
             "resource[@pending]",
