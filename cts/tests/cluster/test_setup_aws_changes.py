@@ -428,7 +428,9 @@ def test_ports_of_the_nodes_are_opened_on_the_interface_of_corosync(agents):
         second = ",".join(f"{one.name}={one.enis[1].ip}" for one in nodes)
         account.write(f"--ip {VIP},2001:db8:200::10 --disk n1=vol-1,n2=vol-2 --nodes {second}")
         account.run()
-        for index, port in enumerate((8080, 7789)):
-            (group,) = {key.split()[1] for key in matching(account, f" in tcp/{port}-")}
+        # The nodes also ask each other's service.
+        clients, peer = "10.0.0.0/16", "10.0.2.50/32"
+        for index, port, source in ((0, 8080, clients), (1, 8080, peer), (1, 7789, "")):
+            (group,) = {key.split()[1] for key in matching(account, f" in tcp/{port}-", source)}
             users = {key.split()[1] for key in matching(account, "interface-group", group)}
             assert users == {one.enis[index].id for one in nodes}
