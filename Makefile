@@ -577,7 +577,7 @@ check-machines: machines
 check-setup: machines
 	$(CHECK) --mark setup --at-once $$(nproc) --pytest=--dist=worksteal $(PYTEST)
 
-# All slow tests, in slices of one to two hours on two cores. Without SLICE, each day has the next one.
+# All slow tests, in slices. Without SLICE, each day has the next one.
 SLICES  := 1 2 3 4 5 6
 SLICE_1 := check-long PYTEST=--slice=1/3
 SLICE_2 := check-long PYTEST=--slice=2/3
