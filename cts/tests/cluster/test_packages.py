@@ -123,7 +123,7 @@ def test_installed_programs_set_up_a_cluster_that_fails_over(source, request, tm
 def test_all_examples_and_pages_are_installed(root: Path) -> None:
     """The parts are built into ocf-aws, and the build adds the ready files to xml/scenarios."""
     sources = {*REPOSITORY.glob("xml/*/**/*"), *REPOSITORY.glob("docs/**/*")}
-    sources -= {*REPOSITORY.glob("xml/parts/*")}
+    sources -= {*REPOSITORY.glob("xml/parts/**/*")}
     places = {file: file.relative_to(REPOSITORY) for file in sources}
     places |= {file: Path("xml/scenarios", file.name) for file in ready_configurations.files("*")}
     for file, place in places.items():
