@@ -16,9 +16,12 @@
 /* The prefix of the line in which any OCF agent gives its exit reason. */
 #define REASON "ocf-exit-reason:"
 
-/* A node that gets no answer from AWS in this time is not ready. */
+/*
+ * A node that gets no answer from AWS in this time is not ready. crm_resource may kill an agent up
+ * to a second early, so it gets one more.
+ */
 #define TIMEOUT_MS 10000
-#define TIMEOUT    "--timeout=10s"
+#define TIMEOUT    "--timeout=11s"
 #define TIMED_OUT  "the agent did not finish within 10 s"
 
 /* crm_resource uses exit codes from 64 up for its own errors. Lower codes come from the agent. */

@@ -33,6 +33,13 @@
 #define MONITOR_WORK_MS   15000
 
 /*
+ * crm_resource counts whole seconds, and may kill an agent that prints in the last one. So
+ * validations have this margin, again as far as it leaves them the time for their work.
+ */
+#define VALIDATE_MARGIN_MS 1500
+#define VALIDATE_WORK_MS   9500
+
+/*
  * A monitor that has waited for AWS is at its deadline. It may use this share of its time beyond
  * that for each of two node attributes, which leaves most of its safety margin.
  */
@@ -308,6 +315,9 @@ action_deadline(const struct ocf_agent *agent, enum ocf_operation operation, str
     /* A user's check that is cut short has failed, so it would gain nothing. */
     if (operation == OCF_OP_MONITOR && !agent->runs_user_commands && timeout_ms > MONITOR_WORK_MS) {
         margin_ms = MAX(margin_ms, MIN(MONITOR_MARGIN_MS, timeout_ms - MONITOR_WORK_MS));
+    }
+    if (operation == OCF_OP_VALIDATE && timeout_ms > VALIDATE_WORK_MS) {
+        margin_ms = MAX(margin_ms, MIN(VALIDATE_MARGIN_MS, timeout_ms - VALIDATE_WORK_MS));
     }
     return deadline_in(clock.ops, clock.arg,
                        timeout_ms > 2 * margin_ms ? timeout_ms - margin_ms : timeout_ms / 2,

@@ -29,10 +29,11 @@ forget_redirection() {
 }
 
 # Prints "RESOURCE/PLACE here" or "RESOURCE/PLACE elsewhere" for each region and hosted zone that answers.
+# With a shorter timeout, crm_resource may kill an agent that has waited for a silent region while it prints.
 locate_clients() {
     _names=$(way_names) || exit
     for resource in $_names; do
-        env -i PATH="$PATH" OCF_AWS_LOCATE=1 OCF_CHECK_LEVEL=10 crm_resource --validate --timeout=10s --resource "$resource" 2>&1 |
+        env -i PATH="$PATH" OCF_AWS_LOCATE=1 OCF_CHECK_LEVEL=10 crm_resource --validate --timeout=11s --resource "$resource" 2>&1 |
             awk -v resource="$resource" -v here=" here $(own_address) $(other_addresses) " -v elsewhere=" elsewhere $remote " '
                 sub(/.*ocf-aws-location: /, "") {
                     if (index(here, " " $2 " ")) print resource "/" $1, "here"

@@ -50,6 +50,7 @@ static struct {
     unsigned n_finishes;
     enum ocf_state found; /* by the probe, before finish */
     uint64_t remote_release_left_ms;
+    uint64_t preflight_left_ms;
     uint64_t probe_left_ms; /* in the last probe */
 } the;
 
@@ -1235,6 +1236,27 @@ ocf_monitor_leaves_an_overloaded_node_time_to_end_it(void **state)
     assert_in_range(the.probe_left_ms, 5001, 9500);
 }
 
+static void
+note_time_left(struct ocf_ctx *ctx)
+{
+    the.preflight_left_ms = deadline_left_ms(ctx->deadline);
+}
+
+/* crm_resource may kill an agent that prints in the last second of its timeout. */
+static void
+ocf_validation_ends_before_the_last_second(void **state)
+{
+    struct ocf_agent timed = agent;
+
+    (void)state;
+    timed.preflight = note_time_left;
+    assert_int_equal(setenv("OCF_CHECK_LEVEL", "10", 1), 0);
+    assert_int_equal(run(&timed, "validate-all", "11000"), PCMK_OCF_OK);
+    assert_in_range(the.preflight_left_ms, 5501, 9500);
+    assert_int_equal(run(&timed, "validate-all", "20000"), PCMK_OCF_OK);
+    assert_in_range(the.preflight_left_ms, 10001, 18500);
+}
+
 /* Pacemaker recovers nothing while a reload runs. */
 static void
 ocf_reload_does_not_wait_long_for_a_silent_aws(void **state)
@@ -1664,6 +1686,7 @@ main(void)
         TEST(ocf_monitor_repairs_what_finish_does_not),
         TEST(ocf_reload_reports_the_error_of_its_first_read),
         TEST(ocf_monitor_leaves_an_overloaded_node_time_to_end_it),
+        TEST(ocf_validation_ends_before_the_last_second),
         TEST(ocf_reload_does_not_wait_long_for_a_silent_aws),
         TEST(ocf_monitor_repairs_nothing_where_it_is_kept_stopped),
         TEST(ocf_monitor_looks_again_after_a_repair),
