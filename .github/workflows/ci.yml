@@ -16,7 +16,7 @@ permissions:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 150
+    timeout-minutes: 240
     # The lab needs namespaces, FUSE, loop devices, and a /run that is not on overlayfs.
     container:
       image: debian:12
