@@ -242,7 +242,9 @@ def test_full_volume_of_a_tablespace(lab: Lab) -> None:
 def test_database_that_moves_with_its_files(lab: Lab) -> None:
     """It runs on n1 only, as on a replicated disk."""
     programs, data = postgresql_version.programs(), "/srv/moving"
-    lab.exec("n1", "install", "-d", "-o", "postgres", "-m", "700", data)
+    # No Filesystem brings the directory, so `check` asks for it on the standbys.
+    for node in lab.topology.nodes:
+        lab.exec(node, "install", "-d", "-o", "postgres", "-m", "700", data)
     lab.exec("n1", "runuser", "-u", "postgres", "--", f"{programs}/initdb", "--no-sync", data)
     lab.exec("n1", "sh", "-c", f"echo 'port = 5433' >>{data}/{CONF}")
     create = (
