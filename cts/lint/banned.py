@@ -23,6 +23,7 @@ BANNED = {
     "pipe": "use pipe2() with O_CLOEXEC",
     "accept": "use accept4() with SOCK_CLOEXEC",
     "dup": "use fcntl() with F_DUPFD_CLOEXEC",
+    "assert_in_range": "cmocka 2 warns about it; use assert_uint_in_range()",
 }
 # Only one file may parse numbers, so that errors are handled everywhere.
 PARSERS = ("strtol", "strtoul", "strtoll", "strtoull", "strtoimax", "strtoumax", "strtod")

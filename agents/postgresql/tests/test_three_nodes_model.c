@@ -397,7 +397,7 @@ lose_all_power(struct world *w, int first)
 }
 
 static bool
-stop(struct world *w, int i)
+stop_database(struct world *w, int i)
 {
     if (w->nodes[i].state < STANDBY || w->is_cut || !spend(&w->left.faults)) {
         return false;
@@ -516,7 +516,7 @@ try_events(struct search *s, const void *world)
         {"resume --force", force},
         {"loses its power, or is fenced", lose_power},
         {"and all others lose their power", lose_all_power},
-        {"stops its database", stop},
+        {"stops its database", stop_database},
         {"is cut off, or returns", cut_or_return},
         {"loses its power during its promotion", interrupt_promotion},
         {"is interrupted in a rewind or a copy", interrupt_repair},

@@ -511,7 +511,7 @@ confirm_fencing(struct world *w, int i)
 }
 
 static bool
-stop(struct world *w, int i)
+stop_database(struct world *w, int i)
 {
     if (w->nodes[i].memory.state < STANDBY || w->is_cut || !spend(&w->left.faults)) {
         return false;
@@ -531,7 +531,7 @@ fail_promotion(struct world *w, int i)
     }
     n->disk.is_locked = true;
     w->nodes[!i].memory.is_outdated = !n->disk.is_replicated && !is(w, !i, OFF);
-    return stop(w, i);
+    return stop_database(w, i);
 }
 
 static bool
@@ -617,7 +617,7 @@ follow_advice(const void *world)
     int standby = !active_of(&w);
 
     if (!can_stream(&w, standby)) {
-        stop(&w, standby);
+        stop_database(&w, standby);
         rejoin(&w, standby);
     }
     on_each(&w, commit);
@@ -658,7 +658,7 @@ try_events(struct search *s, const void *world)
         {"begins or ends maintenance mode", toggle_maintenance},
         {"loses its power", lose_power},
         {"is known to be fenced", confirm_fencing},
-        {"stops its database", stop},
+        {"stops its database", stop_database},
         {"is cut off, or returns", cut_or_return},
         {"is interrupted in a rewind or a copy", interrupt_repair},
         {"gets a snapshot", take_snapshot},

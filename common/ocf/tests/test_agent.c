@@ -1229,11 +1229,11 @@ ocf_monitor_leaves_an_overloaded_node_time_to_end_it(void **state)
     the.local = OCF_ACTIVE;
     the.probes[0] = (struct answer){OCF_UNKNOWN, -ERR_TIMEOUT, "no answer in time: host"};
     assert_int_equal(run(&agent, "monitor", "30000"), PCMK_OCF_DEGRADED);
-    assert_in_range(the.probe_left_ms, 15000, 25000);
+    assert_uint_in_range(the.probe_left_ms, 15000, 25000);
     assert_int_equal(run(&agent, "probe", "20000"), PCMK_OCF_OK);
-    assert_in_range(the.probe_left_ms, 10000, 15000);
+    assert_uint_in_range(the.probe_left_ms, 10000, 15000);
     assert_int_equal(run(&agent, "monitor", "10000"), PCMK_OCF_DEGRADED);
-    assert_in_range(the.probe_left_ms, 5001, 9500);
+    assert_uint_in_range(the.probe_left_ms, 5001, 9500);
 }
 
 static void
@@ -1252,9 +1252,9 @@ ocf_validation_ends_before_the_last_second(void **state)
     timed.preflight = note_time_left;
     assert_int_equal(setenv("OCF_CHECK_LEVEL", "10", 1), 0);
     assert_int_equal(run(&timed, "validate-all", "11000"), PCMK_OCF_OK);
-    assert_in_range(the.preflight_left_ms, 5501, 9500);
+    assert_uint_in_range(the.preflight_left_ms, 5501, 9500);
     assert_int_equal(run(&timed, "validate-all", "20000"), PCMK_OCF_OK);
-    assert_in_range(the.preflight_left_ms, 10001, 18500);
+    assert_uint_in_range(the.preflight_left_ms, 10001, 18500);
 }
 
 /* Pacemaker recovers nothing while a reload runs. */
