@@ -11,7 +11,7 @@ from harness.held_connections import holding, querying
 from harness.lab_names import lab_name
 from harness.machines import run
 from harness.setup import Operator, draw, formed
-from lab import history, neighbourhood
+from lab import history, neighbourhood, volume, volume_ids
 from lab.machines.seed import volume_id
 from lab.state import until
 from lab.topology import REGION, SCENARIOS, VIP, ZONE
@@ -212,12 +212,10 @@ def test_replaced_node_can_take_over():
         machines.replace_by_new(lab, new)
         run(lab, "systemctl enable --now postgresql", new)
         setup.join(lab, lab.name, new)
-        operator.run_aws(drawn.name)
         setup.wait_formed(lab)
         run(lab, "crm_resource --wait", active)
-        operator.copy_files(drawn.name, new, source=active)
-        operator.run(new, "sh", f"{drawn.name}/node.sh")
-        operator.wait_well()
+        ids = (f"{one}={volume_ids.current(lab.files, one, volume.DATA)}" for one in operator.nodes)
+        operator.protect(drawn.name, "xml", f"--disk={','.join(ids)}")
         assert lab.exec(active, *psql, "SELECT pg_postmaster_start_time()").stdout == started
 
         lab.kill(active)
