@@ -214,6 +214,7 @@ def test_replaced_node_can_take_over():
         setup.join(lab, lab.name, new)
         setup.wait_formed(lab)
         run(lab, "crm_resource --wait", active)
+        operator.copy_files(drawn.name, new, source=active)
         ids = (f"{one}={volume_ids.current(lab.files, one, volume.DATA)}" for one in operator.nodes)
         operator.protect(drawn.name, "xml", f"--disk={','.join(ids)}")
         assert lab.exec(active, *psql, "SELECT pg_postmaster_start_time()").stdout == started
