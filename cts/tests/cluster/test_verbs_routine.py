@@ -31,7 +31,9 @@ def routine(operator, names, patch=None):
     constraints = operator.section("constraints")
     for name in names:
         operator.switch_over(name, SWITCHOVERS)
-    until(lambda: len(switchovers(operator)) >= SWITCHOVERS * len(names), 180, "the history", 2)
+    # On a slow node the history falls behind, and catches up by a few transitions in each monitor.
+    while (known := len(switchovers(operator))) < SWITCHOVERS * len(names):
+        until(lambda: len(switchovers(operator)) > known, machines.SETTLE_S, "the history", 5)
     assert switchovers(operator) == ["command"] * SWITCHOVERS * len(names)
     operator.patch_all(patch or operator.reboot)
     places = [operator.roles(name) for name in names]
