@@ -560,7 +560,7 @@ generated: deps
 
 check-manual:
 	cts/deps clients
-	$(SUBMAKE) all
+	$(SUBMAKE) all $(TOOLS)
 	$(CHECK) --mark manual $(PYTEST)
 
 # Each lab keeps a processor busy. `make check` has run the unit tests that a build of the package has.
