@@ -91,7 +91,7 @@ shared_with_active(const struct world *w, int i)
 }
 
 static struct membership
-read_attributes(const struct world *w, struct member members[N])
+read_attributes(const struct world *w, struct member *members)
 {
     const struct seen *s = &w->seen;
 
