@@ -263,7 +263,7 @@ AGENTS = [
             **dict.fromkeys((DEEP, STANDBY), (_FIND_ADDRESS,)),
             RELOAD: (_FIND_ADDRESS, _FIND_ADDRESS, "AssociateAddress"),
             REPAIR: (_FIND_ADDRESS, "AssociateAddress"),
-            VALIDATE: (_FIND_ADDRESS, "AssociateAddress", "DisassociateAddress"),
+            VALIDATE: (_FIND_ADDRESS, "AssociateAddress", "DisassociateAddress", _FIND_ROUTES),
             STOP: (_FIND_ADDRESS, "DisassociateAddress"),
             START: (_FIND_ADDRESS, "AssociateAddress", _FIND_ADDRESS),
         },
