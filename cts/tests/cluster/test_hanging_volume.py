@@ -26,6 +26,7 @@ pytestmark = needs_volumes
 
 UNNOTICED = "a hanging volume is not noticed"
 DISK = "/srv/disk"
+STOP_S = 20
 BUSY_S, BUSY_IOPS = 600, 100
 BUSY = (
     "while dd if=/dev/zero of=/srv/load bs=1M count=350 conv=notrunc,fsync status=none; do :; done"
@@ -95,6 +96,9 @@ def test_service_leaves_a_node_whose_data_volume_hangs(agents: Path, tmp_path: P
     shortened = create.replace("interval=5s timeout=40s", "interval=2s timeout=15s")
     assert shortened != create
     with logged_lab(lab_name("hang"), agents=agents, volumes=["data"]) as lab:
+        # If the victim is the DC, its successor asks for the fencing again. Pacemaker merges the two
+        # requests, unless the first has just ended: so the stop must outlast the election.
+        lab.control.settings(stopping_without_os_s=STOP_S)
         manual.run(lab, "n1", shortened)
         web_group.create(lab)
         with web_group.watching(lab, tmp_path / "client.jsonl") as watch:
