@@ -22,6 +22,7 @@
 #define PORT         8080
 #define ISOLATED_NOT 77
 #define ADDRESSES    4
+#define WARM_HOST    "warm.test"
 
 enum life {
     NONE = 0, /* no such address */
@@ -151,18 +152,33 @@ add_ipv6_address(const struct sockaddr_storage *address)
         struct in6_addr address;
         uint32_t prefix_len;
         int index;
-    } request = {v6->sin6_addr, 128, (int)if_nametoindex("lo")};
+        char unused[sizeof(struct ifreq)]; /* valgrind reads the request as a struct ifreq */
+    } request = {v6->sin6_addr, 128, (int)if_nametoindex("lo"), ""};
     OCF_CLOSE int fd = socket(AF_INET6, SOCK_DGRAM | SOCK_CLOEXEC, 0);
 
     return fd >= 0 && ioctl(fd, SIOCSIFADDR, &request) == 0;
 }
 
-/* Create the host "aws.test" with all its addresses. */
+static void
+serve_warm_host(void)
+{
+    const struct sockaddr_in address = {
+        .sin_family = AF_INET, .sin_port = htons(PORT), .sin_addr = {htonl(INADDR_LOOPBACK)}};
+    OCF_CLOSE int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+
+    assert_int_equal(bind(fd, (const struct sockaddr *)&address, sizeof(address)), 0);
+    assert_int_equal(listen(fd, 1), 0);
+    if (harness_fork() == 0) {
+        serve(fd, GOOD);
+    }
+}
+
+/* Create the host "aws.test" with all its addresses, and WARM_HOST. */
 static bool
 isolate(const struct wish *w)
 {
     struct ifreq lo = {.ifr_name = "lo", .ifr_flags = IFF_UP | IFF_RUNNING};
-    char hosts[512] = "";
+    char hosts[512] = "127.0.0.1 " WARM_HOST "\n";
     int fd = -1;
 
     if (!harness_unshare(CLONE_NEWNET | CLONE_NEWNS) ||
@@ -174,6 +190,7 @@ isolate(const struct wish *w)
         return false;
     }
     (void)close(fd);
+    serve_warm_host();
     for (size_t i = 0; i < ADDRESSES && w->lives[i] != NONE; i++) {
         struct sockaddr_storage address;
         char text[64];
@@ -204,16 +221,15 @@ isolate(const struct wish *w)
 
 /* Repeat a request until it has an answer, as http_retry_all() does. Returns the attempts. */
 static unsigned
-ask(const struct wish *w, const struct http_transport *transport)
+ask(const struct wish *w, const struct http_transport *transport, const char *url)
 {
-    struct http_exchange x = {
-        .request = {.method = "POST",
-                    .url = w->proxy ? "http://ec2.invalid/" : "http://aws.test:8080/",
-                    .body = "x",
-                    .body_len = 1,
-                    .max_answer = 100,
-                    .fresh = !w->reads,
-                    .attempt_ms = w->attempt_ms == 0 ? 2000 : w->attempt_ms}};
+    struct http_exchange x = {.request = {.method = "POST",
+                                          .url = url,
+                                          .body = "x",
+                                          .body_len = 1,
+                                          .max_answer = 100,
+                                          .fresh = !w->reads,
+                                          .attempt_ms = w->attempt_ms == 0 ? 2000 : w->attempt_ms}};
     struct http_exchange *const all[] = {&x};
     unsigned attempts = 0;
 
@@ -230,22 +246,39 @@ ask(const struct wish *w, const struct http_transport *transport)
     return attempts;
 }
 
+/*
+ * Valgrind and qemu-user translate code when it first runs, which takes longer than the time limits
+ * here. So each process first asks another host, with a transport of its own.
+ */
+static void
+warm_up(void)
+{
+    static const struct wish patient = {.attempt_ms = 30000};
+    struct http_transport transport;
+
+    assert_int_equal(http_open(&(struct http_options){0}, &transport, NULL), 0);
+    assert_int_equal(ask(&patient, &transport, "http://" WARM_HOST ":8080/"), 1);
+    http_close(&transport);
+}
+
 /* Make three requests, as an action does. Returns an exit status. */
 static int
 ask_three_times(const struct wish *w)
 {
     const struct http_options options = {.proxy = w->proxy ? "http://aws.test:8080" : NULL};
+    const char *url = w->proxy ? "http://ec2.invalid/" : "http://aws.test:8080/";
     struct http_transport transport;
 
     if (!isolate(w)) {
         return ISOLATED_NOT;
     }
+    warm_up();
     memset(n_connects, 0, sizeof(n_connects));
     assert_int_equal(http_open(&options, &transport, NULL), 0);
-    assert_int_equal(ask(w, &transport), w->attempts);
+    assert_int_equal(ask(w, &transport, url), w->attempts);
     n_idle = 0;
     for (int i = 0; i < 2 && w->attempts > 0; i++) {
-        assert_int_equal(ask(w, &transport), 1);
+        assert_int_equal(ask(w, &transport, url), 1);
     }
     assert_true(n_idle == 0 || w->attempts == 0);
     http_close(&transport);
