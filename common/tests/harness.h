@@ -14,6 +14,7 @@
 #include <fcntl.h>
 #include <sched.h>
 #include <signal.h>
+#include <spawn.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -21,6 +22,7 @@
 #include <sys/mount.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 /* cmocka 2 has renamed this assertion, and warns about its old name. */
@@ -89,18 +91,44 @@ harness_unshare(int namespaces)
     return harness_write("/proc/self/gid_map", map);
 }
 
-/*! \brief Whether pidfd_open() works; older versions of valgrind lack it. */
+static inline void
+tests_that_need_pidfd(void **state)
+{
+    (void)state;
+    skip_because("pidfd_open() does not work here, as under valgrind 3.19");
+}
+
+/*! \brief Whether pidfd_open() works. If it does not, this also reports one skipped test. */
 static inline bool
 harness_has_pidfd(void)
 {
+    const struct CMUnitTest skipped[] = {cmocka_unit_test(tests_that_need_pidfd)};
     int fd = (int)syscall(SYS_pidfd_open, getpid(), 0);
 
     if (fd < 0) {
-        print_message("[  NOTE    ] cannot open a pidfd: %s\n", strerror(errno));
+        (void)cmocka_run_group_tests(skipped, NULL, NULL);
         return false;
     }
     (void)close(fd);
     return true;
+}
+
+/*!
+ * \brief Skip the rest of a test if posix_spawn() succeeds for a missing program
+ *
+ * It does so under valgrind and qemu-user, which turn vfork() into fork().
+ */
+static inline void
+harness_need_spawn_errors(void)
+{
+    char name[] = "/nonexistent";
+    char *const argv[] = {name, NULL};
+    pid_t pid = -1;
+
+    if (posix_spawn(&pid, name, NULL, NULL, argv, argv + 1) == 0) {
+        (void)waitpid(pid, NULL, 0);
+        skip_because("posix_spawn() does not report a missing program here");
+    }
 }
 
 /*!

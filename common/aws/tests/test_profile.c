@@ -272,25 +272,43 @@ profile_read_file_with_a_nul_refused(void **state)
 }
 
 static void
-profile_files_read_too_many_bytes_or_settings_refused(void **state)
+assert_too_large(struct fake *f, const char *piece, size_t times)
 {
-    static const struct {
-        const char *piece;
-        size_t times;
-    } cases[] = {{"#", PROFILE_FILE_MAX + 1}, {"[a]\n", PROFILE_SETTINGS_MAX + 1}};
+    OCF_BUF struct buf text = BUF_INIT(2 * PROFILE_FILE_MAX);
+    FILES files = {0};
+    struct err e = {0};
 
-    for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        OCF_BUF struct buf text = BUF_INIT(2 * PROFILE_FILE_MAX);
-        FILES files = {0};
-        struct err e = {0};
-
-        for (size_t k = 0; k < cases[i].times; k++) {
-            buf_adds(&text, cases[i].piece);
-        }
-        assert_int_equal(profile_files_read(fake_file(*state, "big", text.data), &files, &e),
-                         -ERR_PROFILE);
-        assert_non_null(strstr(e.text, "too large"));
+    for (size_t i = 0; i < times; i++) {
+        buf_adds(&text, piece);
     }
+    assert_int_equal(profile_files_read(fake_file(f, "big", text.data), &files, &e), -ERR_PROFILE);
+    assert_non_null(strstr(e.text, "too large"));
+}
+
+static void
+profile_files_read_too_many_bytes_refused(void **state)
+{
+    assert_too_large(*state, "#", PROFILE_FILE_MAX + 1);
+}
+
+/* The allocators of valgrind and ASan move a block even if it grows by one byte. */
+static bool
+realloc_always_copies(void)
+{
+    void *block = must_have(malloc(1));
+    volatile uintptr_t before = (uintptr_t)block;
+    OCF_FREE void *grown = must_have(realloc(block, 2));
+
+    return (uintptr_t)grown != before;
+}
+
+static void
+profile_files_read_too_many_settings_refused(void **state)
+{
+    if (realloc_always_copies()) {
+        skip_because("realloc() would copy the whole list for each setting, as under valgrind");
+    }
+    assert_too_large(*state, "[a]\n", PROFILE_SETTINGS_MAX + 1);
 }
 
 int
@@ -308,7 +326,8 @@ main(void)
         FAKE_TEST(profile_read_file_writable_by_anybody_refused),
         FAKE_TEST(profile_read_file_oversized_refused),
         FAKE_TEST(profile_read_file_with_a_nul_refused),
-        FAKE_TEST(profile_files_read_too_many_bytes_or_settings_refused),
+        FAKE_TEST(profile_files_read_too_many_bytes_refused),
+        FAKE_TEST(profile_files_read_too_many_settings_refused),
     };
 
     return cmocka_run_group_tests_name("profile", tests, NULL, NULL);

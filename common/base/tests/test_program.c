@@ -55,6 +55,7 @@ program_run_reports_what_failed(void **state)
     (void)state;
     assert_int_equal(run_shell("kill -KILL $$", 10000, NULL, &e), -ERR_SYSTEM);
     assert_string_equal(e.text, "sh was ended by signal 9");
+    harness_need_spawn_errors();
     assert_int_equal(program_run(argv, NULL, deadline_in(&clock_system, NULL, 10000, -1), NULL, &e),
                      -ERR_SYSTEM);
     assert_string_equal(e.text, "cannot run no-such-program: No such file or directory");

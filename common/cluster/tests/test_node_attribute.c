@@ -96,6 +96,7 @@ node_attribute_set_reports_what_failed(void **state)
     fake_program("attrd_updater", "kill -KILL $$");
     assert_true(node_attribute_set("fencing-n1", "x", in_ms(MINUTE_MS), &e) < 0);
     assert_string_equal(e.text, "attrd_updater was ended by signal 9");
+    harness_need_spawn_errors();
     assert_int_equal(setenv("PATH", "/nonexistent", 1), 0);
     assert_true(node_attribute_set("fencing-n1", "x", in_ms(MINUTE_MS), &e) < 0);
     assert_string_equal(e.text, "cannot run attrd_updater: No such file or directory");

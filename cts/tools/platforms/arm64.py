@@ -32,9 +32,6 @@ EMULATOR_FAILS = (
     # The emulator translates netlink messages, and knows neither alternative names nor rules.
     "test_netif/netif_by_name_alternative_name_finds",
     "test_netif/routing_find_replies_follows_rules_and_tables",
-    # The emulator turns vfork() into fork(), so posix_spawn() cannot report a missing program.
-    "test_node_attribute/node_attribute_set_reports_what_failed",
-    "test_program/program_run_reports_what_failed",
 )
 
 
