@@ -32,6 +32,8 @@ EMULATOR_FAILS = (
     # The emulator translates netlink messages, and knows neither alternative names nor rules.
     "test_netif/netif_by_name_alternative_name_finds",
     "test_netif/routing_find_replies_follows_rules_and_tables",
+    # The emulator answers a recvmsg() without buffers with 0, and does not ask the kernel.
+    "test_ask/ask_closed_port_is_refused",
 )
 
 
