@@ -311,6 +311,16 @@ def test_promotion_waits_until_the_epoch_is_on_disk(node):
     assert agent(node, "promote")
 
 
+@pytest.mark.parametrize(("code", "actions"), [(0, ["promote", "monitor"]), (6, ["promote"])])
+def test_only_a_successful_promotion_updates_the_score(node, code, actions):
+    """The monitor of LINBIT's agent sets the score, and exits with 8 on a primary."""
+    original = f'#!/bin/sh\necho "$1" >>calls; [ "$1" = promote ] && exit {code}; exit 8'
+    node.write("resource.d/linbit/drbd", original)
+    variables = (f"OCF_ROOT={node.root}", "OCF_RESKEY_drbd_resource=db")
+    node.run("env", *variables, "drbd", "promote", code=code)
+    assert node.calls().split() == actions
+
+
 def test_synchronous_disk_is_chosen_only_after_a_restore(tmp_path):
     node = DiskNode(tmp_path)
     assert "is synchronous" in refusal(node, *FORCE)
