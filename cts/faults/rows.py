@@ -256,7 +256,15 @@ _LONG_S = 3600
 NOTHING = Row("none", "nothing is wrong")
 ROWS = [
     NOTHING,
-    _permanent("N1", "connection refused", Rule(API, "refuse"), "cannot connect", _FIREWALL),
+    _permanent(
+        "N1",
+        "connection refused",
+        Rule(API, "refuse"),
+        "cannot connect",
+        _FIREWALL,
+        # Refused connections all count as equal, although an agent makes different calls at once.
+        max_attempts=40,
+    ),
     _permanent("N2", "accepted and silent", Rule(API, "hang"), "does not answer", _SECURITY_GROUP),
     _permanent("N3", "reset in the body", Rule(API, "reset"), "AWS API broke", "check the NAT"),
     _temporary("N3-once", "reset in the body, once", Rule(API, "reset", count=1, of="reads")),
