@@ -54,6 +54,31 @@ def test_node_stopped_other_is_quorate(voters: Lab) -> None:
     assert quorum.voting(voters.files, "n1")
 
 
+def test_qnetd_is_restarted_after_a_crash_but_not_after_a_stop(voters: Lab) -> None:
+    """Its unit has Restart=on-abnormal."""
+
+    def pid() -> str:
+        return voters.exec(HOST, "pidof", "corosync-qnetd", check=False).stdout.strip()
+
+    crashed = pid()
+    voters.exec(HOST, "kill", "-KILL", crashed)
+    until(lambda: pid() not in ("", crashed), FOLLOW_S, "a new qnetd")
+    clients = ("corosync-qnetd-tool", "-s")
+    until(
+        lambda: re.search(r"clients:\s+2", voters.exec(HOST, *clients, check=False).stdout),
+        FOLLOW_S,
+        "both nodes to connect again",
+    )
+    voters.exec(HOST, "systemctl", "stop", "corosync-qnetd")
+    until(
+        lambda: not voters.exec(HOST, "pgrep", "-f", "corosync-qnet[d]", check=False).stdout,
+        FOLLOW_S,
+        "qnetd and what restarts it to end",
+    )
+    voters.exec(HOST, "systemctl", "start", "corosync-qnetd")
+    quorum.wait_voting(voters.files, voters.topology)
+
+
 def test_device_on_a_machine_that_does_not_exist_is_refused() -> None:
     """The error names the existing machines, and nothing is left behind."""
     with pytest.raises(LabError, match=r"'n7' cannot be the quorum device: .* client, client-c"):
