@@ -19,7 +19,8 @@ from tools.watchdog.record import Record
 from tools.watchdog.setups import SLOW_STOP_S, Setup
 
 CLIENT_INTERVAL_S = 0.1
-CLIENT_TIMEOUT_S = 3
+# While other labs boot, answers take up to 3 s. A failover takes longer than this timeout.
+CLIENT_TIMEOUT_S = 6
 
 
 def play(
