@@ -304,7 +304,7 @@ ROWS = [
         "; check parameter",
         unreachable=True,
         # Each handshake then parses the system's CA bundle, about 50 ms that no deadline interrupts.
-        # Six at once on a busy machine exceed the half second that SHORT_MS leaves to an agent.
+        # Six at once on a busy machine may exceed the half second that SHORT_MS leaves to an agent.
         timeout_ms=TIMEOUT_MS,
         # Failed handshakes all count as equal, and a start makes about 50 in that time.
         max_attempts=120,
