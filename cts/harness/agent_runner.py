@@ -184,7 +184,6 @@ class Running:
         self._lab, self._where, self._mark = lab, where, mark
         self._program, self._action = program, action
         self._began = time.monotonic()
-        # Linux may share the processors among sessions first, and only then by niceness.
         with priority.niceness(priority.URGENT):
             self._process = subprocess.Popen(
                 node.command(lab.files, where, argv),
@@ -194,6 +193,7 @@ class Running:
                 text=True,
                 start_new_session=True,
             )
+        priority.prefer_session(self._process.pid)
 
     def _processes(self) -> list[Process]:
         return processes_with(self._lab, self._where, self._mark)

@@ -27,15 +27,15 @@ def niceness(value: int) -> Iterator[None]:
         _set(before)
 
 
-def prefer_own_session() -> None:
-    """Make the session urgent that this process leads, if it has the permission.
+def prefer_session(leader: int) -> None:
+    """Make the session urgent that a process leads, if there is one and this process has the permission.
 
     A kernel with autogroups shares the processors equally between sessions, and the niceness of a
     thread counts only within its session. Source: sched(7).
     """
-    if os.getsid(0) == os.getpid():
-        with contextlib.suppress(FileNotFoundError, PermissionError):
-            Path("/proc/self/autogroup").write_text(str(URGENT))
+    with contextlib.suppress(FileNotFoundError, PermissionError, ProcessLookupError):
+        if os.getsid(leader) == leader:
+            Path(f"/proc/{leader}/autogroup").write_text(str(URGENT))
 
 
 def current() -> int:

@@ -243,7 +243,7 @@ class Daemon:
         for item in imds:
             node, address, port = _parse_imds(item, list(self.imds))
             self.imds[node].open(Where([address], port))
-        priority.prefer_own_session()
+        priority.prefer_session(os.getpid())
         with priority.niceness(priority.URGENT):
             for server in self._servers:
                 server.start()

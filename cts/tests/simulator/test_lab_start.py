@@ -7,12 +7,13 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+from harness.agent_runner import AGENTS, Runner
 from harness.lab_cli import AWS_LAB, aws_lab, traces, whoami
 from harness.lab_names import lab_name
 from lab import netns, process
 from lab.handle import Lab
 from lab.state import State, until
-from lab.topology import REGION
+from lab.topology import REGION, VIP
 
 NAME = lab_name("start")
 OTHER = lab_name("second")
@@ -47,11 +48,15 @@ def test_parallel_labs_leave_nothing_behind() -> None:
 
 
 @pytest.mark.skipif(not Path("/proc/self/autogroup").exists(), reason="a kernel without autogroups")
-def test_simulator_is_preferred_to_the_nodes() -> None:
-    with Lab.running(NAME, nodes=1, with_cluster=False) as lab:
+def test_simulator_and_tested_agent_are_preferred_to_the_nodes() -> None:
+    with Lab.running(NAME, nodes=1, with_cluster=False, agents=AGENTS) as lab:
         group = Path("/proc", lab.files.daemon_pid.read_text().strip(), "autogroup")
         assert group.read_text().endswith(" nice -10\n")
         assert lab.exec("n1", "cat", "/proc/1/autogroup").stdout.endswith(" nice 0\n")
+        runner = Runner(lab, "route-table-vip", ip=VIP)
+        start = runner.held("n1", "start", "DescribeRouteTables")
+        assert Path(f"/proc/{start.agent_pid()}/autogroup").read_text().endswith(" nice -10\n")
+        start.kill()
 
 
 def test_down_after_daemon_was_killed() -> None:
