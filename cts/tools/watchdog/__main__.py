@@ -6,6 +6,7 @@ The table is printed and written to build/watchdog, with the logs of each wrong 
 
 import argparse
 import contextlib
+import os
 import shutil
 import subprocess
 import sys
@@ -25,8 +26,9 @@ from tools.watchdog.report import Result, Run
 from tools.watchdog.setups import SETUPS, Layout
 
 OUTPUT = BUILD / "watchdog"
-# The clusters mostly wait. Only their start needs much of a processor.
-LABS_AT_ONCE = 8
+# The clusters mostly wait, but the outages are judged by the clock. With four labs for each processor,
+# nodes that boot in other labs delayed a takeover by 6 s.
+LABS_AT_ONCE = 2 * (os.cpu_count() or 1)
 
 
 class Player:
