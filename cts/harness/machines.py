@@ -56,25 +56,29 @@ def copy(lab: Lab, source: Path, node: str, target: str) -> None:
 
 
 def _stretched(xml: str) -> str:
-    """Lengthen the times of the shell agents, whose monitors would take all of a machine's processor."""
+    """Lengthen the times of the agents. Their monitors start programs, and would take all of a
+    machine's processor.
+    """
     cib = ET.fromstring(xml)
     for primitive in cib.iterfind(".//primitive[@class='ocf']"):
-        for op in [] if primitive.get("provider") == "aws" else primitive.iter("op"):
-            for name in ("interval", "timeout"):
+        # `ocf-aws check` waits for the next monitor of this agent, but only for a fixed time.
+        is_awaited = primitive.get("type") == "instance-health"
+        for op in primitive.iter("op"):
+            for name in ("timeout",) if is_awaited else ("interval", "timeout"):
                 op.set(name, f"{STRETCH * int(op.attrib[name].removesuffix('s'))}s")
     text = ET.tostring(cib, encoding="unicode")
     return re.sub(r"#monitor_(\d+)", lambda found: f"#monitor_{STRETCH * int(found[1])}", text)
 
 
 def stretch_operations(lab: Lab, file: str) -> None:
-    """Adapt n1's copy of a ready configuration: the times of the shell agents, and PostgreSQL's version."""
+    """Adapt n1's copy of a ready configuration: the times of the agents, and PostgreSQL's version."""
     text = lab.exec("n1", "cat", f"{_OWN_DIRECTORY}/{file}").stdout
     text = _stretched(postgresql_version.adapted(text))
     lab.exec("n1", "sh", "-c", 'printf %s "$1" >"$0"', f"{_OWN_DIRECTORY}/{file}", text)
 
 
 def stretch_cluster(lab: Lab, node: str) -> None:
-    """Lengthen the times of the shell agents in a running cluster."""
+    """Lengthen the times of the agents in a running cluster."""
     scope = ["--scope", "configuration"]
     text = _stretched(lab.exec(node, "cibadmin", "--query", *scope).stdout)
     lab.exec(node, "cibadmin", "--modify", *scope, "--xml-text", text)
