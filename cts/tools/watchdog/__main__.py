@@ -26,9 +26,8 @@ from tools.watchdog.report import Result, Run
 from tools.watchdog.setups import SETUPS, Layout
 
 OUTPUT = BUILD / "watchdog"
-# The clusters mostly wait, but the outages are judged by the clock. With four labs for each processor,
-# nodes that boot in other labs delayed a takeover by 6 s.
-LABS_AT_ONCE = 2 * (os.cpu_count() or 1)
+# The clusters mostly wait, but outages are judged by the clock, so the host must not be overloaded.
+LABS_AT_ONCE = min(8, 2 * (os.cpu_count() or 1))
 
 
 class Player:
