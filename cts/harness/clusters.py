@@ -11,7 +11,7 @@ from lab.handle import Lab
 from lab.state import until
 from lab.topology import PUBLIC_IP, REGION, SECONDARY, VIP
 
-from harness import owners
+from harness import owners, pacemaker_log
 from harness.agent_runner import BUILD
 from harness.ocf import DEGRADED
 
@@ -40,13 +40,16 @@ BY_NAME = Access("route53-record", "dns", owners.RECORD.rstrip("."), owners.of_r
 def logged_lab(name: str, suffix: str = "", **options: Any) -> Iterator[Lab]:
     """Run a lab with the options of Lab.up(), and keep its logs in build/check/NAME[-SUFFIX].
 
-    After a failure they are also in NAME-failed, where the next test does not overwrite them.
+    After a failure they are also in NAME-failed, where the next test does not overwrite them, and
+    the exception has Pacemaker's last events.
     """
     with Lab.running(name, **options) as lab:
         try:
             yield lab
-        except Exception:
+        except Exception as error:
             lab.collect(BUILD / "check" / f"{name}-failed")
+            for title, events in pacemaker_log.last_events(lab):
+                error.add_note(f"{title}:\n{events}")
             raise
         finally:
             lab.collect(BUILD / "check" / (f"{name}-{suffix}" if suffix else name))

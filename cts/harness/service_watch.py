@@ -12,7 +12,7 @@ from typing import Any
 
 from lab import client, history
 from lab.handle import Lab
-from lab.state import until
+from lab.state import LabError, until
 
 from harness.agent_runner import BUILD
 
@@ -111,7 +111,14 @@ class Watch:
 
     def wait_served_by(self, node: str, timeout_s: float = SETTLE_S) -> None:
         """Wait until client, AWS and cluster agree that a node has the service."""
-        until(lambda: self._is_served_by(node), timeout_s, f"{node} to serve the client", 0.2)
+        try:
+            until(lambda: self._is_served_by(node), timeout_s, f"{node} to serve the client", 0.2)
+        except LabError as error:
+            answers = [request.who for request in self.requests[-STEADY_ANSWERS:]]
+            error.add_note(f"{self.group.name}: the client's last answers are from {answers}")
+            error.add_note(f"AWS leads to {self.group.owners(self.lab)}")
+            error.add_note(f"the cluster runs it on {self.active}")
+            raise
 
     def wait_served(self, timeout_s: float) -> None:
         """Wait until the service runs on any node, and the client reaches it there."""

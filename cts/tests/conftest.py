@@ -6,26 +6,22 @@ import fcntl
 import functools
 import gc
 import os
-import re
 import shutil
 from collections.abc import Callable, Generator, Iterator
 from pathlib import Path
 
 import pytest
-from harness import package
+from harness import pacemaker_log, package
 from harness.agent_runner import BUILD
 from harness.clusters import logged_lab
 from harness.lab_names import lab_name, remove_left
 from harness.resource_usage import with_resource_usage
-from lab import node, volume
 from lab.aws import economy
 from lab.handle import Lab
-from lab.state import LabError
 
 # Each pytest process has its own lab.
 LAB_NAME = lab_name(os.environ.get("PYTEST_XDIST_WORKER", "main"))
 IN_USE = BUILD / "check" / "in-use"
-EVENT = re.compile(r"^\w+ \d+ (\S+) .*?\t((?:notice|warning|error|crit): .{,120})", re.MULTILINE)
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -64,27 +60,14 @@ def pytest_collection() -> Generator[None, object, object]:
 def pytest_runtest_makereport(
     item: pytest.Function,
 ) -> Generator[None, pytest.TestReport, pytest.TestReport]:
-    """Add what Pacemaker did last to the report of a failure. CI keeps only the output."""
+    """Add what Pacemaker did last in the labs of fixtures to the report of a failure."""
     report = yield
     for used in item.funcargs.values() if report.failed else ():
         first = used[0] if isinstance(used, tuple) and used else used
         its_lab = getattr(first, "lab", first)
         if isinstance(its_lab, Lab) and its_lab.files.exists:
-            for name in its_lab.topology.nodes:
-                events = EVENT.findall(_pacemaker_log(its_lab, name))[-25:]
-                report.sections.append((f"Pacemaker on {name}", "\n".join(map(" ".join, events))))
+            report.sections += pacemaker_log.last_events(its_lab)
     return report
-
-
-def _pacemaker_log(lab: Lab, name: str) -> str:
-    """A log on a root volume can be read only while its node runs."""
-    logs = lab.files.dir / "nodes" / name / "log"
-    with contextlib.suppress(LabError, OSError):
-        if volume.ROOT in volume.kinds_of(lab.files, name):
-            lab.release_volume(name, volume.ROOT)
-            logs = node.path_in(lab.files, name, "/var/log")
-        return (logs / "pacemaker" / "pacemaker.log").read_text(errors="replace")
-    return ""
 
 
 def pytest_itemcollected(item: pytest.Item) -> None:
