@@ -88,6 +88,18 @@ class AllAgentsCluster:
                 watch.began = began
             yield watches
 
+    def check_takeover(self, watches: dict[str, Watch]) -> None:
+        """Kill n1 of two nodes, and check that it is fenced and that n2 takes all groups over.
+
+        Fencing boots n1 again, but it stays out of the cluster. On a busy host, Pacemaker starts one
+        resource at a time, and would give n1 the groups that are still waiting.
+        """
+        self.lab.exec("n1", "systemctl", "disable", "pacemaker", "corosync")
+        self.lab.kill("n1")
+        for watch in watches.values():
+            watch.wait_served_by("n2", SETTLE_S)
+            assert watch.fenced == ["n1"], f"fenced: {watch.fenced}"
+
 
 @dataclass(frozen=True)
 class _Plan:

@@ -18,7 +18,7 @@ from harness.agent_runner import BUILD, INSTALLED, RSCTMP, Runner
 from harness.ec2 import Ec2
 from harness.lab_names import lab_name
 from harness.ocf import DEGRADED, FAILED, NOT_RUNNING, OK, SHORT_MS
-from harness.service_watch import PATIENT_S, SETTLE_S, Watch
+from harness.service_watch import PATIENT_S, SETTLE_S
 from lab.handle import Lab
 from lab.state import until
 
@@ -254,12 +254,4 @@ def test_clients_notice_nothing_of_an_upgrade(commit: str, tmp_path: Path) -> No
             until(lambda: monitors(lab) == wanted, SETTLE_S, "all monitors to succeed")
             for watch in watches.values():
                 assert (watch.operations, watch.lost, watch.fenced) == ([], [], [])
-            check_takeover(lab, watches)
-
-
-def check_takeover(lab: Lab, watches: dict[str, Watch]) -> None:
-    """Check that a node which dies is fenced, and that the other one takes everything over."""
-    lab.kill("n1")
-    for watch in watches.values():
-        watch.wait_served_by("n2", all_agents_cluster.SETTLE_S)
-        assert watch.fenced == ["n1"]
+            cluster.check_takeover(watches)

@@ -47,7 +47,4 @@ def test_released_agents_take_over_and_fence(agents: Path, tmp_path: Path) -> No
             # keeps that warning.
             failures = [each.attrib for each in lab.cluster().iterfind("./failures/failure")]
             assert [each for each in failures if each["exitcode"] != str(DEGRADED)] == []
-            lab.kill("n1")
-            for watch in watches.values():
-                watch.wait_served_by("n2", SETTLE_S)
-                assert watch.fenced == ["n1"]
+            cluster.check_takeover(watches)
