@@ -117,7 +117,10 @@ class Watch:
             answers = [request.who for request in self.requests[-STEADY_ANSWERS:]]
             error.add_note(f"{self.group.name}: the client's last answers are from {answers}")
             error.add_note(f"AWS leads to {self.group.owners(self.lab)}")
-            error.add_note(f"the cluster runs it on {self.active}")
+            try:
+                error.add_note(f"the cluster runs it on {self.active}")
+            except LabError as silence:
+                error.add_note(f"the cluster does not answer: {silence}")
             raise
 
     def wait_served(self, timeout_s: float) -> None:
