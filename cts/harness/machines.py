@@ -23,6 +23,7 @@ from harness.manual import commands
 # A machine has one slow processor, and boots after it was fenced.
 SETTLE_S = 480
 STRETCH = 3
+APT = "DEBIAN_FRONTEND=noninteractive apt-get install --quiet --yes"
 _OWN_DIRECTORY = "/opt/scenarios"
 
 

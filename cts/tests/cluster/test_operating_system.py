@@ -4,19 +4,17 @@
 import time
 
 import pytest
-from harness import machines, release, replicated_disk, status
+from harness import machines, replicated_disk, status
 from harness.lab_names import lab_name
-from harness.machines import SETTLE_S, run
+from harness.machines import APT, run
 from harness.replicated_disk import Case, play, wait_healthy
 from harness.replicated_postgresql import writing
+from harness.undisturbed import assert_undisturbed
 from lab import history
-from lab.machines.guest import PACKAGE
-from lab.state import until
 from lab.topology import VIP
 
 pytestmark = [pytest.mark.long, pytest.mark.machines]
 
-APT = "DEBIAN_FRONTEND=noninteractive apt-get install --quiet --yes"
 RESTART_NETWORKD = "systemctl restart systemd-networkd"
 
 
@@ -30,33 +28,6 @@ def cluster():
 def client(cluster, tmp_path_factory):
     with writing(cluster, tmp_path_factory.mktemp("client") / "client.jsonl") as writer:
         yield writer
-
-
-def postmaster(lab, node):
-    """Return the pid and the start time of the database."""
-    return lab.exec(node, "head", "-n3", "/srv/db/postgresql/postmaster.pid").stdout
-
-
-def wait_two_monitors(lab, node):
-    """The second monitor of the address begins after the cluster has reacted to the first."""
-    since = time.monotonic()
-
-    def reads():
-        asked = (each for each in lab.control.requests(since=since) if each["node"] == node)
-        return sum(each["action"] == "DescribeRouteTables" for each in asked)
-
-    until(lambda: reads() >= 3, SETTLE_S, "the monitors of the address", 2)
-
-
-def assert_undisturbed(lab, client, commands):
-    active = wait_healthy(lab)
-    before, began = postmaster(lab, active), time.monotonic()
-    run(lab, commands, active)
-    wait_two_monitors(lab, active)
-    client.wait_write()
-    assert [each for each in history.operations(lab) if each.t > began] == []
-    assert (wait_healthy(lab), postmaster(lab, active)) == (active, before)
-    assert client.losses(active) == []
 
 
 @pytest.mark.parametrize(
@@ -104,14 +75,3 @@ def test_reboot_moves_the_database_once(cluster, client, turn):
         assert database == [("stop", scene.active), ("start", scene.standby)]
 
     play(cluster, client, Case(reboot, heir="standby", fenced=None))
-
-
-def test_upgrade_by_apt_from_the_last_release(cluster, client):
-    """The agent of that release starts the address, by a move."""
-    for node in cluster.topology.nodes:
-        machines.copy(cluster, release.package(release.THIRD), node, "/tmp/released.deb")
-    run(cluster, f"{APT} --allow-downgrades /tmp/released.deb; ! test -e /usr/bin/ocf-aws")
-    play(cluster, client, replicated_disk.CASES["planned move"])
-    assert_undisturbed(cluster, client, f"{APT} {PACKAGE}")
-    run(cluster, f"{APT} {PACKAGE}")
-    status.wait_for(cluster, "n1", None)
