@@ -94,6 +94,7 @@ class AllAgentsCluster:
         Fencing boots n1 again, but it stays out of the cluster. On a busy host, Pacemaker starts one
         resource at a time, and would give n1 the groups that are still waiting.
         """
+        assert "n1" in {watch.active for watch in watches.values()}, "n1 has nothing to take over"
         self.lab.exec("n1", "systemctl", "disable", "pacemaker", "corosync")
         self.lab.kill("n1")
         for watch in watches.values():
