@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Upgrades by apt under a running database, on machines with DRBD and systemd.
 
-The cluster is set up from the templates of 0.3.0. Today's name programs that older packages lack.
+Both cases use one cluster, set up from the templates of 0.3.0. The current templates need programs
+that the old packages lack.
 """
 
 import pytest
