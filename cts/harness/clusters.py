@@ -11,7 +11,7 @@ from lab.handle import Lab
 from lab.state import until
 from lab.topology import PUBLIC_IP, REGION, SECONDARY, VIP
 
-from harness import owners, pacemaker_log
+from harness import last_events, owners
 from harness.agent_runner import BUILD
 from harness.ocf import DEGRADED
 
@@ -41,14 +41,14 @@ def logged_lab(name: str, suffix: str = "", **options: Any) -> Iterator[Lab]:
     """Run a lab with the options of Lab.up(), and keep its logs in build/check/NAME[-SUFFIX].
 
     After a failure they are also in NAME-failed, where the next test does not overwrite them, and
-    the exception has Pacemaker's last events.
+    the exception has the last events of the nodes.
     """
     with Lab.running(name, **options) as lab:
         try:
             yield lab
         except Exception as error:
             lab.collect(BUILD / "check" / f"{name}-failed")
-            for title, events in pacemaker_log.last_events(lab):
+            for title, events in last_events.of_nodes(lab):
                 error.add_note(f"{title}:\n{events}")
             raise
         finally:

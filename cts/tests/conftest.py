@@ -11,7 +11,7 @@ from collections.abc import Callable, Generator, Iterator
 from pathlib import Path
 
 import pytest
-from harness import pacemaker_log, package
+from harness import last_events, package
 from harness.agent_runner import BUILD
 from harness.clusters import logged_lab
 from harness.lab_names import lab_name, remove_left
@@ -60,13 +60,13 @@ def pytest_collection() -> Generator[None, object, object]:
 def pytest_runtest_makereport(
     item: pytest.Function,
 ) -> Generator[None, pytest.TestReport, pytest.TestReport]:
-    """Add what Pacemaker did last in the labs of fixtures to the report of a failure."""
+    """Add what the nodes did last in the labs of fixtures to the report of a failure."""
     report = yield
     for used in item.funcargs.values() if report.failed else ():
         first = used[0] if isinstance(used, tuple) and used else used
         its_lab = getattr(first, "lab", first)
         if isinstance(its_lab, Lab) and its_lab.files.exists:
-            report.sections += pacemaker_log.last_events(its_lab)
+            report.sections += last_events.of_nodes(its_lab)
     return report
 
 

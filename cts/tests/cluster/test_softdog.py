@@ -5,7 +5,7 @@ import contextlib
 import time
 
 import pytest
-from harness import machines, watchdog_by_hand
+from harness import last_events, machines, watchdog_by_hand
 from harness.clusters import started_on
 from harness.lab_names import lab_name
 from harness.machines import SETTLE_S, are_all_online, run
@@ -84,5 +84,8 @@ def test_service_moves_after_a_kernel_panic(cluster):
     """softdog does not run after a panic, so the node stays down until somebody restarts it."""
     with takeover(cluster) as (active, standby):
         cluster.exec(active, "sh", "-c", "echo c >/proc/sysrq-trigger", check=False)
+    reported = dict(last_events.of_nodes(cluster))[f"Kernel of {active}"]
+    assert "sysrq triggered crash" in reported
+    assert "write_sysrq_trigger" in reported
     power.switch(cluster.files, cluster.topology, active, "reset")
     assert wait_healthy(cluster) == standby

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""What Pacemaker did last, for the report of a failed test. CI keeps only the output."""
+"""What the nodes did last, for the report of a failed test. CI keeps only the output."""
 
 import re
 
@@ -9,11 +9,20 @@ from lab.state import LabError
 
 EVENT = re.compile(r"^\w+ \d+ (\S+) .*?\t((?:notice|warning|error|crit): .{,120})", re.MULTILINE)
 LINES = 25
+PANIC = re.compile(r"^Kernel panic .*(?:\n(?:CPU:|Stack:|Call Trace:| ).*)*", re.MULTILINE)
 
 
-def last_events(lab: Lab) -> list[tuple[str, str]]:
-    """Return a title and the last events for each node."""
-    return [(f"Pacemaker on {name}", _events(lab, name)) for name in lab.topology.nodes]
+def of_nodes(lab: Lab) -> list[tuple[str, str]]:
+    """Return a title and a text for each node's Pacemaker, and for each panic of a machine."""
+    nodes = lab.topology.nodes
+    events = [(f"Pacemaker on {name}", _events(lab, name)) for name in nodes]
+    return events + [(f"Kernel of {name}", one) for name in nodes for one in _panics(lab, name)]
+
+
+def _panics(lab: Lab, name: str) -> list[str]:
+    """To the cluster, a fault of user-mode Linux looks like the loss of a node."""
+    console = lab.files.node(name) / "console.log"
+    return PANIC.findall(console.read_text(errors="replace")) if console.exists() else []
 
 
 def _events(lab: Lab, name: str) -> str:
