@@ -382,6 +382,8 @@ def test_probes_in_maintenance_mode_keep_a_member_and_start_no_copy(scene):
     (standby,) = set(scene.home.nodes) - {scene.home.active()}
     maintenance = "crm_attribute --name maintenance-mode --update $0; crm_resource --wait"
     began = sql(lab, standby, "SELECT pg_postmaster_start_time()")
+    for site in (scene.home, scene.far):
+        site.clear_degraded()
     for node in (copy, standby):
         lab.exec(node, "sh", "-ec", maintenance, "true")
     lab.stop_cluster(standby)
