@@ -12,6 +12,7 @@ import bisect
 import contextlib
 import itertools
 import json
+import math
 import re
 import shlex
 import subprocess
@@ -257,6 +258,25 @@ def waiting(status: ET.Element) -> dict[str, str]:
     }
 
 
+def is_starting(status: ET.Element) -> bool:
+    """Return whether a managed database has had no recurring monitor since its last action.
+
+    On two nodes, a monitor of the active database may find the standby synchronous while that still
+    starts. The notification of the start then withdraws its score until the next monitor. Pacemaker
+    begins to monitor the standby after that notification.
+    """
+
+    def order(operation: ET.Element) -> float:
+        return math.inf if operation.get("call") == "-1" else int(operation.attrib["call"])
+
+    for node in status.iterfind(f".//resource[@id='{RESOURCE}'][@managed='true']/node"):
+        history = f"./node_history/node[@name='{node.get('name')}']"
+        operations = status.findall(f"{history}/resource_history[@id='{RESOURCE}']/*")
+        if not operations or max(operations, key=order).get("interval") is None:
+            return True
+    return False
+
+
 def healthy_active_node(lab: Lab) -> str | None:
     """Return the active node if all others replicate from it and could be promoted; otherwise None."""
     nodes = set(lab.topology.nodes)
@@ -267,6 +287,8 @@ def healthy_active_node(lab: Lab) -> str | None:
         scores = status.findall(f".//attribute[@name='master-{RESOURCE}']")
         promotable = [score for score in scores if not score.get("value", "-").startswith("-")]
         if active is None or cluster.online(status) != nodes or len(promotable) != len(nodes):
+            return None
+        if len(nodes) == 2 and is_starting(status):
             return None
         standbys = {node.lower() for node in nodes - {active}}
         return active if set(sql(lab, active, query).split()) == standbys else None

@@ -14,17 +14,17 @@ from pathlib import Path
 
 import pytest
 from harness import multi_region, pcsd, ready_configurations, replicated_postgresql
-from harness.clusters import attribute, logged_lab
+from harness.clusters import logged_lab
 from harness.ec2 import Ec2
 from harness.lab_names import lab_name
 from harness.manual import administrator, commands, instance, run
 from harness.multi_region import SCENARIOS
 from harness.postgresql_two_nodes import CASES
-from harness.replicated_postgresql import SETTLE_S, three_zones, wait_healthy, writing
+from harness.replicated_postgresql import three_zones, wait_healthy, writing
 from lab import topology
 from lab.handle import Lab
 from lab.stack import DEFAULT_CLUSTER
-from lab.state import REPOSITORY, until
+from lab.state import REPOSITORY
 
 pytestmark = [pytest.mark.long, pytest.mark.manual]
 
@@ -202,9 +202,6 @@ def test_two_nodes(agents: Path, tmp_path: Path) -> None:
             assert "HS:sync" in run(lab, "n1", CHECK_TWO)
             check_commits_survive_the_active_node(lab, writer)
             assert writer.observe("planned move", CASES["planned move"].fault).lost == []
-            # The notification of the standby's start withdraws HS:sync until the next monitor.
-            lab.exec("n1", "crm_resource", "--wait", timeout_s=SETTLE_S)
-            until(lambda: attribute(lab, "n2", "db-status") == "HS:sync", SETTLE_S, "HS:sync", 1)
             assert "runs on n2" in run(lab, "n1", "ocf-aws switchover db --to n2")
             assert writer.losses("n2") == []
 
