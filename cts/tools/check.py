@@ -86,7 +86,9 @@ def files_with(mark: str, folder: Path) -> list[Path]:
 
     If one cannot be imported, the result is the folder, and the run reports the error.
     """
-    command = [*PYTEST, "--collect-only", "-qq", "-m", mark, f"--rootdir={folder}", str(folder)]
+    # Unlike -qq, this level does not add up with a -v in PYTEST_ADDOPTS.
+    command = [*PYTEST, "--collect-only", "--verbosity=-2", "-m", mark]
+    command += [f"--rootdir={folder}", str(folder)]
     done = subprocess.run(command, env=WITH_BYTECODE, capture_output=True, text=True, check=False)
     if done.returncode != 0:
         return [folder]

@@ -10,7 +10,7 @@ from xml.etree import ElementTree
 
 import pytest
 from lab.state import REPOSITORY
-from tools.check import files_with, measured, run_unit
+from tools.check import WITH_BYTECODE, files_with, measured, run_unit
 from tools.work_units import TESTS, estimate, slice_of_all, slices
 
 REPORT = """
@@ -44,6 +44,12 @@ def test_files_are_selected_by_marker_unless_one_is_broken(tmp_path: Path) -> No
     assert files_with("not long", tmp_path) == [tmp_path / "test_quick.py"]
     (tmp_path / "test_broken.py").write_text("import missing")
     assert files_with("not long", tmp_path) == [tmp_path]
+
+
+def test_selection_of_files_ignores_the_verbosity_of_the_user(tmp_path, monkeypatch) -> None:
+    (tmp_path / "test_quick.py").write_text("def test(): ...")
+    monkeypatch.setitem(WITH_BYTECODE, "PYTEST_ADDOPTS", "-vv")
+    assert files_with("not long", tmp_path) == [tmp_path / "test_quick.py"]
 
 
 # Each test writes its name and its process into a file.
