@@ -9,6 +9,7 @@
 
 #include <crm/common/results.h>
 #include <stdio.h>
+#include <string.h>
 
 #define QUERY_MS 2000 /* time limit for reading the current value */
 
@@ -35,6 +36,22 @@ change_of(const char *node, const char *name, const char *value, struct deadline
     return c;
 }
 
+/* Whether pacemaker-attrd has the value already. After no answer, the next monitor asks again. */
+static bool
+is_held(const struct change *c)
+{
+    const char *const query[] = {"attrd_updater", c->name, "--query", NULL};
+    OCF_BUF struct buf shown = BUF_INIT(64 * NODE_ATTRIBUTE_MAX);
+    char wanted[NODE_ATTRIBUTE_MAX + 16];
+    /* Only some versions escape a quote, so the comparison ends at the first one. */
+    int length = (int)strcspn(c->value, "\"\\");
+
+    (void)snprintf(wanted, sizeof(wanted), " value=\"%.*s%s", length, c->value,
+                   c->value[length] == '\0' ? "\"\n" : "");
+    return program_run(query, NULL, deadline_cap(c->deadline, QUERY_MS), &shown, NULL) == 0 &&
+           strstr(buf_str(&shown), wanted) != NULL;
+}
+
 int
 node_attribute_write(const char *name, const char *value, bool is_absent, struct deadline d,
                      struct err *e)
@@ -42,14 +59,16 @@ node_attribute_write(const char *name, const char *value, bool is_absent, struct
     const struct change c = change_of("", name, value, d);
     const char *const update[] = {"attrd_updater", c.name, c.action, NULL};
     const char *const refresh[] = {"attrd_updater", c.name, "--refresh", NULL};
-    int rc = program_run(update, NULL, c.deadline, NULL, e);
-
     /*
      * When pacemaker-controld crashes, the attributes of the node are removed from the CIB, but
-     * pacemaker-attrd still has them. pacemaker-attrd ignores an update that does not change the
-     * value, so ask it to write the attributes to the CIB again.
+     * pacemaker-attrd still has them, and ignores an update that does not change the value. Only
+     * then is it asked to refresh: that writes all attributes of all nodes, and can overwrite one
+     * that another node changes in the same moment, such as a promotion score, with its old value.
      */
-    if (rc == 0 && is_absent) {
+    bool is_lost = is_absent && value != NULL && is_held(&c);
+    int rc = program_run(update, NULL, c.deadline, NULL, e);
+
+    if (rc == 0 && is_lost) {
         rc = program_run(refresh, NULL, c.deadline, NULL, e);
     }
     if (rc > 0) {

@@ -5,6 +5,7 @@
 #include "cluster/node_attribute.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #define QUERY "--query\n--lifetime=reboot\n--quiet\n--name="
 
@@ -39,14 +40,39 @@ node_attribute_set_writes_a_lost_value_again(void **state)
     struct err e = {0};
 
     (void)state;
-    fake_program("attrd_updater", "exit 0");
+    fake_program("attrd_updater", "echo 'name=\"vpn-a\" host=\"n1\" value=\"1\"'");
     fake_program("crm_attribute", "exit 105");
     assert_int_equal(node_attribute_set("vpn-a", "1", in_ms(MINUTE_MS), &e), 0);
-    assert_string_equal(fake_program_arguments(), QUERY "vpn-a\n--name=vpn-a\n--update=1\n"
+    assert_string_equal(fake_program_arguments(), QUERY "vpn-a\n--name=vpn-a\n--query\n"
+                                                        "--name=vpn-a\n--update=1\n"
                                                         "--name=vpn-a\n--refresh\n");
+    fake_program("attrd_updater", "printf '%s\\n' 'name=\"a\" host=\"n1\" value=\"b \\\"c\\\"\"'");
+    assert_int_equal(node_attribute_set("a", "b \"c\"", in_ms(MINUTE_MS), &e), 0);
+    assert_non_null(strstr(fake_program_arguments(), "--refresh"));
     fake_program("crm_attribute", "echo 1");
     assert_int_equal(node_attribute_set("vpn-a", "1", in_ms(MINUTE_MS), &e), 0);
     assert_string_equal(fake_program_arguments(), QUERY "vpn-a\n");
+}
+
+/* A refresh can undo the change of any attribute on another node. */
+static void
+node_attribute_set_does_not_refresh_for_a_new_value(void **state)
+{
+    static const char *const answers[] = {
+        "[ $2 != --query ] || exit 78",
+        "echo 'name=\"vpn-a\" host=\"n1\" value=\"\"'",
+        "echo 'name=\"vpn-a\" host=\"n1\" value=\"10\"'",
+    };
+    struct err e = {0};
+
+    (void)state;
+    fake_program("crm_attribute", "exit 105");
+    for (size_t i = 0; i < sizeof(answers) / sizeof(answers[0]); i++) {
+        fake_program("attrd_updater", answers[i]);
+        assert_int_equal(node_attribute_set("vpn-a", "1", in_ms(MINUTE_MS), &e), 0);
+        assert_string_equal(fake_program_arguments(),
+                            QUERY "vpn-a\n--name=vpn-a\n--query\n--name=vpn-a\n--update=1\n");
+    }
 }
 
 /* Pacemaker does not escape other characters safely, and AWS sends some of the texts. */
@@ -192,6 +218,7 @@ main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(node_attribute_set_passes_name_and_value),
         cmocka_unit_test(node_attribute_set_writes_a_lost_value_again),
+        cmocka_unit_test(node_attribute_set_does_not_refresh_for_a_new_value),
         cmocka_unit_test(node_attribute_set_converts_the_value_to_ascii),
         cmocka_unit_test(node_attribute_set_permanent_names_the_node),
         cmocka_unit_test(node_attribute_set_gives_up_at_the_deadline_of_the_action),
