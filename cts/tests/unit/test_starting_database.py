@@ -1,5 +1,8 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""When the harness takes a standby for ready. The histories are those of crm_mon 2.1.5, abridged."""
+"""When the harness takes a standby for ready.
+
+The history "restarted" is abridged from crm_mon 2.1.5. The others are written by hand in its form.
+"""
 
 import xml.etree.ElementTree as ET
 
