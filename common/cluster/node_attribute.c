@@ -36,20 +36,32 @@ change_of(const char *node, const char *name, const char *value, struct deadline
     return c;
 }
 
-/* Whether pacemaker-attrd has the value already. After no answer, the next monitor asks again. */
-static bool
-is_held(const struct change *c)
-{
-    const char *const query[] = {"attrd_updater", c->name, "--query", NULL};
-    OCF_BUF struct buf shown = BUF_INIT(64 * NODE_ATTRIBUTE_MAX);
-    char wanted[NODE_ATTRIBUTE_MAX + 16];
-    /* Only some versions escape a quote, so the comparison ends at the first one. */
-    int length = (int)strcspn(c->value, "\"\\");
+struct search {
+    char node[NODE_ATTRIBUTE_MAX];
+    const char *value;
+    bool is_found;
+};
 
-    (void)snprintf(wanted, sizeof(wanted), " value=\"%.*s%s", length, c->value,
-                   c->value[length] == '\0' ? "\"\n" : "");
-    return program_run(query, NULL, deadline_cap(c->deadline, QUERY_MS), &shown, NULL) == 0 &&
-           strstr(buf_str(&shown), wanted) != NULL;
+static void
+compare(void *arg, const char *node, const char *value)
+{
+    struct search *s = arg;
+
+    s->is_found = s->is_found || (strcmp(node, s->node) == 0 && strcmp(value, s->value) == 0);
+}
+
+/* Whether pacemaker-attrd has this value for this node. If unknown, the next write asks again. */
+static bool
+is_held(const char *name, const struct change *c)
+{
+    const struct deadline d = deadline_cap(c->deadline, QUERY_MS);
+    struct search s = {.value = c->value};
+    struct err e = {0};
+
+    if (node_own_name(d, s.node, &e) < 0 || node_attribute_each(name, d, compare, &s, &e) < 0) {
+        log_info("cannot tell whether the CIB has lost the node attribute %s: %s", name, e.text);
+    }
+    return s.is_found;
 }
 
 int
@@ -65,7 +77,7 @@ node_attribute_write(const char *name, const char *value, bool is_absent, struct
      * then is it asked to refresh: that writes all attributes of all nodes, and can overwrite one
      * that another node changes in the same moment, such as a promotion score, with its old value.
      */
-    bool is_lost = is_absent && value != NULL && is_held(&c);
+    bool is_lost = is_absent && value != NULL && is_held(name, &c);
     int rc = program_run(update, NULL, c.deadline, NULL, e);
 
     if (rc == 0 && is_lost) {

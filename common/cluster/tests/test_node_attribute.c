@@ -33,25 +33,39 @@ node_attribute_set_passes_name_and_value(void **state)
     assert_string_equal(fake_program_arguments(), "--name=fencing-n1\n--delete\n");
 }
 
-/* The value that pacemaker-attrd has may be missing in the CIB. */
+#define BY_FORMAT(xml, text) "case $* in *--output-as=xml*) " xml ";; *) " text ";; esac"
+#define HELD(node, value)                                                                          \
+    "echo '<pacemaker-result><attribute name=\"a\" value=\"" value "\" host=\"" node               \
+    "\"/></pacemaker-result>'"
+
+/* Set an attribute of n1 that the CIB lacks. Returns the arguments from those of the update on. */
+static const char *
+set_absent(const char *attrd_updater, const char *value)
+{
+    struct err e = {0};
+
+    fake_program("crm_attribute", "exit 105");
+    fake_program("crm_node", "echo n1");
+    fake_program("attrd_updater", attrd_updater);
+    assert_int_equal(node_attribute_set("a", value, in_ms(MINUTE_MS), &e), 0);
+    return strstr(fake_program_arguments(), "--update=");
+}
+
 static void
 node_attribute_set_writes_a_lost_value_again(void **state)
 {
     struct err e = {0};
 
     (void)state;
-    fake_program("attrd_updater", "echo 'name=\"vpn-a\" host=\"n1\" value=\"1\"'");
-    fake_program("crm_attribute", "exit 105");
-    assert_int_equal(node_attribute_set("vpn-a", "1", in_ms(MINUTE_MS), &e), 0);
-    assert_string_equal(fake_program_arguments(), QUERY "vpn-a\n--name=vpn-a\n--query\n"
-                                                        "--name=vpn-a\n--update=1\n"
-                                                        "--name=vpn-a\n--refresh\n");
-    fake_program("attrd_updater", "printf '%s\\n' 'name=\"a\" host=\"n1\" value=\"b \\\"c\\\"\"'");
-    assert_int_equal(node_attribute_set("a", "b \"c\"", in_ms(MINUTE_MS), &e), 0);
-    assert_non_null(strstr(fake_program_arguments(), "--refresh"));
+    assert_string_equal(set_absent(HELD("n1", "1"), "1"), "--update=1\n--name=a\n--refresh\n");
+    assert_string_equal(set_absent(HELD("n1", "b &quot;c&quot;"), "b \"c\""),
+                        "--update=b \"c\"\n--name=a\n--refresh\n");
+    assert_string_equal(
+        set_absent(BY_FORMAT("exit 64", "echo 'name=\"a\" host=\"n1\" value=\"1\"'"), "1"),
+        "--update=1\n--name=a\n--refresh\n");
     fake_program("crm_attribute", "echo 1");
-    assert_int_equal(node_attribute_set("vpn-a", "1", in_ms(MINUTE_MS), &e), 0);
-    assert_string_equal(fake_program_arguments(), QUERY "vpn-a\n");
+    assert_int_equal(node_attribute_set("a", "1", in_ms(MINUTE_MS), &e), 0);
+    assert_string_equal(fake_program_arguments(), QUERY "a\n");
 }
 
 /* A refresh can undo the change of any attribute on another node. */
@@ -59,20 +73,19 @@ static void
 node_attribute_set_does_not_refresh_for_a_new_value(void **state)
 {
     static const char *const answers[] = {
-        "[ $2 != --query ] || exit 78",
-        "echo 'name=\"vpn-a\" host=\"n1\" value=\"\"'",
-        "echo 'name=\"vpn-a\" host=\"n1\" value=\"10\"'",
+        BY_FORMAT("exit 78", "exit 0"),
+        BY_FORMAT("exit 102", "exit 0"),
+        HELD("n1", ""),
+        HELD("n1", "10"),
+        HELD("n2", "1"),
+        HELD("n10", "1"),
     };
-    struct err e = {0};
 
     (void)state;
-    fake_program("crm_attribute", "exit 105");
-    for (size_t i = 0; i < sizeof(answers) / sizeof(answers[0]); i++) {
-        fake_program("attrd_updater", answers[i]);
-        assert_int_equal(node_attribute_set("vpn-a", "1", in_ms(MINUTE_MS), &e), 0);
-        assert_string_equal(fake_program_arguments(),
-                            QUERY "vpn-a\n--name=vpn-a\n--query\n--name=vpn-a\n--update=1\n");
+    for (size_t i = 0; i < ARRAY_LEN(answers); i++) {
+        assert_string_equal(set_absent(answers[i], "1"), "--update=1\n");
     }
+    assert_string_equal(set_absent(HELD("n1", "b &quot;c&quot;"), "b \"d\""), "--update=b \"d\"\n");
 }
 
 /* Pacemaker does not escape other characters safely, and AWS sends some of the texts. */
@@ -163,7 +176,6 @@ node_attribute_set_gives_up_at_the_deadline_of_the_action(void **state)
     "  <attribute name=\"a\" value=\"\" host=\"n2\"/>\n"                                           \
     "  <status code=\"0\" message=\"OK\"/>\n"                                                      \
     "</pacemaker-result>\nEND\n"
-#define BY_FORMAT(xml, text) "case $* in *--output-as=xml*) " xml ";; *) " text ";; esac"
 
 static void
 add_value(void *arg, const char *node, const char *value)
