@@ -36,20 +36,24 @@ BY_SECONDARY_IP = Access("secondary-ip", "one-subnet", SECONDARY, owners.of_seco
 BY_NAME = Access("route53-record", "dns", owners.RECORD.rstrip("."), owners.of_record, resolve="A")
 
 
+def _keep_evidence(lab: Lab, error: Exception) -> None:
+    lab.collect(BUILD / "check" / f"{lab.name}-failed")
+    for title, events in last_events.of_nodes(lab):
+        error.add_note(f"{title}:\n{events}")
+
+
 @contextmanager
 def logged_lab(name: str, suffix: str = "", **options: Any) -> Iterator[Lab]:
     """Run a lab with the options of Lab.up(), and keep its logs in build/check/NAME[-SUFFIX].
 
-    After a failure they are also in NAME-failed, where the next test does not overwrite them, and
-    the exception has the last events of the nodes.
+    After a failure, also of the lab's start, they are in NAME-failed, where the next test does not
+    overwrite them, and the exception has the last events of the nodes.
     """
-    with Lab.running(name, **options) as lab:
+    with Lab.running(name, on_failure=_keep_evidence, **options) as lab:
         try:
             yield lab
         except Exception as error:
-            lab.collect(BUILD / "check" / f"{name}-failed")
-            for title, events in last_events.of_nodes(lab):
-                error.add_note(f"{title}:\n{events}")
+            _keep_evidence(lab, error)
             raise
         finally:
             lab.collect(BUILD / "check" / (f"{name}-{suffix}" if suffix else name))

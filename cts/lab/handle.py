@@ -90,6 +90,7 @@ class Lab:
         machine_clients: Collection[str] = (),
         package: Path | None = None,
         round_trip_ms: int | None = None,
+        on_failure: Callable[["Lab", Exception], None] = lambda _lab, _error: None,
     ) -> "Lab":
         """Start a lab, as `aws-lab up` does. Without `agents` the nodes have no ocf:aws agents.
 
@@ -105,6 +106,7 @@ class Lab:
         for each name or number. `with_copies` prepares for start_copy(). With `machines` the nodes and
         `machine_clients` are those of lab.machines, and the nodes install `package`.
         `round_trip_ms` delays the packets between regions. $AWS_LAB_PROFILE names one of PROFILES.
+        `on_failure` can read the logs of a lab that has failed to start, before it is removed.
         """
         profile = os.environ.get("AWS_LAB_PROFILE")
         if profile and profile not in PROFILES:
@@ -146,7 +148,7 @@ class Lab:
         if with_cluster:
             cluster.require_fencing(document)
         lab = cls(name)
-        lifecycle.up(lab.files, document, progress)
+        lifecycle.up(lab.files, document, progress, lambda error: on_failure(lab, error))
         if profile:
             lab.control.settings(**PROFILES[profile])
         return lab

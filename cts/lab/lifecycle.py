@@ -20,11 +20,16 @@ DAEMON_START_TIMEOUT_S = 60
 END_TIMEOUT_S = 5
 
 
-def up(state: State, document: dict[str, Any], progress: Callable[[str], None]) -> Topology:
+def up(
+    state: State,
+    document: dict[str, Any],
+    progress: Callable[[str], None],
+    on_failure: Callable[[Exception], None],
+) -> Topology:
     """Build the lab that the document (the contents of lab.json) describes.
 
     `progress` is called with a text for each step. When a step fails, everything built so far is
-    removed and the error is raised.
+    removed and the error is raised. If the network is built by then, `on_failure` is called first.
     """
     with state.locked():
         _require_free(state, progress)
@@ -32,9 +37,13 @@ def up(state: State, document: dict[str, Any], progress: Callable[[str], None]) 
         write_atomically(state.lab_json, json.dumps(document, indent=2))
         try:
             return _build(state, document, progress)
-        except BaseException:
-            progress("failed; removing the incomplete lab")
-            _remove(state)
+        except BaseException as error:
+            try:
+                if isinstance(error, Exception) and state.network_built.exists():
+                    on_failure(error)
+            finally:
+                progress("failed; removing the incomplete lab")
+                _remove(state)
             raise
 
 
