@@ -15,6 +15,12 @@ from lab.topology import Topology
 PACKAGES = REPOSITORY / "build" / "packages"
 # These options of a lab work by mounts or libraries of this host, which a machine does not see.
 _FOR_NAMESPACES = {"clocks": "--clocks", "watchdog": "--watchdog", "volumes": "--volume"}
+# Machines need seconds to find each other. Until then, those with quorum would fence the others.
+_START_PACEMAKER = """
+timeout 300 sh -c 'until corosync-quorumtool -s | grep -qx "Nodes: *{count}"; do sleep 1; done' ||
+    {{ echo "Corosync has not found all nodes" >&2; exit 1; }}
+systemctl enable --now pacemaker
+"""
 
 
 def built_package() -> Path:
@@ -65,10 +71,11 @@ def prepare(
 
 def install(state: State, topology: Topology, names: Collection[str], with_cluster: bool) -> None:
     """Wait until machines have booted; install ocf-aws on the nodes, and start their cluster."""
-    units = ["corosync", "pacemaker"] + (["corosync-qdevice"] if topology.quorum_device else [])
     script = f"dpkg --install {guest.PACKAGE}\n"
     if with_cluster:
-        script += f"systemctl enable --now {' '.join(units)}\n"
+        units = "corosync corosync-qdevice" if topology.quorum_device else "corosync"
+        script += f"systemctl enable --now {units}\n"
+        script += _START_PACEMAKER.format(count=len(topology.nodes))
 
     def one(name: str) -> None:
         node.wait_reachable(state, name)

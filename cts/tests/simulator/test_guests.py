@@ -4,14 +4,20 @@
 import pytest
 from harness.lab_names import lab_name
 from harness.machines import SETTLE_S, boot_id, machines
-from lab import power
+from lab import history, power
 from lab.handle import Lab
+from lab.machines import set_up
 from lab.state import LabError, until
 from lab.topology import REGION
 
 NODE = "db-1.example.internal"
 EC2 = f"https://ec2.{REGION}.amazonaws.com/"
 REFUSED, TIMED_OUT = 7, 28  # exit codes of curl
+LATE_COROSYNC = """
+mkdir -p /etc/systemd/system/corosync.service.d
+printf '[Service]\\nExecStartPre=sleep 30\\n' >/etc/systemd/system/corosync.service.d/late.conf
+systemctl daemon-reload
+"""
 
 
 @pytest.mark.parametrize(
@@ -28,6 +34,21 @@ def test_what_machines_cannot_have_is_refused(options, said):
     with pytest.raises(LabError, match=said):
         Lab.up(name, **options)
     assert not Lab(name).files.exists
+
+
+@pytest.mark.long
+@pytest.mark.machines
+def test_late_node_is_not_fenced_while_the_cluster_forms(monkeypatch):
+    """With a quorum device, the node that starts first has quorum alone."""
+    name, install = lab_name("late"), set_up.install
+
+    def install_with_delay(*arguments):
+        Lab(name).exec("n1", "sh", "-ec", LATE_COROSYNC)
+        install(*arguments)
+
+    monkeypatch.setattr(set_up, "install", install_with_delay)
+    with machines(name, quorum_device="client-c") as lab:
+        assert history.power_losses(lab) == []
 
 
 @pytest.fixture(scope="module")
