@@ -12,6 +12,9 @@
 
 #define VERB_MS 120000
 
+/* A node that is cut off, or cannot stop a resource, serves its clients until it is fenced. */
+#define HAS_KNOWN_BEGINNING "self::*[@timed][@silence > 0 or cause/@action='stop']"
+
 struct account {
     const struct xml_node *service;
     const struct xml_node *open;
@@ -117,8 +120,7 @@ find_beginning(struct account *a)
         a->cause = xml_first(trouble);
         a->is_accident = true;
         a->began_ms = silent_ms;
-        /* A node that is only cut off from the others serves its clients until it is fenced. */
-        a->outage = xml_select(trouble, "self::*[@timed][@silence > 0]") != NULL ? "at-most" : "";
+        a->outage = xml_select(trouble, HAS_KNOWN_BEGINNING) != NULL ? "at-most" : "";
     } else if (has_stop && cib_is(first, "name", "monitor")) {
         a->cause = xml_first(first);
         a->is_accident = true;

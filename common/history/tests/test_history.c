@@ -10,10 +10,11 @@
 #define FENCED "in_ccm='false' crmd='offline' join='down' expected='down'"
 
 /* The second in which an action begins also serves as its call id and its transition. */
-#define OP(id, name, second, rc, interval)                                                         \
-    "<lrm_rsc_op id='web_" id "' operation='" name "' transition-key='1:" #second                  \
+#define OP_OF(resource, id, name, second, rc, interval)                                            \
+    "<lrm_rsc_op id='" resource "_" id "' operation='" name "' transition-key='1:" #second         \
     ":0:u' call-id='" #second "' rc-code='" #rc "' op-status='0' interval='" #interval             \
     "' last-rc-change='" #second "' exec-time='500'/>"
+#define OP(...)             OP_OF("web", __VA_ARGS__)
 #define START(second)       OP("last_0", "start", second, 0, 0)
 #define STOP(second)        OP("last_0", "stop", second, 0, 0)
 #define BAD_START(second)   OP("last_failure_0", "start", second, 1, 0)
@@ -29,6 +30,7 @@ struct scene {
     const char *constraints;
     const char *role;
     uint64_t ring_ms;
+    const char *mail; /* the actions of another resource on n1 */
 };
 
 static struct history h;
@@ -55,9 +57,10 @@ see(struct scene s)
     for (int i = 1; i <= 2; i++) {
         buf_addf(&text,
                  "<node_state uname='n%d' %s><lrm><lrm_resources><lrm_resource id='web'>%s"
-                 "</lrm_resource></lrm_resources></lrm></node_state>",
+                 "</lrm_resource><lrm_resource id='mail'>%s</lrm_resource></lrm_resources></lrm>"
+                 "</node_state>",
                  i, i == 1 && s.n1_state != NULL ? s.n1_state : ONLINE,
-                 (i == 1 ? s.n1 : s.n2) ?: "");
+                 (i == 1 ? s.n1 : s.n2) ?: "", (i == 1 ? s.mail : NULL) ?: "");
     }
     buf_adds(&text, "</status></cib>");
     assert_int_equal(cib_parse(text.data, text.len, &c, NULL), 0);
@@ -193,6 +196,17 @@ a_reason_from_before_a_gap_is_no_cause(void **state)
 }
 
 static void
+a_failed_stop_of_another_resource_begins_the_outage(void **state)
+{
+    (void)state;
+    SEE(100600, START(10), .mail = OP_OF("mail", "last_failure_0", "stop", 100, 1, 0));
+    troubles_note_fencing(memory(), &(struct fencing){"n1", "n2", "", "n2", 107000});
+    SEE(110000, "", START(108), FENCED);
+    assert_told(1, "web failed over from n1 to n2; outage up to 7.9 s\n"
+                   "    cause: stop of mail failed on n1");
+}
+
+static void
 a_loss_after_a_move_is_not_its_cause(void **state)
 {
     (void)state;
@@ -308,6 +322,7 @@ main(void)
         TEST(a_lost_node_is_fenced_once_and_fails_over),
         TEST(a_loss_counts_from_the_new_membership_unless_that_is_a_later_one),
         TEST(a_reason_from_before_a_gap_is_no_cause),
+        TEST(a_failed_stop_of_another_resource_begins_the_outage),
         TEST(a_loss_after_a_move_is_not_its_cause),
         TEST(a_failure_is_the_cause_even_after_a_cleanup),
         TEST(elections_probes_and_degraded_monitors_are_no_events),
