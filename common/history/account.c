@@ -61,7 +61,7 @@ by_time(const void *one, const void *other)
 
 /*
  * The CIB has the duration of an action in milliseconds, but only the second of its beginning.
- * Within that second, it began after its transition did, and after the action before it.
+ * Within that second, it began after its transition did, and after the action or fencing before it.
  */
 static void
 time_actions(struct account *a, uint64_t now_ms)
@@ -77,7 +77,12 @@ time_actions(struct account *a, uint64_t now_ms)
     for (size_t i = 0; i < n; i++) {
         const struct xml_node *op = a->ops[i];
         uint64_t second_ms = cib_number(op, "second") * MS_PER_S;
-        uint64_t earliest_ms = MAX(end_ms, cib_number(op, "after"));
+        const struct xml_node *trouble =
+            is_start(op) ? xml_select(a->open, "trouble[floor(@fenced div 1000) = %s]",
+                                      NUMBER(cib_number(op, "second")))
+                         : NULL;
+        uint64_t after_ms = MAX(cib_number(op, "after"), cib_number(trouble, "fenced"));
+        uint64_t earliest_ms = MAX(end_ms, after_ms);
         uint64_t begin_ms = MIN(MAX(earliest_ms, second_ms), second_ms + MS_PER_S - 1);
 
         end_ms = MAX(end_ms, begin_ms + cib_number(op, "ms"));

@@ -59,6 +59,17 @@ void troubles_observe(const struct xml_node *state, const struct sight *now);
 /*! \brief Add the event of a fencing, unless it is known. Call it before the CIBs that follow. */
 void troubles_note_fencing(const struct xml_node *state, const struct fencing *f);
 
+/*!
+ * \brief Add a better account of a fencing in \p shared, if only \p state has its reason
+ *
+ * A DC may be fenced for a failure that no other node has recorded, and tells it when it is back.
+ * Its fencer does not know the fencing yet at that time.
+ */
+void troubles_explain_fencing(const struct xml_node *state, const struct xml_node *shared);
+
+/*! \brief Pass the cause and beginning of such an account on to the events of the services. */
+void troubles_explain_services(const struct xml_node *root);
+
 /*! \brief Copy the trouble of a node that has a part of the service into its <open>. */
 void troubles_attach(const struct xml_node *state, const struct xml_node *service);
 

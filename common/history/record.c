@@ -88,7 +88,10 @@ is_same(const struct history_event *a, const struct history_event *b)
 static int
 knowledge_of(const struct history_event *event)
 {
-    return 2 * (xml_find(event->element, "cause") != NULL) + !cib_is(event->element, "outage", "");
+    bool has_cause = xml_find(event->element, "cause") != NULL;
+    bool has_reason = xml_select(event->element, RECORD_HAS_REASON) != NULL;
+
+    return 2 * (has_cause + has_reason) + !cib_is(event->element, "outage", "");
 }
 
 /* A recorder that has missed some CIBs knows less, or takes two events for one longer event. */

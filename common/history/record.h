@@ -28,6 +28,12 @@
 /* Each fencer notes its own time for a fencing, and lists it once for each client that asked. */
 #define RECORD_SAME_FENCING_MS 5000
 
+/* A fencer relays a request to fence its own node, and is then recorded in place of the client. */
+#define RECORD_RELAY "pacemaker-fenced"
+
+/* XPath condition: an event has a cause that says more than that a node was fenced. */
+#define RECORD_HAS_REASON "cause[@id!='node-fenced'][not(@origin and @subject='" RECORD_RELAY "')]"
+
 /* XPath of the members on which instance-health runs. */
 #define RECORD_KEEPERS                                                                             \
     "node_state[@join='member'][lrm/*/*[@type='instance-health']"                                  \

@@ -98,6 +98,10 @@ fencing_order(const void *one, const void *other)
     const struct fencing *a = one;
     const struct fencing *b = other;
 
+    /* The cluster asks as well when it misses the node. Such requests end together. */
+    if (a->at_ms == b->at_ms) {
+        return (a->requester[0] == '\0') - (b->requester[0] == '\0');
+    }
     return (a->at_ms > b->at_ms) - (a->at_ms < b->at_ms);
 }
 
@@ -113,7 +117,8 @@ list_fencings(struct series *s, uint64_t after_ms, struct deadline d, struct err
     for (size_t i = 0; all[i] != NULL; i++) {
         const char *client = cib_attribute(all[i], "client");
         bool is_confirmed = cib_is(all[i], "delegate", "a human");
-        const struct fencing f = {
+        bool is_relayed = text_begins_with(client, RECORD_RELAY);
+        struct fencing f = {
             .target = cib_attribute(all[i], "target"),
             .executor = is_confirmed ? "" : cib_attribute(all[i], "delegate"),
             .requester =
@@ -121,6 +126,10 @@ list_fencings(struct series *s, uint64_t after_ms, struct deadline d, struct err
             .origin = cib_attribute(all[i], "origin"),
             .at_ms = cib_time_ms(cib_attribute(all[i], "completed"))};
 
+        if (is_relayed && !is_confirmed) {
+            f.requester = RECORD_RELAY;
+            f.origin = f.target;
+        }
         if (f.at_ms > after_ms) {
             ARRAY_PUSH(&s->fencings, &s->n_fencings, &f);
         }
@@ -316,6 +325,9 @@ gather(struct run *r, struct deadline d, struct err *e)
     ours = xml_find(record_root(&own), "state");
     rc = fill_gap(&own, cib_number(theirs, "cursor"), r->live.at_ms, d, e);
     TRY(rc);
+    if (rc == 0 && ours != NULL) {
+        troubles_explain_fencing(ours, record_root(&r->history));
+    }
     /* A node that was away for a moment may have recorded without knowing that it is to be fenced.
      */
     if (r->is_recorder && xml_select(ours, "trouble[not(@fenced)][@node='%s']",
@@ -385,6 +397,7 @@ recorder_run(const char *node, bool is_first, int clock_fd, struct deadline d, s
     if (rc == 0 && xml_select(root, "state/trouble | state/*/open[@since]") != NULL) {
         rc = 1;
     }
+    troubles_explain_services(record_root(&r.history));
     TRY(share(&r, d, e));
     return rc;
 }

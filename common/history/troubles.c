@@ -21,6 +21,12 @@ trouble_of(const struct xml_node *parent, const char *node)
     return xml_select(parent, "trouble[@node='%s']", node);
 }
 
+static uint64_t
+end_of(const struct xml_node *op)
+{
+    return cib_number(op, "last-rc-change") * MS_PER_S + cib_number(op, "exec-time");
+}
+
 static void
 observe_node(const struct xml_node *state, const struct xml_node *n, const struct sight *now)
 {
@@ -43,6 +49,10 @@ observe_node(const struct xml_node *state, const struct xml_node *n, const struc
                              now->is_gapless ? "1" : "");
         if (failure != NULL) {
             causes_add_failure(trouble, node, failure);
+            /* The successor of a DC sees the failure only when that DC is gone. */
+            if (is_lost) {
+                RECORD_SET(trouble, "at", NUMBER(MIN(end_of(failure), now->at_ms)));
+            }
         } else {
             RECORD_ADD(trouble, "cause", "id", "pacemaker-failed", "node", node);
         }
@@ -131,7 +141,8 @@ troubles_note_fencing(const struct xml_node *state, const struct fencing *f)
     if (trouble == NULL) {
         trouble = RECORD_ADD(state, "trouble", "node", f->target, "at", NUMBER(f->at_ms));
     }
-    if (f->requester[0] != '\0') {
+    if (f->requester[0] != '\0' && (strcmp(f->requester, RECORD_RELAY) != 0 ||
+                                    xml_select(trouble, "cause[@action]") == NULL)) {
         record_remove(trouble, "cause");
         RECORD_ADD(trouble, "cause", "id", "fencing-requested", "node", f->target, "subject",
                    f->requester, "origin", f->origin);
@@ -150,5 +161,49 @@ troubles_note_fencing(const struct xml_node *state, const struct fencing *f)
     troubles_add_steps(trouble, event);
     for (size_t i = 0; services[i] != NULL; i++) {
         troubles_attach(state, services[i]);
+    }
+}
+
+void
+troubles_explain_fencing(const struct xml_node *state, const struct xml_node *shared)
+{
+    const struct xml_node *trouble = xml_select(state, "trouble[not(@fenced)][cause/@action]");
+    const char *node = cib_attribute(trouble, "node");
+    const struct xml_node *event = xml_select(
+        shared, "event[@kind='fencing'][@from='%s'][@ended > %s][1][not(" RECORD_HAS_REASON ")]",
+        node, NUMBER(cib_number(trouble, "at")));
+
+    if (event != NULL) {
+        troubles_note_fencing(state, &(struct fencing){node, cib_attribute(event, "by"), "", node,
+                                                       cib_number(event, "ended")});
+    }
+}
+
+void
+troubles_explain_services(const struct xml_node *root)
+{
+    OCF_FREE const struct xml_node **all =
+        xml_select_all(root, "event[@service][cause][not(" RECORD_HAS_REASON ")]");
+
+    for (size_t i = 0; all[i] != NULL; i++) {
+        const struct xml_node *fencing = xml_select(
+            root, "event[@kind='fencing'][@from='%s'][cause/@action][@ended >= %s][@ended <= %s]",
+            cib_attribute(all[i], "from"), NUMBER(cib_number(all[i], "began")),
+            NUMBER(cib_number(all[i], "ended")));
+        const struct xml_node *step = xml_select(fencing, "step[@name='fence']");
+
+        if (fencing == NULL) {
+            continue;
+        }
+        record_remove(all[i], "cause | step[@name='detect' or @name='fence']");
+        RECORD_SET(all[i], "began", cib_attribute(fencing, "began"));
+        if (step != NULL) {
+            (void)xml_insert_copy(all[i], xml_first(all[i]), step);
+        }
+        (void)xml_insert_copy(all[i], xml_first(all[i]), xml_find(fencing, "cause"));
+        if (step != NULL && !cib_is(all[i], "to", "") &&
+            xml_select(fencing, "cause[@action='stop']") != NULL) {
+            RECORD_SET(all[i], "outage", "at-most");
+        }
     }
 }

@@ -195,15 +195,80 @@ a_reason_from_before_a_gap_is_no_cause(void **state)
     assert_told(0, "web switched over from n1 to n2; outage 1.5 s\n    cause: not known\n");
 }
 
+#define FAILED_STOP  OP_OF("mail", "last_failure_0", "stop", 100, 1, 0)
+#define SELF_FENCING (&(struct fencing){"n1", "n2", "pacemaker-fenced", "n1", 107000})
+
 static void
 a_failed_stop_of_another_resource_begins_the_outage(void **state)
 {
     (void)state;
-    SEE(100600, START(10), .mail = OP_OF("mail", "last_failure_0", "stop", 100, 1, 0));
+    SEE(100600, START(10), .mail = FAILED_STOP);
     troubles_note_fencing(memory(), &(struct fencing){"n1", "n2", "", "n2", 107000});
     SEE(110000, "", START(108), FENCED);
     assert_told(1, "web failed over from n1 to n2; outage up to 7.9 s\n"
                    "    cause: stop of mail failed on n1");
+}
+
+static void
+a_relayed_fencing_keeps_the_failure_that_the_next_dc_sees(void **state)
+{
+    (void)state;
+    SEE(106000, START(10), "", LOST, .mail = FAILED_STOP);
+    troubles_note_fencing(memory(), SELF_FENCING);
+    SEE(110000, "", START(108), FENCED);
+    assert_told(1, "web failed over from n1 to n2; outage up to 8.0 s\n"
+                   "    cause: stop of mail failed on n1");
+}
+
+static void
+assert_told_after_return(const struct fencing *f, const char *first_cause)
+{
+    OCF_HISTORY struct history dc = {0};
+    OCF_BUF struct buf of_dc = BUF_INIT(NODE_DATA_MAX);
+    OCF_BUF struct buf of_peer = BUF_INIT(NODE_DATA_MAX);
+
+    SEE(100600, START(10), .mail = FAILED_STOP);
+    dc = h;
+    h = (struct history){0};
+
+    running_on_n1(NULL);
+    troubles_note_fencing(memory(), f);
+    SEE(110000, "", START(108), FENCED);
+    troubles_explain_services(record_root(&h));
+    assert_told(1, "web failed over from n1 to n2; outage not known\n");
+    assert_non_null(xml_select(h.events[1].element, "cause[@id='%s']", first_cause));
+    xml_write(record_root(&h), &of_peer);
+
+    troubles_explain_fencing(xml_find(record_root(&dc), "state"), record_root(&h));
+    xml_write(record_root(&dc), &of_dc);
+    assert_int_equal(record_merge(&h, of_dc.data, NULL), 0);
+    troubles_explain_services(record_root(&h));
+    assert_int_equal(record_merge(&h, of_peer.data, NULL), 0);
+    assert_int_equal(h.n, 2);
+    assert_told(0, "n1 was fenced\n    cause: stop of mail failed on n1");
+    assert_told(1, "web failed over from n1 to n2; outage up to 7.9 s\n"
+                   "    cause: stop of mail failed on n1");
+    assert_non_null(xml_select(h.events[1].element, "step[1][@name='fence'][@ms=6400]"));
+}
+
+static void
+a_fenced_dc_tells_the_failure_when_it_is_back(void **state)
+{
+    assert_told_after_return(SELF_FENCING, "fencing-requested");
+    running_on_n1(state);
+    /* The next DC has asked for the fencing as well. */
+    assert_told_after_return(&(struct fencing){"n1", "n2", "", "n2", 107000}, "node-fenced");
+}
+
+static void
+a_start_follows_a_fencing_in_the_same_second(void **state)
+{
+    (void)state;
+    SEE(100000, START(10), "", LOST_3);
+    troubles_note_fencing(memory(), &(struct fencing){"n1", "n2", "", "n2", 107800});
+    SEE(110000, "", START(107), FENCED);
+    assert_told(0, "n1 was fenced\n");
+    assert_told(1, "web failed over from n1 to n2; outage up to 14.9 s\n");
 }
 
 static void
@@ -323,6 +388,9 @@ main(void)
         TEST(a_loss_counts_from_the_new_membership_unless_that_is_a_later_one),
         TEST(a_reason_from_before_a_gap_is_no_cause),
         TEST(a_failed_stop_of_another_resource_begins_the_outage),
+        TEST(a_relayed_fencing_keeps_the_failure_that_the_next_dc_sees),
+        TEST(a_fenced_dc_tells_the_failure_when_it_is_back),
+        TEST(a_start_follows_a_fencing_in_the_same_second),
         TEST(a_loss_after_a_move_is_not_its_cause),
         TEST(a_failure_is_the_cause_even_after_a_cleanup),
         TEST(elections_probes_and_degraded_monitors_are_no_events),

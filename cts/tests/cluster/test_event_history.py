@@ -64,6 +64,21 @@ def latest(site: Site, node: str, service: str, *expected: tuple) -> dict[str, A
         site.note(site.lab.exec(node, "ocf-aws", "history").stdout)
 
 
+def have_fenced(site: Site, node: str, script: str, cause: str) -> dict[str, Any]:
+    """Run a script on the node of the service that gets it fenced, and return the failover."""
+    if site.require_active(OWN) != node:
+        move(site, node)
+    events.wait_recorded(site.lab, node)
+    site.script(node, script, {})
+    until(lambda: site.has_started(OWN, other(node)), HEALTHY_S, "the failover", 1)
+    until(lambda: site.lab.online() == set(NODES), HEALTHY_S, "both nodes", 2)
+    failover = latest(site, other(node), "shop", ("failover", node, other(node), cause))
+    # The next DC may fence the node once more.
+    fencings = [e for e in events.ask(site.lab, other(node))["events"] if e["kind"] == "fencing"]
+    assert (failover["began"], failover["cause"]) in [(e["began"], e["cause"]) for e in fencings]
+    return failover
+
+
 def test_quick_moves_before_and_during_a_standby_of_the_dc(site: Site) -> None:
     first = dc(site)
     second = other(first)
@@ -106,6 +121,31 @@ def test_the_dc_is_lost_while_it_starts_the_service(site: Site) -> None:
     until(lambda: site.lab.online() == set(NODES), HEALTHY_S, "both nodes", 2)
     site.install(OWN, lost)
     wait_saved(site, event["id"])
+
+
+@pytest.mark.parametrize("is_dc", [False, True], ids=["other", "dc"])
+def test_a_failed_stop_of_another_resource_has_a_node_fenced(site: Site, is_dc: bool) -> None:
+    """The fencer of the DC passes the request to its peer, which then names itself as the client."""
+    node = dc(site) if is_dc else other(dc(site))
+    change(
+        site,
+        "pcs resource create job ocf:pacemaker:Dummy op_sleep=2 op stop timeout=1s --disabled",
+        f"pcs constraint location job avoids {other(node)}",
+        "pcs resource enable job",
+    )
+    try:
+        event = have_fenced(site, node, "pcs resource disable job", "action-failed")
+    finally:
+        change(site, "pcs resource delete job")
+    assert (event["cause"]["subject"], event["cause"]["action"]) == ("job", "stop")
+    assert event["outage_is"] == "at-most"
+
+
+def test_an_operator_fences_a_node_from_itself(site: Site) -> None:
+    node = dc(site)
+    script = f"setsid --fork stonith_admin --reboot {node} >/dev/null 2>&1"
+    cause = have_fenced(site, node, script, "fencing-requested")["cause"]
+    assert cause["text"] == f"pacemaker-fenced on {node} asked to fence {node}"
 
 
 def test_all_nodes_lose_their_power_and_one_its_copy(site: Site) -> None:
