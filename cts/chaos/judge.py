@@ -14,7 +14,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from harness.audit import two_owners
-from lab.history import ActivePeriod, Failure
+from lab.history import ActivePeriod, Failure, NodeEvent
 
 from chaos import schedule, told
 from chaos.causes import (
@@ -303,9 +303,15 @@ def _restarts_explained(history: History) -> Findings:
                     yield later.began, f"{resource} was restarted on {later.node}; {why}"
 
 
+def _is_repeated(history: History, fencing: NodeEvent) -> bool:
+    """A node that is back before its fencing is lost again by it, and Pacemaker then asks again."""
+    before = [v.what for v in history.verdicts if v.node == fencing.node and v.t < fencing.t]
+    return before[-3:] == ["lost", "lost", "fenced"]
+
+
 def _fencings_explained(history: History) -> Findings:
     """A node is fenced only if it was affected or a stop was killed, and once for each event."""
-    fencings = [fencing for fencing in history.fencings if fencing.t >= 0]
+    fencings = [f for f in history.fencings if f.t >= 0 and not _is_repeated(history, f)]
     causes = [possible_causes(history, FENCING, each.t, node=each.node) for each in fencings]
     shares = assign_causes([[id(cause) for cause in each] for each in causes])
     for fencing, share in zip(fencings, shares, strict=True):

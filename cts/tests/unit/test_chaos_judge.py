@@ -519,6 +519,19 @@ def test_each_event_explains_one_fencing() -> None:
     assert broken(without(troubles=kills[1:], verdicts=fencings)) == {"fencing explained"}
 
 
+def test_a_node_that_its_own_fencing_takes_away_is_fenced_once_more() -> None:
+    def verdicts(*times: tuple[float, str]) -> set[str]:
+        seen = tuple(NodeEvent(t, what, "n1") for t, what in times)
+        return broken(without(troubles=(KILL_N1,), verdicts=seen))
+
+    lost, lost_again = (106.0, "lost"), (111.9, "lost")
+    first, second, third = (112.0, "fenced"), (120.0, "fenced"), (128.0, "fenced")
+    assert verdicts(lost, lost_again, first, second) == set()
+    assert verdicts(lost, first, second) == {"fencing explained"}
+    assert verdicts(lost, first, (119.0, "lost"), second) == {"fencing explained"}
+    assert verdicts(lost, lost_again, first, second, third) == {"fencing explained"}
+
+
 def test_failovers() -> None:
     (failover,) = judge.failovers(FAILED_OVER)
     assert (failover.group, failover.left, failover.to) == ("web", "n1", "n2")
