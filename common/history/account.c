@@ -16,6 +16,7 @@
 #define HAS_KNOWN_BEGINNING "self::*[@timed][@silence > 0 or cause/@action='stop']"
 
 struct account {
+    const struct cib *cib; /* at the end */
     const struct xml_node *service;
     const struct xml_node *open;
     const struct xml_node **ops; /* in the order of time */
@@ -104,6 +105,11 @@ explains(const struct account *a, const struct xml_node *cause)
 
     if (cib_is(cause, "id", "parameters")) {
         return !has_left;
+    }
+    /* A move that is cleared during the stop ends where it began. */
+    if (!has_left && !cib_is(cause, "towards", "")) {
+        return xml_select(a->cib->root, "constraints/*[@id='%s']",
+                          cib_attribute(cause, "subject")) == NULL;
     }
     return cib_is(cause, "towards", "") || cib_is(cause, "towards", a->to) ||
            cib_is(cause, "towards", a->tried);
@@ -245,7 +251,8 @@ bool
 account_add(const struct xml_node *service, const char *to, const struct sight *now)
 {
     OCF_FREE const struct xml_node **ops = xml_select_all(service, "open/op[@second > 0]");
-    struct account a = {.service = service,
+    struct account a = {.cib = now->cib,
+                        .service = service,
                         .open = xml_find(service, "open"),
                         .ops = ops,
                         .from = cib_attribute(service, "node"),

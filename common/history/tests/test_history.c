@@ -110,6 +110,21 @@ a_move_keeps_its_cause_after_the_constraint_is_gone(void **state)
                 "    n1: stop web 0.5 s\n    n2: start web 0.5 s\n    between the steps: 0.2 s\n");
 }
 
+static void
+a_move_explains_a_restart_only_if_it_was_cleared_on_the_way(void **state)
+{
+    const char *move = PREFER("cli-prefer-web", "n2");
+
+    for (int is_cleared = 0; is_cleared < 2; is_cleared++) {
+        running_on_n1(state);
+        SEE(100700, START(10), .constraints = move);
+        SEE(101400, STOP(100), .constraints = is_cleared ? "" : move);
+        SEE(105000, START(101), .constraints = is_cleared ? "" : move);
+        assert_told(0, is_cleared ? "web was restarted on n1; outage 1.2 s\n    cause: moved with"
+                                  : "web was restarted on n1; outage 1.2 s\n    cause: not known");
+    }
+}
+
 #define WITH_DIGESTS(second, all, restart)                                                         \
     OP("last_0' op-digest='" all "' op-restart-digest='" restart, "start", second, 0, 0)
 #define PENDING(name)                                                                              \
@@ -381,6 +396,7 @@ main(void)
 {
     const struct CMUnitTest tests[] = {
         TEST(a_move_keeps_its_cause_after_the_constraint_is_gone),
+        TEST(a_move_explains_a_restart_only_if_it_was_cleared_on_the_way),
         TEST(a_reload_is_no_restart),
         TEST(a_constraint_for_a_third_node_is_no_cause),
         TEST(a_failed_switchover_is_one_event_and_uses_up_its_announcement),
