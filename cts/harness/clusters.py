@@ -122,6 +122,15 @@ def degraded(lab: Lab, node: str) -> dict[tuple[str, str], str]:
     return found
 
 
+def clear_degraded(lab: Lab, node: str) -> None:
+    """In maintenance mode, a past degraded result keeps `crm_resource --wait` from returning."""
+    section = ET.fromstring(lab.exec(node, "cibadmin", "--query", "--scope=status").stdout)
+    resources = section.iterfind(f".//lrm_rsc_op[@rc-code='{DEGRADED}']/..")
+    for resource in sorted({one.attrib["id"] for one in resources}):
+        lab.exec(node, "crm_resource", "--resource", resource, "--refresh")
+    lab.exec(node, "crm_resource", "--wait")
+
+
 def _ends(other: ET.Element, result: ET.Element) -> bool:
     """Return whether an entry of a resource's history makes the result of a monitor a past one."""
     if other.get("interval") not in ("0", result.get("interval")):

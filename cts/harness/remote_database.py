@@ -4,7 +4,6 @@
 import contextlib
 import re
 import time
-import xml.etree.ElementTree as ET
 from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import datetime
@@ -18,8 +17,7 @@ from lab.topology import CITIES, OSAKA, OWN_ADDRESSES, REGION, SCENARIOS, ZONE
 
 from harness import audit, postgresql_version, release, replicated_postgresql, setup, status, vpn
 from harness.closed_network import close
-from harness.clusters import logged_lab
-from harness.ocf import DEGRADED
+from harness.clusters import clear_degraded, logged_lab
 from harness.replicated_postgresql import SCRIPT, Writer
 from harness.setup import Operator
 
@@ -102,18 +100,9 @@ class Site:
         value = str(is_on).lower()
         self.lab.exec(node, "crm_attribute", "--name", "maintenance-mode", "--update", value)
 
-    def clear_degraded(self) -> None:
-        """In maintenance mode, a past degraded result keeps `crm_resource --wait` from returning."""
-        node = self.nodes[0]
-        section = ET.fromstring(self.lab.exec(node, "cibadmin", "--query", "--scope=status").stdout)
-        degraded = section.iterfind(f".//lrm_rsc_op[@rc-code='{DEGRADED}']/..")
-        for resource in sorted({one.attrib["id"] for one in degraded}):
-            self.lab.exec(node, "crm_resource", "--resource", resource, "--refresh")
-        self.lab.exec(node, "crm_resource", "--wait")
-
     @contextlib.contextmanager
     def in_maintenance(self) -> Iterator[None]:
-        self.clear_degraded()
+        clear_degraded(self.lab, self.nodes[0])
         self.set_maintenance(True, self.nodes[0])
         try:
             # At its own timeout, crm_resource names the actions that it is waiting for.

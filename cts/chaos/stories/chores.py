@@ -3,6 +3,7 @@
 
 import time
 
+from harness.clusters import clear_degraded
 from lab import copies
 from lab.state import until
 
@@ -80,6 +81,7 @@ class Chores:
     def maintenance(self, node: str, restart: bool) -> None:
         """Restart the cluster software of a node, or clean up, while the service is not managed."""
         mode = ["crm_attribute", "--name", "maintenance-mode", "--update"]
+        clear_degraded(self._lab, node)
         self._lab.exec(node, *mode, "true")
         self._site.wait_whole()
         if restart:

@@ -9,6 +9,7 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 from harness import release, remote_database, status
 from harness.closed_network import check_shut_out
+from harness.clusters import clear_degraded
 from harness.held_connections import querying
 from harness.lab_names import lab_name
 from harness.manual import commands
@@ -383,7 +384,7 @@ def test_probes_in_maintenance_mode_keep_a_member_and_start_no_copy(scene):
     maintenance = "crm_attribute --name maintenance-mode --update $0; crm_resource --wait"
     began = sql(lab, standby, "SELECT pg_postmaster_start_time()")
     for site in (scene.home, scene.far):
-        site.clear_degraded()
+        clear_degraded(site.lab, site.nodes[0])
     for node in (copy, standby):
         lab.exec(node, "sh", "-ec", maintenance, "true")
     lab.stop_cluster(standby)
