@@ -6,6 +6,7 @@
 #include "base/log.h"
 #include "base/program.h"
 #include "base/text.h"
+#include "vip/conntrack.h"
 #include "vip/shared_connections.h"
 #include "vip/tickle.h"
 
@@ -87,6 +88,11 @@ source_init(struct source *s, const struct addr *address, bool is_translated,
 static void
 source_done(struct source *s)
 {
+    struct err e = {0};
+
+    if (s->round > 0 && conntrack_forget_tickles(&s->old, true, &e) < 0) {
+        log_warning("clients may be refused on their old ports: %s", e.text);
+    }
     if (s->old.n > 0) {
         log_notice("%s: %zu connections from before the start, %zu of them without an answer%s%s",
                    ADDR_TEXT(&s->address), s->old.n, s->old.n - s->n_settled,
@@ -150,6 +156,10 @@ run_round(const struct tickler *t, struct source *s, struct err *e)
     TRY(connections_list(&own, &here, e));
     /* A needless tickle does no harm, and the monitor warns of this error. */
     if (connections_add_dnat(&own, &here, &dnat_error) < 0) {
+        log_debug("%s", dnat_error.text);
+    }
+    /* source_done() warns of this error. */
+    if (s->round > 0 && conntrack_forget_tickles(&s->old, false, &dnat_error) < 0) {
         log_debug("%s", dnat_error.text);
     }
     for (size_t i = 0; i < here.n; i++) {

@@ -73,8 +73,14 @@ def in_background(lab: Lab, where: str, *argv: str) -> Iterator[Path]:
     with tempfile.NamedTemporaryFile() as file:
         command, record = lab.command(where, *argv), Path(file.name)
         program = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=file)
+
+        def has_begun() -> bool:
+            has_ended, has_line = program.poll() is not None, "\n" in record.read_text()
+            assert has_line or not has_ended, f"{argv[0]} on {where} has ended without output"
+            return has_line
+
         try:
-            until(lambda: "\n" in record.read_text(), WAIT_S, f"{argv[0]} on {where}", 0.1)
+            until(has_begun, WAIT_S, f"{argv[0]} on {where}", 0.1)
             yield record
         finally:
             program.kill()
@@ -142,12 +148,16 @@ def shared_ports(lab: Lab, node: str, resource: str, to_port: int | None = None)
     ]
 
 
+def client_ports(lab: Lab, client: str, host: str) -> set[int]:
+    """Return the ports from which a client is connected to an address."""
+    lines = lab.exec(client, "ss", "-Htn", "state", "established", "dst", f"[{host}]").stdout
+    return {int(line.split()[2].rpartition(":")[2]) for line in lines.splitlines()}
+
+
 def wait_shared(lab: Lab, client: str, host: str, node: str, resource: str) -> None:
     """Wait until a node knows all connections that a client has to an address."""
 
     def is_known() -> bool:
-        lines = lab.exec(client, "ss", "-Htn", "state", "established", "dst", f"[{host}]").stdout
-        ports = {int(line.split()[2].rpartition(":")[2]) for line in lines.splitlines()}
-        return ports <= set(shared_ports(lab, node, resource))
+        return client_ports(lab, client, host) <= set(shared_ports(lab, node, resource))
 
     until(is_known, WAIT_S, f"{node} to know the connections of {resource}", 0.5)

@@ -16,6 +16,7 @@ from harness.clusters import logged_lab, started_on
 from harness.held_connections import (
     SENDS,
     WAIT_S,
+    client_ports,
     holding,
     serving,
     serving_behind_dnat,
@@ -39,6 +40,8 @@ RESOURCES = {
     "secondary-ip": {"ip": f"{SECONDARY} {SECONDARY6}"},
     "elastic-ip": {"public_ip": PUBLIC_IP},
 }
+CONNECT = """import socket, sys
+socket.create_connection((sys.argv[1], sys.argv[2]), source_address=("", int(sys.argv[3])))"""
 ROUTED = "route-table-vip"
 # Each way in, as client, address and resource.
 WAYS = [
@@ -371,3 +374,34 @@ def test_dnat_connections_end(cluster, nodes, event):
         EVENTS[event](cluster, active, standby)
         for one in clients:
             one.wait_ended()
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("answers", [True, False], ids=["reset", "unreachable"])
+def test_dnat_client_connects_again_from_the_same_port(cluster, nodes, answers):
+    """As a client of NFS does. What the node has tracked of a tickle must not hide the rule."""
+    active, standby = nodes
+    away = f"""table inet away {{
+        chain in {{ type filter hook input priority 0; tcp sport {PUBLISHED} drop; }}
+        chain out {{ type filter hook output priority 0; tcp dport {PUBLISHED} drop; }}
+    }}"""
+    with contextlib.ExitStack() as stack:
+        for node in nodes:
+            stack.enter_context(serving_behind_dnat(cluster, node, PUBLISHED))
+        with (
+            holding(cluster, "tokyo", OWN, PUBLISHED) as v4,
+            holding(cluster, "tokyo", OWN6, PUBLISHED) as v6,
+        ):
+            ports = {host: client_ports(cluster, "tokyo", host).pop() for host in (OWN, OWN6)}
+            if answers:
+                move(cluster, active, standby)
+                v4.wait_ended()
+                v6.wait_ended()
+            else:
+                cluster.exec("tokyo", "nft", away)
+                move(cluster, active, standby)
+                cluster.exec("tokyo", "ss", "--kill", "--tcp", "dport", "=", str(PUBLISHED))
+            until(lambda: not is_tickling(cluster, standby), WAIT_S, "the tickles to end", 0.5)
+        cluster.exec("tokyo", "nft", "add table inet away; delete table inet away")
+        for host, port in ports.items():
+            cluster.exec("tokyo", "python3", "-c", CONNECT, host, str(PUBLISHED), str(port))
