@@ -22,9 +22,11 @@ TOOLS = {
     "modprobe": "",
     "exportfs": "",
     "lsblk": "partx --noheadings --output NAME /dev/xvdf",
-    "udevadm": """mkdir -p /dev/disk/by-partlabel; cd /dev/disk/by-partlabel
-        numbers() { tr : ' ' </sys/class/block/$(readlink /dev/xvdf)p$1/dev; }
-        mknod shop-check b $(numbers 1); mknod shop-drbd b $(numbers 2); cp -a shop-drbd /dev/drbd0""",
+    # parted calls it too, after each of its steps. A partition that is added again may get another number.
+    "udevadm": """set -e; mkdir -p /dev/disk/by-partlabel; cd /dev/disk/by-partlabel; rm -f shop-* /dev/drbd0
+        p=/sys/class/block/$(readlink /dev/xvdf)p
+        [ ! -e ${p}1 ] || mknod shop-check b $(tr : ' ' <${p}1/dev)
+        [ ! -e ${p}2 ] || { mknod shop-drbd b $(tr : ' ' <${p}2/dev); cp -a shop-drbd /dev/drbd0; }""",
     "drbdadm": """case $1 in
         sh-resources | dump) exec /usr/sbin/drbdadm "$@" ;;
         up | secondary) echo Secondary >/run/role ;;
@@ -41,7 +43,7 @@ crm_attribute --name shop-setup-left-data --delete
 ! mountpoint -q /srv/shop || umount /srv/shop
 rm -rf shop /srv/* /etc/drbd.d/* /etc/ocf-aws/* /dev/disk /dev/drbd0 /run/role
 echo 'global { usage-count no; }' >/etc/drbd.d/global_common.conf
-partx --delete /dev/xvdf 2>/dev/null || true
+partx --delete --nr 1:2 /dev/xvdf
 blkdiscard --force --zeroout /dev/xvdf
 mkdir /srv/old; echo 10 >/srv/old/orders; ln -s old /srv/link
 """
