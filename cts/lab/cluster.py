@@ -17,6 +17,7 @@ FENCING_TIMEOUT_S = 60
 TOKEN_BETWEEN_REGIONS_MS = 5000
 TOKEN_OF_MACHINES_MS = 10000
 FIRST_NODE_AHEAD_S = 5
+STARTUP_FENCING = "startup-fencing"
 # The first one is this project's, and so needs a build of it.
 FENCE_AGENTS = ("fence_ec2_instance", "fence_aws")
 NO_FENCE_AGENT = "none"
@@ -220,9 +221,38 @@ def _fence_elsewhere(name: str) -> str:
       <rsc_location id="{device}-elsewhere" {place}/>"""
 
 
-def prepare(state: State, topology: Topology) -> None:
-    """Write the corosync.conf and the first CIB of every node, and the files of a quorum device."""
+def _has_quorum_without_all(topology: Topology, nodes: dict[str, Member]) -> bool:
+    return len(nodes) > 1 and not _are_alone(topology, nodes)
+
+
+def _without_startup_fencing(text: str) -> str:
+    cib = ET.fromstring(text)
+    (properties,) = cib.iter("cluster_property_set")
+    ET.SubElement(properties, "nvpair", id=STARTUP_FENCING, name=STARTUP_FENCING, value="false")
+    return ET.tostring(cib, encoding="unicode")
+
+
+def enable_startup_fencing(state: State, topology: Topology) -> None:
+    """Restore Pacemaker's default in the clusters that prepare() has made to start at boot."""
+    delete = ["crm_attribute", "--delete", "--name", STARTUP_FENCING]
+    for name, nodes in topology.clusters.items():
+        if _has_quorum_without_all(topology, nodes):
+            argv = node.command(state, next(iter(nodes)), delete)
+            done = subprocess.run(argv, capture_output=True, text=True, check=False)
+            if done.returncode != 0:
+                raise LabError(f"cluster {name} still has {STARTUP_FENCING}=false: {done.stderr}")
+
+
+def prepare(state: State, topology: Topology, starts_at_boot: bool) -> None:
+    """Write the corosync.conf and the first CIB of every node, and the files of a quorum device.
+
+    Corosync's links can take longer than dc-deadtime to come up. The first nodes that have quorum
+    would fence the others, so they must not until enable_startup_fencing().
+    """
     for cluster, nodes in topology.clusters.items():
+        text = first_cib(topology, nodes)
+        if starts_at_boot and _has_quorum_without_all(topology, nodes):
+            text = _without_startup_fencing(text)
         for name in nodes:
             corosync = state.node(name) / "etc-corosync"
             corosync.mkdir()
@@ -231,7 +261,7 @@ def prepare(state: State, topology: Topology) -> None:
             if not cibs.is_dir():
                 raise LabError("pacemaker is not installed; run 'make deps'")
             cib = cibs / "cib.xml"
-            cib.write_text(first_cib(topology, nodes))
+            cib.write_text(text)
             cib.chmod(0o600)
             shutil.chown(cib, cibs.owner(), cibs.group())
         if by_watchdog := watchdog_fencing(topology, nodes):

@@ -99,7 +99,10 @@ def _build(state: State, document: dict[str, Any], progress: Callable[[str], Non
     if document["watchdog"]:
         watchdog.prepare(state, topology)
     has_stack = "stack" in document
-    (stack if has_stack else cluster).prepare(state, topology)
+    if has_stack:
+        stack.prepare(state, topology)
+    else:
+        cluster.prepare(state, topology, starts_at_boot=document["cluster"])
     booth.prepare(state, topology)
     if document["clocks"]:
         clock.prepare(state, topology)
@@ -130,6 +133,7 @@ def _build(state: State, document: dict[str, Any], progress: Callable[[str], Non
     elif document["cluster"]:
         progress("cluster: corosync and pacemaker")
         cluster.wait_formed(state, topology)
+        cluster.enable_startup_fencing(state, topology)
         if topology.fence_agent != cluster.NO_FENCE_AGENT:
             progress(f"cluster: fencing by {topology.fence_agent}")
             cluster.wait_fencing(state, topology)

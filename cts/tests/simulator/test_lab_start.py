@@ -10,7 +10,7 @@ import pytest
 from harness.agent_runner import AGENTS, Runner
 from harness.lab_cli import AWS_LAB, aws_lab, traces, whoami
 from harness.lab_names import lab_name
-from lab import netns, process
+from lab import cluster, netns, node, process
 from lab.handle import Lab
 from lab.state import State, until
 from lab.topology import REGION, VIP
@@ -57,6 +57,26 @@ def test_simulator_and_tested_agent_are_preferred_to_the_nodes() -> None:
         start = runner.held("n1", "start", "DescribeRouteTables")
         assert Path(f"/proc/{start.agent_pid()}/autogroup").read_text().endswith(" nice -10\n")
         start.kill()
+
+
+def test_node_that_boots_after_the_others_have_quorum_is_not_fenced(monkeypatch) -> None:
+    boot = node.boot
+
+    def has_quorum(state: State) -> bool:
+        seen = cluster.status(state, "n1")
+        return seen is not None and cluster.has_quorum(seen)
+
+    def boot_last_one_late(state: State, name: str) -> None:
+        if name == "n3":
+            until(lambda: has_quorum(state), cluster.FORM_TIMEOUT_S, "quorum of n1 and n2")
+            subprocess.run(node.command(state, "n1", ["crm_resource", "--wait"]), check=True)
+        boot(state, name)
+
+    monkeypatch.setattr(node, "boot", boot_last_one_late)
+    with Lab.running(NAME, nodes=3, agents=AGENTS) as lab:
+        assert [event for event in lab.files.events() if event.get("state") == "off"] == []
+        # From now on Pacemaker's default holds.
+        assert "startup-fencing" not in lab.exec("n3", "cibadmin", "--query").stdout
 
 
 def test_down_after_daemon_was_killed() -> None:
