@@ -2,6 +2,7 @@
 """The ordinary work of an operator, as the manual describes it. Each ends with its last command."""
 
 from harness import pcsd
+from lab.state import until
 
 from truth.services import Service
 from truth.site import FIRST_NODES, HEALTHY_S, Site
@@ -57,9 +58,18 @@ def add_node(site: Site, services: list[Service]) -> None:
 
 
 def remove_node(site: Site, services: list[Service]) -> None:
+    """docs/operate/changing.md."""
+
+    def is_forgotten() -> bool:
+        if NEW_NODE not in site.operator.run(FIRST_NODES[0], "crm_node", "--list").split():
+            return True
+        site.operator.run(FIRST_NODES[0], "crm_node", "--force", "--remove", NEW_NODE)
+        return False
+
     site.operator.run(FIRST_NODES[0], "pcs", "node", "standby", NEW_NODE, "--wait")
     site.operator.members = FIRST_NODES
     site.operator.run(FIRST_NODES[0], "pcs", "cluster", "node", "remove", NEW_NODE)
+    until(is_forgotten, HEALTHY_S, f"Pacemaker to forget {NEW_NODE}", 1)
     _renew(site, services)
 
 
