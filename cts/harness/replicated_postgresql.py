@@ -19,7 +19,7 @@ import subprocess
 import sys
 import time
 import xml.etree.ElementTree as ET
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, TextIO
@@ -305,12 +305,17 @@ def wait_healthy(lab: Lab) -> str:
 
 
 @contextlib.contextmanager
-def stalled(lab: Lab, standby: str) -> Iterator[None]:
-    """Let a standby receive no WAL for the duration of a with statement."""
-    chain = "chain input { type filter hook input priority 0; tcp sport 5432 drop; }"
+def stalled(lab: Lab, standby: str, reachable: Iterable[str] = ()) -> Iterator[None]:
+    """Let a standby receive no WAL for the duration of a with statement. It reaches no database
+    except those of the given nodes.
+    """
+    spared = "".join(f"ip saddr != {lab.topology.member(node).enis[0].ip} " for node in reachable)
+    chain = f"chain input {{ type filter hook input priority 0; {spared}tcp sport 5432 drop; }}"
     lab.exec(standby, "nft", f"table inet stalled {{ {chain}; }}")
-    yield
-    lab.exec(standby, "nft", "delete table inet stalled")
+    try:
+        yield
+    finally:
+        lab.exec(standby, "nft", "delete table inet stalled")
 
 
 @contextlib.contextmanager

@@ -55,7 +55,8 @@ def test_standbys_that_do_not_replicate(lab: Lab) -> None:
     active, *standbys = roles(lab)
     size = len(lab.topology.nodes)
     status.record(lab, active, f"postgresql-{size}")
-    with stalled(lab, standbys[0]):
+    # A standby that cannot reach the other one reports that one's port as closed.
+    with stalled(lab, standbys[0], reachable=standbys[1:]):
         if len(standbys) == 1:
             now = status.wait_for(lab, standbys[0], "commits-wait")
             status.record(lab, active, f"commits-wait-{size}")
@@ -183,15 +184,17 @@ def test_edits_of_the_configuration(lab: Lab) -> None:
 
 def test_rule_that_a_standby_has_not_loaded(lab: Lab) -> None:
     active, standby, *more = roles(lab)
-    with (
-        appended(lab, standby, f"{DATA}/{HBA}", RULE),
-        loaded(lab, [active, *more], HBA, RULE),
-    ):
+    # PostgreSQL gives the time of a file in whole seconds.
+    is_later = "SELECT date_trunc('second', now()) > pg_conf_load_time() + interval '1 s'"
+    until(lambda: sql(lab, standby, is_later).strip() == "t", SETTLE_S, "a second after the reload")
+    with contextlib.ExitStack() as stack:
+        stack.callback(sql, lab, standby, "SELECT pg_reload_conf()")
+        stack.enter_context(appended(lab, standby, f"{DATA}/{HBA}", RULE))
+        stack.enter_context(loaded(lab, [active, *more], HBA, RULE))
         now = check(lab)
         assert now.finding("standby-rules-not-loaded") and takeover(now, standby) == "no"
         sql(lab, standby, "SELECT pg_reload_conf()")
         assert check(lab).code == OK
-    sql(lab, standby, "SELECT pg_reload_conf()")
 
 
 def test_replay_that_does_not_advance(lab: Lab) -> None:
