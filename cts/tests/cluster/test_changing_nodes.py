@@ -30,7 +30,7 @@ def change_type(cluster):
             cluster.operator.run("n2", *argv)
 
 
-def test_added_node_can_take_over(tmp_path):
+def test_added_node_can_take_over_and_be_removed(tmp_path):
     with site.formed(lab_name("addnode"), tmp_path, 3) as cluster:
         cluster.protect(NGINX)
         add_node(cluster, [NGINX])
@@ -38,6 +38,12 @@ def test_added_node_can_take_over(tmp_path):
         cluster.run_scripts(NGINX)
         cluster.operator.run("n1", "pcs", "node", "standby", "n2", "n1", "--wait")
         assert cluster.require_active(NGINX) == "n3"
+
+        cluster.operator.run("n1", "pcs", "node", "unstandby", "n2", "n1", "--wait")
+        chores.remove_node(cluster, [NGINX])
+        assert cluster.require_active(NGINX) in site.FIRST_NODES
+        status.wait_for(cluster.lab, "n1", None)
+        assert "n3" not in cluster.operator.run("n1", "crm_node", "--list").split()
 
 
 def test_database_gets_another_instance_type_but_no_third_node(tmp_path):

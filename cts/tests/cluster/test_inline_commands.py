@@ -47,6 +47,10 @@ NOT_RUN = {
     ),
     "is run by test_verbs.py or test_notifications.py": ("ocf-aws switchover", "ocf-aws notify"),
     "is run by test_operations_page.py": ("ocf-aws drain", "ocf-aws start", "ocf-aws stop"),
+    "needs a third node; see test_changing_nodes.py": (
+        "pcs cluster node remove n3",
+        "pcs node standby n3",
+    ),
     "needs the kernel module of DRBD": ("drbdadm",),
     "needs Libreswan": ("ipsec",),
     "needs the installed package": ("man",),
@@ -147,6 +151,7 @@ def values(lab: Lab) -> dict[str, str]:
         "i-UNCHANGED": instance(lab, "n2"),
         "i-...": instance(lab, "n2"),
         "REGION": REGION,
+        "RESOURCE": "vip",
         " ...": "",
         "=FILE": "=/tmp/report",
         " ID": " commits-wait",
