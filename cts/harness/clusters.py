@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from lab.handle import Lab
-from lab.state import until
+from lab.state import LabError, until
 from lab.topology import PUBLIC_IP, REGION, SECONDARY, VIP
 
 from harness import last_events, owners
@@ -147,3 +147,15 @@ def failures(lab: Lab) -> list[dict[str, str]]:
         if each["exitcode"] != str(DEGRADED)
         or (each["op_key"].rsplit("_", 2)[0], each["node"]) in degraded(lab, each["node"])
     ]
+
+
+def wait_all_online(lab: Lab, cluster: str | None = None, seconds: float = IDLE_S) -> None:
+    """Wait for all nodes of a cluster, which may have just been started."""
+
+    def are_online() -> bool:
+        try:
+            return lab.online(cluster) == set(lab.topology.cluster(cluster))
+        except LabError:  # there is no DC yet
+            return False
+
+    until(are_online, seconds, "all nodes to be online", 0.5)

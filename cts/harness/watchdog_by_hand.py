@@ -33,7 +33,7 @@ systemctl stop corosync
 cp watchdog-corosync.conf /etc/corosync/corosync.conf
 """
 INSTALL = "/usr/libexec/ocf-aws/watchdog install $settings\n"
-START_WITH_PCS = "pcs cluster start --all --wait --request-timeout=$((start_delay + 60))\n"
+START_WITH_PCS = "pcs cluster start --all --request-timeout=$((start_delay + 60))\n"
 START_WITHOUT_PCS = "systemctl start corosync corosync-qdevice pacemaker\n"
 VALIDATE = "OCF_CHECK_LEVEL=10 crm_resource -r probe --validate\n"
 # These have one command each for pcs, crmsh and XML.

@@ -2,6 +2,7 @@
 """The ordinary work of an operator, as the manual describes it. Each ends with its last command."""
 
 from harness import pcsd
+from harness.clusters import wait_all_online
 from lab.state import until
 
 from truth.services import Service
@@ -52,7 +53,8 @@ def _renew(site: Site, services: list[Service]) -> None:
 def add_node(site: Site, services: list[Service]) -> None:
     address = site.lab.topology.member(NEW_NODE).enis[0].ip
     add = ["pcs", "cluster", "node", "add", NEW_NODE, f"addr={address}"]
-    site.operator.run(FIRST_NODES[0], *add, "--enable", "--start", "--wait")
+    site.operator.run(FIRST_NODES[0], *add, "--enable", "--start")
+    wait_all_online(site.lab)
     site.operator.members = (*FIRST_NODES, NEW_NODE)
     _renew(site, services)
 

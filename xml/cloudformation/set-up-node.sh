@@ -17,7 +17,7 @@ name=$1 address1=$2 address2=$3 virtual_ip=$4 secret=$5
 NGINX_CONF=/etc/nginx/cluster.conf
 # The other node may need that much longer to install its packages.
 OTHER_NODE_S=600
-MEMBERSHIP_S=60
+MEMBERSHIP_S=120
 RESOURCES_S=180
 
 # await SECONDS WHAT COMMAND ...: repeat a command until it succeeds. The stack shows the last lines of a failure.
@@ -113,9 +113,9 @@ is_configured() {
     cibadmin --query --xpath "//primitive[@id='$1']"
 }
 
-# A new cluster of two nodes has no quorum until they have seen each other.
-has_quorum() {
-    corosync-quorumtool -s | grep 'Quorate: *Yes'
+# The option --wait of pcs fails if it asks a new node before Pacemaker has written that node into the CIB.
+are_online() {
+    crm_mon -1 | grep -F 'Online: [ n1 n2 ]'
 }
 
 is_running() {
@@ -132,11 +132,11 @@ pcs cluster destroy --force
 set_password
 if [ "$name" = n1 ]; then
     await "$OTHER_NODE_S" "pcsd on n2 (TCP 2224)" authenticate
-    pcs cluster setup web n1 addr="$address1" n2 addr="$address2" --enable --start --wait=180
+    pcs cluster setup web n1 addr="$address1" n2 addr="$address2" --enable --start
+    await "$MEMBERSHIP_S" "both nodes to join the cluster (Corosync, UDP 5405)" are_online
     create_resources
 fi
 await "$OTHER_NODE_S" "n1 to create the cluster" is_configured vip
-await "$MEMBERSHIP_S" "both nodes to join the cluster (Corosync, UDP 5405)" has_quorum
 for resource in fence vip server; do
     await "$RESOURCES_S" "the resource $resource to start" is_running "$resource"
 done

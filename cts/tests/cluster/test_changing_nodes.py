@@ -3,6 +3,7 @@
 
 import pytest
 from harness import manual, pcsd, status
+from harness.clusters import wait_all_online
 from harness.lab_names import lab_name
 from lab.topology import REGION
 from truth import chores, site
@@ -16,6 +17,7 @@ def add_node(cluster, services):
     (block,) = manual.commands("docs/operate/changing.md", "Adding a node")
     address = cluster.lab.topology.member("n3").enis[0].ip
     manual.run(cluster.lab, "n1", block.replace("10.0.6.10", f"{address} -p {pcsd.PASSWORD}"))
+    wait_all_online(cluster.lab)
 
 
 def change_type(cluster):

@@ -13,7 +13,7 @@ from pathlib import Path
 
 import pytest
 from harness import owners, pcsd
-from harness.clusters import logged_lab, started_on
+from harness.clusters import logged_lab, started_on, wait_all_online
 from harness.ec2 import ROLE, Ec2
 from harness.lab_names import lab_name
 from harness.manual import commands, instance, prepare_services, run
@@ -93,6 +93,7 @@ def cluster(machines: Lab) -> Lab:
         run(machines, node, destroy)
     pcsd.start(machines, "n1", "n2")
     run(machines, "n1", set_up, answers=f"{pcsd.PASSWORD}\n")
+    wait_all_online(machines, CLUSTER)
     run(machines, "n1", defaults)
     run(machines, "n1", fencing)
     machines.exec("n1", "crm_resource", "--wait")

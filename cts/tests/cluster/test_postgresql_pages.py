@@ -14,7 +14,7 @@ from pathlib import Path
 
 import pytest
 from harness import multi_region, pcsd, ready_configurations, replicated_postgresql
-from harness.clusters import logged_lab
+from harness.clusters import logged_lab, wait_all_online
 from harness.ec2 import Ec2
 from harness.lab_names import lab_name
 from harness.manual import administrator, commands, instance, run
@@ -147,6 +147,7 @@ def first_cluster(nodes: int, agents: Path) -> Iterator[Lab]:
             run(lab, node, destroy)
         pcsd.start(lab, *lab.topology.nodes)
         run(lab, "n1", create, answers=f"{pcsd.PASSWORD}\n")
+        wait_all_online(lab)
         yield lab
 
 

@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 from harness import multi_region, owners, pcsd, services, watchdog_by_hand
-from harness.clusters import logged_lab
+from harness.clusters import logged_lab, wait_all_online
 from harness.ec2 import ROLE
 from harness.lab_names import lab_name
 from harness.manual import commands, run
@@ -19,7 +19,7 @@ from harness.multi_region import SCENARIOS
 from harness.service_watch import SETTLE_S, Watch, WatchedGroup
 from lab import topology
 from lab.handle import Lab
-from lab.state import REPOSITORY, LabError, until
+from lab.state import REPOSITORY, until
 
 pytestmark = pytest.mark.long
 
@@ -94,6 +94,7 @@ class Operator:
             # `crm cluster init` needs ssh between the nodes, so pcs makes the usual cluster here.
             _destroy, usual, _fence = commands("docs/set-up/cluster.md", "A first cluster on EC2")
             self.on("n1", usual)
+            wait_all_online(self.lab, CLUSTER)
             self.on("n1", add)
             self.on_each(watchdog_by_hand.COROSYNC_WITHOUT_PCS)
         else:
@@ -146,7 +147,7 @@ def followed(choice: Choice, agents: Path, directory: Path) -> Iterator[Watch]:
         operator.start()
         record = directory / "client.jsonl"
         watch = Watch(lab, GROUP, record, CLUSTER)
-        wait_all_online(lab)
+        wait_all_online(lab, CLUSTER, RETURN_S)
         operator.configure()
         lab.exec("n1", "crm_resource", "--wait")
         check_configuration(operator)
@@ -194,16 +195,6 @@ def wait_fenced(watch: Watch, node: str, asked: str) -> None:
     until(lambda: text in run(watch.lab, asked, show), RETURN_S, f"the history: {text}", 0.5)
 
 
-def wait_all_online(lab: Lab) -> None:
-    def all_online() -> bool:
-        try:
-            return lab.online(CLUSTER) == set(lab.topology.cluster(CLUSTER))
-        except LabError:  # there is no DC yet
-            return False
-
-    until(all_online, RETURN_S, "all nodes to be online", 0.5)
-
-
 def test_node_with_the_service_stays_when_two_nodes_lose_each_other(
     agents: Path, tmp_path: Path
 ) -> None:
@@ -229,7 +220,7 @@ def test_node_that_was_reset_waits_until_it_reaches_the_other_one(
 
         until(is_alone, RETURN_S, "n1 to be back without quorum", 0.5)
         lab.heal()
-        wait_all_online(lab)
+        wait_all_online(lab, CLUSTER, RETURN_S)
         lab.exec("n2", "crm_resource", "--wait")
         assert were_reset(watch) == ["n1"]
         assert watch.operations == []
@@ -250,7 +241,7 @@ def test_fenced_node_comes_back(choice: Choice, agents: Path, tmp_path: Path) ->
         wait_fenced(watch, "n2", asked="n1")
         until(lambda: watch.active in ("n1", "n3"), SETTLE_S, "another node to take over")
         watch.wait_served(SETTLE_S)
-        wait_all_online(watch.lab)
+        wait_all_online(watch.lab, CLUSTER, RETURN_S)
         assert watch.answered_by in (["n2", "n1"], ["n2", "n3"])
         by_ec2 = choice.next_level_after > 0
         assert (watch.fenced, were_reset(watch)) == ((["n2"], []) if by_ec2 else ([], ["n2"]))
@@ -264,7 +255,7 @@ def test_watchdog_fences_when_ec2_refuses(tool: str, agents: Path, tmp_path: Pat
         watch.lab.freeze("n2")
         wait_fenced(watch, "n2", asked="n1")
         watch.wait_served_by("n1")
-        wait_all_online(watch.lab)
+        wait_all_online(watch.lab, CLUSTER, RETURN_S)
         assert watch.answered_by == ["n2", "n1"]
         assert (watch.fenced, were_reset(watch)) == ([], ["n2"])
 

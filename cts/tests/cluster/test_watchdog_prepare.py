@@ -8,28 +8,17 @@ from pathlib import Path
 
 import pytest
 from harness import pcsd
-from harness.clusters import logged_lab
+from harness.clusters import logged_lab, wait_all_online
 from harness.lab_names import lab_name
 from harness.manual import commands, run
 from lab import topology
 from lab.handle import Lab
-from lab.state import LabError, until
 
 pytestmark = pytest.mark.long
 
 PROGRAM = "/usr/libexec/ocf-aws/watchdog"
 ARBITER = "arbiter"
 SETTLE_S = 600
-
-
-def wait_online(lab: Lab) -> None:
-    def are_online() -> bool:
-        try:
-            return lab.online("web") == set(lab.topology.nodes)
-        except LabError:  # there is no DC yet
-            return False
-
-    until(are_online, SETTLE_S, "all nodes to be online", 1)
 
 
 @contextmanager
@@ -50,7 +39,7 @@ def first_cluster(nodes: int, agents: Path) -> Iterator[Lab]:
             run(lab, node, destroy)
         pcsd.start(lab, *lab.topology.nodes)
         run(lab, "n1", create, answers=f"{pcsd.PASSWORD}\n")
-        wait_online(lab)
+        wait_all_online(lab, "web", SETTLE_S)
         yield lab
 
 
@@ -70,13 +59,13 @@ def refusal(lab: Lab, *settings: str) -> str:
 
 def check_fencing(lab: Lab) -> None:
     """Nothing has been reset or restarts again, and the watchdog then fences a node."""
-    wait_online(lab)
+    wait_all_online(lab, "web", SETTLE_S)
     assert all("restarting" not in said for said in prepare(lab, *lab.topology.nodes))
     assert lab.resets() == []
     lab.exec("n1", "crm_attribute", "--name", "stonith-watchdog-timeout", "--update", "15")
     lab.exec("n1", "stonith_admin", "--reboot", "n2", timeout_s=SETTLE_S)
     assert [reset.node for reset in lab.resets()] == ["n2"]
-    wait_online(lab)
+    wait_all_online(lab, "web", SETTLE_S)
 
 
 def test_two_nodes_and_a_quorum_device(agents: Path) -> None:
