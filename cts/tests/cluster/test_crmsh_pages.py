@@ -39,7 +39,7 @@ both_tools = pytest.mark.parametrize("tool", ["pcs", "crmsh"])
 @pytest.fixture(scope="module")
 def cluster(agents: Path) -> Iterator[Lab]:
     """n1 and n2, after the commands that create a cluster."""
-    create, _shorten = commands("docs/set-up/cluster.md", "A first cluster with crmsh")
+    create, join, _change = commands("docs/set-up/cluster.md", "A first cluster with crmsh")
     debian_archive.unpack("trixie", ["crmsh"], PACKAGE)
     scenario = SCENARIOS["three-zones"](3)
     scenario["clusters"] = {CLUSTER: ["n1", "n2"], "spare": [SPARE]}
@@ -48,6 +48,8 @@ def cluster(agents: Path) -> Iterator[Lab]:
         lab.exec(SPARE, "install", "-D", "/dev/null", "/var/log/pacemaker/pacemaker.log")
         crmsh.start(lab, PACKAGE, "n1", "n2")
         run_by_prompt(lab, create)
+        assert token_of(lab, "n1") == 30000
+        run_by_prompt(lab, join)
         yield lab
 
 
@@ -63,14 +65,15 @@ def token_of(lab: Lab, node: str) -> int:
 def test_first_cluster_is_as_the_page_says(cluster: Lab) -> None:
     assert cluster.online(CLUSTER) == {"n1", "n2"}
     assert property_of(cluster, "stonith-enabled") == "false"
-    assert token_of(cluster, "n1") == token_of(cluster, "n2") == 30000
+    assert token_of(cluster, "n1") == token_of(cluster, "n2") == 3000
+    # Corosync needs three of these intervals to bring a link up, and a new node waits 20 s for a DC.
+    interval = "runtime.config.totem.interface.0.knet_ping_interval"
+    assert cluster.exec("n1", "corosync-cmapctl", "-g", interval).stdout.split()[-1] == "750"
     assert "2Node" in cluster.exec("n1", "corosync-quorumtool", "-s").stdout
 
 
 @pytest.fixture(scope="module")
 def service(cluster: Lab) -> Lab:
-    _create, shorten = commands("docs/set-up/cluster.md", "A first cluster with crmsh")
-    run(cluster, "n1", shorten)
     prepare_services(cluster)
     run(cluster, "n1", "".join(commands("docs/set-up/cluster.md", "crmsh")))
     return cluster
@@ -96,8 +99,11 @@ def constraints(lab: Lab) -> int:
     return lab.exec("n1", "cibadmin", "--query", "--scope", "constraints").stdout.count(" node=")
 
 
-def test_token_is_shortened(service: Lab) -> None:
-    assert token_of(service, "n1") == token_of(service, "n2") == 3000
+def test_token_is_changed_later(service: Lab) -> None:
+    _create, _join, change = commands("docs/set-up/cluster.md", "A first cluster with crmsh")
+    run(service, "n1", change)
+    assert token_of(service, "n1") == token_of(service, "n2") == 12000
+    run(service, "n1", change.replace("12000", "3000"))
 
 
 def check_validation(lab: Lab, node: str) -> None:
