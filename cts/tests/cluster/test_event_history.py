@@ -150,6 +150,8 @@ def test_an_operator_fences_a_node_from_itself(site: Site) -> None:
 
 def test_all_nodes_lose_their_power_and_one_its_copy(site: Site) -> None:
     before = [event["id"] for event in events.ask(site.lab, "n1")["events"]]
+    # A node that has just returned gets the last events with its next monitor.
+    wait_saved(site, before[0])
     site.script("n1", f"truncate --size=100 {FILE}", {})
     for node in NODES:
         site.lab.kill(node)
