@@ -128,32 +128,33 @@ class Ledger:
         """Return a snapshot's zones as the name servers have them, without PENDING changes, and
         whether no change is PENDING.
         """
+        # Each change is judged once: its delay may end meanwhile, and a complete result is cached.
         with self._lock:
-            newest_first = list(reversed(self._changes.values()))
-            undone = {zone["id"]: self._undo(zone["id"], newest_first) for zone in zones}
-            complete = all(self._arrived(change) for change in newest_first)
-        return [_without(zone, undone[zone["id"]]) for zone in zones], complete
-
-    def _undo(self, zone: str, newest_first: list[Change]) -> dict[Key, dict[str, Any] | None]:
-        """Return the record sets to restore: those before the first PENDING change that no later
-        published change has replaced.
-        """
-        undone: dict[Key, dict[str, Any] | None] = {}
-        overtaken: set[Key] = set()
-        for change in newest_first:
-            if change.zone != zone:
-                continue
-            if self._arrived(change):
-                overtaken.update(change.before)
-            else:
-                undone |= {k: old for k, old in change.before.items() if k not in overtaken}
-        return undone
+            newest_first = [(one, self._arrived(one)) for one in reversed(self._changes.values())]
+        content = [_without(zone, _undo(zone["id"], newest_first)) for zone in zones]
+        return content, all(arrived for _, arrived in newest_first)
 
     def _arrived(self, change: Change) -> bool:
         if not change.in_sync:
             delay_s = self.delay_s if change.delay_s is None else change.delay_s
             change.in_sync = time.monotonic() >= change.accepted + delay_s
         return change.in_sync
+
+
+def _undo(zone: str, newest_first: list[tuple[Change, bool]]) -> dict[Key, dict[str, Any] | None]:
+    """Return the record sets to restore: those before the first PENDING change that no later
+    published change has replaced. Each change comes with whether it is published.
+    """
+    undone: dict[Key, dict[str, Any] | None] = {}
+    overtaken: set[Key] = set()
+    for change, arrived in newest_first:
+        if change.zone != zone:
+            continue
+        if arrived:
+            overtaken.update(change.before)
+        else:
+            undone |= {k: old for k, old in change.before.items() if k not in overtaken}
+    return undone
 
 
 def _without(zone: dict[str, Any], undone: dict[Key, dict[str, Any] | None]) -> dict[str, Any]:

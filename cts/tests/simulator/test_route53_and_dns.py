@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """The lab's Route 53: its API on loopback, and its name servers in a lab."""
 
+import itertools
 import re
 import socket
 import sys
@@ -9,6 +10,7 @@ from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any
 
 import botocore.exceptions
@@ -18,6 +20,7 @@ from dnslib import QTYPE, RCODE, DNSRecord
 from harness.aws_daemon import REGION, ROLE, Aws, allow, error_of, refusal, refused, running
 from harness.lab_names import lab_name
 from lab import client
+from lab.aws import route53 as simulated
 from lab.aws.client import ControlError
 from lab.aws.records import BatchError, canonical_name, sort_key
 from lab.aws.settings import Settings
@@ -879,6 +882,19 @@ def test_name_server_appears_after_the_delay_by_itself(
     aws.control.settings(insync_delay_s=1)
     change(MOVE_DB)
     until(lambda: inside.values(DB) == ["10.0.4.10"], WAIT_S, "the name server to have the change")
+
+
+def test_change_that_arrives_during_a_query_is_not_lost(monkeypatch: pytest.MonkeyPatch) -> None:
+    """The name servers keep the first complete result. Here a second passes with each reading."""
+    monkeypatch.setattr(simulated, "time", SimpleNamespace(monotonic=itertools.count().__next__))
+    old = {"name": DB, "type": "A", "set_identifier": None, "values": ["10.0.2.10"]}
+    zones = [{"id": "Z1", "records": [old | {"values": ["10.0.4.10"]}]}]
+    ledger = simulated.Ledger()
+    ledger.delay_s = 4
+    ledger.submit("Z1", {(DB, "A", None): old})
+    results = [ledger.published(zones) for _ in range(4)]
+    assert results[0] == ([{"id": "Z1", "records": [old]}], False)
+    assert next(content for content, complete in results if complete) == zones
 
 
 def test_name_servers_fail_by_rule(aws: Aws, inside: Resolver) -> None:
