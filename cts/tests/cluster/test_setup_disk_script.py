@@ -47,7 +47,11 @@ partx --delete --nr 1:2 /dev/xvdf
 blkdiscard --force --zeroout /dev/xvdf
 mkdir /srv/old; echo 10 >/srv/old/orders; ln -s old /srv/link
 """
-STATE = """find /etc/drbd.d /etc/ocf-aws /etc/sysctl.d /srv -xdev -printf '%p %C@\\n'; cksum /dev/xvdf
+# The volume's cache does not show writes to its partitions. Mounted file systems and their monitor write by
+# themselves, so then only the first MiB is compared, which has the partition table.
+STATE = """find /etc/drbd.d /etc/ocf-aws /etc/sysctl.d /srv -xdev -printf '%p %C@\\n'
+    part=; ! grep -Eq '^/dev/(drbd0|disk/by-partlabel/shop-)' /proc/mounts || part=count=1
+    bash -o pipefail -c "dd if=/dev/xvdf iflag=direct bs=1M $part status=none | cksum"
     grep /srv /proc/mounts; cibadmin --query --scope configuration; cat /run/role 2>&1 || true"""
 OTHER_DISK = """echo 'resource r0 {{ device minor {}; disk /dev/xvdh; meta-disk internal;
     on n1 {{ address 10.0.2.10:{}; }} on n2 {{ address 10.0.4.10:7000; }} }}' >/etc/drbd.d/r0.res"""
