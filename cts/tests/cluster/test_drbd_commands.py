@@ -10,6 +10,7 @@ import pytest
 from harness import setup, status, verbs
 from harness.lab_names import lab_name
 from harness.machines import SETTLE_S, run
+from harness.manual import commands
 from harness.replicated_disk import no_replication
 from harness.setup import HOME, Drawn, Operator, formed
 from lab.state import until
@@ -109,6 +110,26 @@ def test_disconnected_standby_rejoins(disk):
     append(disk, "n1", "alone")
     assert "replicates from n1" in mirror(disk, "n2", "rejoin")
     wait_disks(disk, "n1")
+
+
+def test_split_brain_is_left_to_the_steps_of_the_manual(disk):
+    """The next test finds the words of n1 on n2, and not this stray one."""
+    run(disk, "crm_attribute --name maintenance-mode --update true; crm_resource --wait", "n2")
+    run(disk, "drbdadm disconnect db; drbdadm primary --force db", "n2")
+    run(disk, "mount $(drbdadm sh-dev db) /srv/db", "n2")
+    append(disk, "n2", "stray")
+    run(disk, "umount /srv/db; drbdadm secondary db", "n2")
+    written = append(disk, "n1", "kept")
+    run(disk, "crm_attribute --name maintenance-mode --delete", "n2")
+    assert "DRBD does not connect" in mirror(disk, "n2", "rejoin", code=verbs.INCOMPLETE)
+    run(disk, "dmesg | grep -q 'Split-Brain detected'", "n2")
+
+    discard, connect = commands("docs/set-up/drbd.md", "Split brain")
+    run(disk, discard)
+    if "StandAlone" in disk.exec("n1", "drbdadm", "cstate", "db").stdout:
+        run(disk, connect)
+    wait_disks(disk, "n1")
+    assert append(disk, "n1", "healed") == [*written, "healed"]
 
 
 def test_one_command_chooses_among_two_restored_synchronous_disks(disk):
