@@ -6,7 +6,7 @@ import itertools
 import re
 import threading
 import time
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from collections.abc import Set as AbstractSet
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
@@ -152,14 +152,28 @@ def find_remains(cluster: AllAgentsCluster, ends: dict[str, FinalOwners]) -> tup
     }
     agents = sorted({agent for group in cluster.groups.values() for agent in group.agents.values()})
 
-    def found() -> list[str]:
-        return [
+    return lasting(
+        lambda: [
             what for node in lab.topology.nodes for what in _left_on(lab, node, agents, listening)
-        ]
+        ],
+        ENDED_S,
+    )
+
+
+def lasting(look: Callable[[], list[str]], timeout_s: float) -> tuple[str, ...]:
+    """Return the result of the last look, which is the first empty one or that at the timeout.
+
+    Another look after an empty one could find an agent that instance-health is just validating.
+    """
+    found: list[str] = []
+
+    def is_empty() -> bool:
+        found[:] = look()
+        return not found
 
     with contextlib.suppress(LabError):
-        until(lambda: not found(), ENDED_S, "the agents to end", 0.5)
-    return tuple(found())
+        until(is_empty, timeout_s, "the agents to end", 0.5)
+    return tuple(found)
 
 
 def _left_on(lab: Lab, node: str, agents: list[str], listening: set[str | None]) -> Iterator[str]:

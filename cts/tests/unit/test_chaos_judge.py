@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from chaos import causes, judge, report, schedule
+from chaos import causes, judge, record, report, schedule
 from chaos.__main__ import figures
 from chaos.causes import MAX_RECOVERY_S, MOVE_S, RETRY_PAUSE_S
 from chaos.history import (
@@ -634,3 +634,9 @@ def test_history_of_a_failover(changes: list[dict[str, Any]], fault: str | None)
     run = replace(run, groups=(replace(run.groups[0], follows_address=True),))
     found = [each.text for each in judge.violations(run) if each.invariant == "history true"]
     assert (fault in found[0]) if fault else not found
+
+
+def test_process_is_left_only_if_every_look_finds_one() -> None:
+    looks = iter([["a tickler"], [], ["a validation"]])
+    assert record.lasting(lambda: next(looks), 60) == ()
+    assert record.lasting(lambda: ["an agent"], 0) == ("an agent",)
