@@ -87,7 +87,12 @@ time_actions(struct account *a, uint64_t now_ms)
         uint64_t begin_ms = MIN(MAX(earliest_ms, second_ms), second_ms + MS_PER_S - 1);
 
         end_ms = MAX(end_ms, begin_ms + cib_number(op, "ms"));
-        a->began_ms = i == 0 ? begin_ms : a->began_ms;
+        if (i == 0) {
+            /* An aborted monitor says nothing of the service, which runs until the cluster acts. */
+            a->began_ms = cib_is(op, "aborted", "1") ? cib_number(op, "after") : begin_ms;
+        } else {
+            a->began_ms = MIN(a->began_ms, begin_ms);
+        }
         if (a->to[0] == '\0' || (is_start(op) && cib_is(op, "node", a->to))) {
             a->ended_ms = end_ms;
             a->key = cib_attribute(op, "key");

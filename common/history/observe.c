@@ -13,6 +13,9 @@
     "@operation='promote' or @operation='demote' or @interval > 0 and "                            \
     "@id=concat(../@id,'_last_failure_0') and @rc-code!=190 and @rc-code!=191]"
 
+/* An action has neither returned nor timed out; for example, a signal has ended its agent. */
+#define IS_ABORTED "self::*[@op-status != 0 and @op-status != 2]"
+
 #define STARTS "open/op[@name='start' or @name='promote'][not(cause)]"
 
 /* A service may fail to start for days. Its first and its last actions stay. */
@@ -129,6 +132,7 @@ collect_op(struct watch *w, const struct xml_node *member, const struct xml_node
                is_pending || is_monitor ? "" : cib_attribute(n, "exec-time"));
     if (!is_pending && xml_first(op) == NULL && (is_monitor || !cib_is(n, "rc-code", "0"))) {
         causes_add_failure(op, node, n);
+        RECORD_SET(op, "aborted", is_monitor && xml_select(n, IS_ABORTED) != NULL ? "1" : "");
     }
 }
 

@@ -13,7 +13,8 @@
  *     <trouble node at silence timed fenced><cause/></trouble>...     a node that may be fenced
  *     <service id name node members parameters seen verb>             as it last ran; or no node
  *       <open since decided>                                          the event that may follow
- *         <cause/> <trouble/> <op key name resource node second after ms call><cause/></op>...
+ *         <cause/> <trouble/>
+ *         <op key name resource node second after ms call aborted><cause/></op>...
  *       </open>
  *     </service>...
  *   </state>

@@ -305,6 +305,29 @@ a_failure_is_the_cause_even_after_a_cleanup(void **state)
                    "failed on n1: not running\n");
 }
 
+/* Pacemaker's status 2 is a timeout, and 4 an agent that a signal has ended. */
+#define MONITOR_WITH_STATUS(status)                                                                \
+    "<lrm_rsc_op id='web_last_failure_0' operation='monitor' transition-key='1:11:0:u'"            \
+    " call-id='11' rc-code='1' op-status='" #status "' interval='10000' last-rc-change='95'/>"
+
+static void
+an_outage_counts_from_a_monitor_only_if_that_saw_a_failure(void **state)
+{
+    SEE(100200, START(10) MONITOR_WITH_STATUS(2));
+    SEE(110000, START(101) MONITOR_WITH_STATUS(2));
+    assert_told(0, "web was restarted on n1; outage at least 5.5 s\n    cause: monitor of web");
+
+    running_on_n1(state);
+    SEE(100200, START(10) MONITOR_WITH_STATUS(4));
+    SEE(110000, START(101) MONITOR_WITH_STATUS(4));
+    assert_told(0, "web was restarted on n1; outage at least 1.3 s\n    cause: monitor of web");
+
+    /* The recorder has seen nothing before the end. */
+    running_on_n1(state);
+    SEE(110000, STOP(100) MONITOR_WITH_STATUS(4), START(101));
+    assert_told(0, "web failed over from n1 to n2; outage at least 1.5 s\n    cause: monitor of");
+}
+
 static void
 elections_probes_and_degraded_monitors_are_no_events(void **state)
 {
@@ -409,6 +432,7 @@ main(void)
         TEST(a_start_follows_a_fencing_in_the_same_second),
         TEST(a_loss_after_a_move_is_not_its_cause),
         TEST(a_failure_is_the_cause_even_after_a_cleanup),
+        TEST(an_outage_counts_from_a_monitor_only_if_that_saw_a_failure),
         TEST(elections_probes_and_degraded_monitors_are_no_events),
         TEST(a_short_stop_is_a_restart_and_a_long_one_is_two_events),
         TEST(a_loss_of_all_nodes_has_no_invented_cause_or_outage),
