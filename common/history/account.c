@@ -88,8 +88,8 @@ time_actions(struct account *a, uint64_t now_ms)
 
         end_ms = MAX(end_ms, begin_ms + cib_number(op, "ms"));
         if (i == 0) {
-            /* An aborted monitor says nothing of the service, which runs until the cluster acts. */
-            a->began_ms = cib_is(op, "aborted", "1") ? cib_number(op, "after") : begin_ms;
+            /* After such a monitor, the service may have served until the cluster acted. */
+            a->began_ms = cib_is(op, "inconclusive", "1") ? cib_number(op, "after") : begin_ms;
         } else {
             a->began_ms = MIN(a->began_ms, begin_ms);
         }

@@ -3,6 +3,7 @@
  */
 #include "history/observe.h"
 
+#include "base/clients.h"
 #include "cluster/resources.h"
 
 #include <sys/param.h>
@@ -12,9 +13,6 @@
     "node_state/lrm/*/*[@id='%s']/*[@operation='start' or @operation='stop' or "                   \
     "@operation='promote' or @operation='demote' or @interval > 0 and "                            \
     "@id=concat(../@id,'_last_failure_0') and @rc-code!=190 and @rc-code!=191]"
-
-/* An action has neither returned nor timed out; for example, a signal has ended its agent. */
-#define IS_ABORTED "self::*[@op-status != 0 and @op-status != 2]"
 
 #define STARTS "open/op[@name='start' or @name='promote'][not(cause)]"
 
@@ -98,6 +96,16 @@ remember_digests(const struct watch *w, const char *node)
     RECORD_SET(w->service, "digests", buf_str(&words));
 }
 
+/* A failed monitor has neither returned (0) nor timed out (2), or says that it cannot tell. */
+static bool
+is_inconclusive(const struct xml_node *op)
+{
+    return xml_select(op,
+                      "self::*[@op-status != 0 and @op-status != 2 or "
+                      "starts-with(@exit-reason, '%s')]",
+                      clients_text(CLIENTS_UNKNOWN)) != NULL;
+}
+
 static void
 collect_op(struct watch *w, const struct xml_node *member, const struct xml_node *n)
 {
@@ -132,7 +140,7 @@ collect_op(struct watch *w, const struct xml_node *member, const struct xml_node
                is_pending || is_monitor ? "" : cib_attribute(n, "exec-time"));
     if (!is_pending && xml_first(op) == NULL && (is_monitor || !cib_is(n, "rc-code", "0"))) {
         causes_add_failure(op, node, n);
-        RECORD_SET(op, "aborted", is_monitor && xml_select(n, IS_ABORTED) != NULL ? "1" : "");
+        RECORD_SET(op, "inconclusive", is_monitor && is_inconclusive(n) ? "1" : "");
     }
 }
 

@@ -305,26 +305,31 @@ a_failure_is_the_cause_even_after_a_cleanup(void **state)
                    "failed on n1: not running\n");
 }
 
-/* Pacemaker's status 2 is a timeout, and 4 an agent that a signal has ended. */
-#define MONITOR_WITH_STATUS(status)                                                                \
+#define ENDED_MONITOR(status, reason)                                                              \
     "<lrm_rsc_op id='web_last_failure_0' operation='monitor' transition-key='1:11:0:u'"            \
-    " call-id='11' rc-code='1' op-status='" #status "' interval='10000' last-rc-change='95'/>"
+    " call-id='11' rc-code='1' op-status='" #status "' interval='10000' last-rc-change='95'"       \
+    " exit-reason='" reason "'/>"
+#define TIMED_OUT   ENDED_MONITOR(2, "Resource agent did not complete within 30s")
+#define KILLED      ENDED_MONITOR(4, "Resource agent interrupted by Terminated signal")
+#define INTERRUPTED ENDED_MONITOR(0, "unknown if clients served, up here: ended by a signal")
 
 static void
 an_outage_counts_from_a_monitor_only_if_that_saw_a_failure(void **state)
 {
-    SEE(100200, START(10) MONITOR_WITH_STATUS(2));
-    SEE(110000, START(101) MONITOR_WITH_STATUS(2));
+    SEE(100200, START(10) TIMED_OUT);
+    SEE(110000, START(101) TIMED_OUT);
     assert_told(0, "web was restarted on n1; outage at least 5.5 s\n    cause: monitor of web");
 
-    running_on_n1(state);
-    SEE(100200, START(10) MONITOR_WITH_STATUS(4));
-    SEE(110000, START(101) MONITOR_WITH_STATUS(4));
-    assert_told(0, "web was restarted on n1; outage at least 1.3 s\n    cause: monitor of web");
+    for (int is_killed = 0; is_killed < 2; is_killed++) {
+        running_on_n1(state);
+        SEE(100200, is_killed ? START(10) KILLED : START(10) INTERRUPTED);
+        SEE(110000, is_killed ? START(101) KILLED : START(101) INTERRUPTED);
+        assert_told(0, "web was restarted on n1; outage at least 1.3 s\n    cause: monitor of web");
+    }
 
     /* The recorder has seen nothing before the end. */
     running_on_n1(state);
-    SEE(110000, STOP(100) MONITOR_WITH_STATUS(4), START(101));
+    SEE(110000, STOP(100) KILLED, START(101));
     assert_told(0, "web failed over from n1 to n2; outage at least 1.5 s\n    cause: monitor of");
 }
 
