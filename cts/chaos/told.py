@@ -113,7 +113,13 @@ def _has_true_cause(history: History, told: Told) -> bool:
         case "moved":
             return any(event.target == told.service for event in recent(schedule.MOVE))
         case "action-failed":
-            return any(
+            # Pacemaker raises no fail-count for a failure while the cluster has no DC.
+            is_killed = any(
+                (event.target, event.params["action"]) == (cause["subject"], cause["action"])
+                and told.left in event.nodes
+                for event in recent(schedule.KILL_AGENT)
+            )
+            return is_killed or any(
                 (each.resource, each.node) == (cause["subject"], told.left)
                 and each.action.startswith(cause["action"])
                 and abs(told.began - each.t) <= EFFECT_S

@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from chaos import causes, judge, record, report, schedule
+from chaos import causes, judge, record, report, schedule, told
 from chaos.__main__ import figures
 from chaos.causes import MAX_RECOVERY_S, MOVE_S, RETRY_PAUSE_S
 from chaos.history import (
@@ -640,3 +640,23 @@ def test_process_is_left_only_if_every_look_finds_one() -> None:
     looks = iter([["a tickler"], [], ["a validation"]])
     assert record.lasting(lambda: next(looks), 60) == ()
     assert record.lasting(lambda: ["an agent"], 0) == ("an agent",)
+
+
+@pytest.mark.parametrize(
+    ("change", "is_shown"),
+    [
+        ({}, True),
+        ({"target": SERVICE}, False),
+        ({"nodes": ("n2",)}, False),
+        ({"params": {"action": "start"}}, False),
+        ({"began": 10.0}, False),
+    ],
+)
+def test_killed_monitor_is_a_cause_without_a_fail_count(change, is_shown) -> None:
+    killed = PlayedEvent(schedule.KILL_AGENT, VIP, ("n1",), {"action": "monitor"}, 98.0, 98.0)
+    cause = {"id": "action-failed", "node": "n1", "subject": VIP, "action": "monitor"}
+    restart = Told("a", "restart", "web", "n1", "n1", 100.0, 101.0, 1.0, "at-least", cause)
+    tenures = ("n1", -10.0, 100.0), ("n1", 101.0, LENGTH_S)
+    run = history(*tenures, troubles=(replace(killed, **change),), told={"n1": (restart,)})
+    found = [text for _, text in told.is_true(run)]
+    assert not found if is_shown else "does not show the cause" in found[0]
