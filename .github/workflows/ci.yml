@@ -25,22 +25,25 @@ jobs:
       # Without git, the checkout is an archive that has no history.
       - run: apt-get update && apt-get install -y --no-install-recommends git make ca-certificates
       # The tests of upgrades build the released commits.
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
           persist-credentials: false
       - run: git config --system safe.directory "$PWD"
-      - if: github.event_name != 'schedule'
-        run: .ci/run
-      - if: github.event_name == 'schedule'
-        uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
+      # Debian's Python is too old for the lab.
+      - run: |
+          micromamba create -y -p /opt/python -c conda-forge "python=$(cat .python-version)"
+          echo PYTHON=/opt/python/bin/python3 >>"$GITHUB_ENV"
+      - if: github.event_name != 'schedule'
+        run: .ci/run
       - if: github.event_name == 'schedule'
         run: make -k check-thorough check-slice
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: logs
           path: |

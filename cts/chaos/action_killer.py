@@ -12,6 +12,7 @@ from pathlib import Path
 from harness.agent_runner import INSTALLED
 from lab import node
 from lab.handle import Lab
+from lab.pidfd import send_signal
 from lab.process import PROC
 
 # The poll interval; the shortest actions take a few milliseconds.
@@ -51,7 +52,7 @@ class ActionKiller:
                     time.sleep(after_s)
                     with contextlib.suppress(FileNotFoundError, ProcessLookupError):
                         if is_running(process):
-                            signal.pidfd_send_signal(process, number)
+                            send_signal(process, number)
                             return name
             time.sleep(LOOK_S)
         return None

@@ -141,7 +141,7 @@ class History:
         file.write_text(json.dumps(dataclasses.asdict(self), indent=1))
 
     @classmethod
-    def load(cls, file: Path) -> "History":
+    def load(cls, file: Path) -> History:
         """Read a file written by save()."""
         return _made(cls, json.loads(file.read_text()))
 

@@ -79,7 +79,7 @@ def answer(lab: Lab, node: str, *argv: str) -> str | None:
     """Return the output of a quick command; None if it fails, or if the node is off or silent."""
     try:
         return str(lab.exec(node, *argv, timeout_s=_ANSWER_S).stdout)
-    except (LabError, subprocess.TimeoutExpired):
+    except LabError, subprocess.TimeoutExpired:
         return None
 
 

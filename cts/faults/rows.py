@@ -118,7 +118,7 @@ class Row:
     after: Callable[[Lab, Agent, str], None] = _do_nothing
     # A custom runner for faults that rules cannot express. It gets the AgentTester and the
     # row, and yields the cells; required() is not used for them.
-    custom_runner: Callable[[Any, "Row"], Iterator[Any]] | None = None
+    custom_runner: Callable[[Any, Row], Iterator[Any]] | None = None
 
 
 def _expire_credentials(lab: Lab, agent: Agent, action: str) -> None:
@@ -226,11 +226,13 @@ def _cold_caches_for_metadata(rule: Rule) -> dict[str, Any]:
 
 def _permanent(id_: str, what: str, rule: Rule, *says: str, **more: Any) -> Row:
     options = {"says": says, "warns": frozenset((STOP,)), "timeout_ms": SHORT_MS}
-    return Row(id_, what, permanent=True, **_cold_caches_for_metadata(rule) | options | more)
+    fields: dict[str, Any] = {**_cold_caches_for_metadata(rule), **options, **more}
+    return Row(id_, what, permanent=True, **fields)
 
 
 def _temporary(id_: str, what: str, rule: Rule, **more: Any) -> Row:
-    return Row(id_, what, **_cold_caches_for_metadata(rule) | {"traces": (rule.kind,)} | more)
+    fields: dict[str, Any] = {**_cold_caches_for_metadata(rule), "traces": (rule.kind,), **more}
+    return Row(id_, what, **fields)
 
 
 def _without_cache(id_: str, what: str, **more: Any) -> Row:

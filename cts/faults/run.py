@@ -150,7 +150,7 @@ class MatrixRun:
                 left.remove(row)
                 self._add(cells, time.monotonic() - began)
             tester.finish()
-        except (AssertionError, ControlError, LabError, LookupError, OSError):
+        except AssertionError, ControlError, LabError, LookupError, OSError:
             self._record_failure(task, left or task.rows[-1:], traceback.format_exc())
             return False
         return True

@@ -64,7 +64,7 @@ def resources(lab: Lab, since: float) -> set[Resource]:
         for _written, file in saved[first:]:
             try:
                 cib = ET.fromstring(bz2.decompress(file.read_bytes()))
-            except (ValueError, OSError, ET.ParseError):
+            except ValueError, OSError, ET.ParseError:
                 continue  # it is being written, or its node lost the power meanwhile
             found.update(_of_cib(cib))
     return found

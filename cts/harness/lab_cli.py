@@ -35,7 +35,7 @@ def traces(name: str) -> list[str]:
         if entry.name.isdigit() and int(entry.name) != os.getpid():
             try:
                 command = (entry / "cmdline").read_text()
-            except (FileNotFoundError, ProcessLookupError):
+            except FileNotFoundError, ProcessLookupError:
                 continue
             if name in command.split("\0") or f"/{name}" in command:
                 found.append(command)

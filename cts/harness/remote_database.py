@@ -112,7 +112,7 @@ class Site:
             self.set_maintenance(False, self.nodes[0])
 
     @contextlib.contextmanager
-    def closed_to(self, other: "Site") -> Iterator[None]:
+    def closed_to(self, other: Site) -> Iterator[None]:
         """Drop the packets of the other region's nodes, as a security group would."""
         addresses = ",".join(self.lab.topology.member(one).enis[0].ip for one in other.nodes)
         rule = f"type filter hook input priority 0; ip saddr {{ {addresses} }} drop;"

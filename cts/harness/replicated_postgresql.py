@@ -221,7 +221,7 @@ def load(lab: Lab, files: Path = SCENARIOS) -> None:
 @contextlib.contextmanager
 def written_cluster(
     name: str, nodes: int, record: Path, **options: Any
-) -> Iterator[tuple[Lab, "Writer"]]:
+) -> Iterator[tuple[Lab, Writer]]:
     """Run a lab with the ready configuration, replicating databases and a client that writes."""
     with three_zones(name, nodes, **options) as lab:
         prepare(lab)

@@ -90,8 +90,8 @@ class Lab:
         machine_clients: Collection[str] = (),
         package: Path | None = None,
         round_trip_ms: int | None = None,
-        on_failure: Callable[["Lab", Exception], None] = lambda _lab, _error: None,
-    ) -> "Lab":
+        on_failure: Callable[[Lab, Exception], None] = lambda _lab, _error: None,
+    ) -> Lab:
         """Start a lab, as `aws-lab up` does. Without `agents` the nodes have no ocf:aws agents.
 
         `scenario` is a scenario's name or a dictionary of the same form, which then defines the
@@ -155,7 +155,7 @@ class Lab:
 
     @classmethod
     @contextlib.contextmanager
-    def running(cls, name: str, **options: Any) -> Iterator["Lab"]:
+    def running(cls, name: str, **options: Any) -> Iterator[Lab]:
         """Start a lab for the duration of a with statement; the options are those of up()."""
         lab = cls.up(name, **options)
         try:

@@ -98,7 +98,7 @@ class HAProxy:
             raise LabError(f"{self.last_output()} (its configuration is {self._config})")
         try:
             return f"\nPid: {process.pid}\n" in self._ask("show info", generation)
-        except (FileNotFoundError, ConnectionRefusedError):
+        except FileNotFoundError, ConnectionRefusedError:
             return False
 
     def last_output(self) -> str:

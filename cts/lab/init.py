@@ -20,11 +20,6 @@ from lab import booth, clock, netns, stack, syslog, volume, volume_ids, watchdog
 from lab.node import SHUTDOWN_SIGNAL, host_name
 from lab.state import CLEAN_ENV, REPOSITORY, State
 
-CLONE_NEWNS = 0x00020000
-CLONE_NEWUTS = 0x04000000
-CLONE_NEWIPC = 0x08000000
-CLONE_NEWPID = 0x20000000
-CLONE_NEWNET = 0x40000000
 MS_NOSUID, MS_NODEV, MS_NOEXEC = 2, 4, 8
 MS_BIND, MS_REC, MS_SLAVE = 4096, 16384, 1 << 19
 MNT_DETACH = 2
@@ -110,11 +105,7 @@ def _check(result: int, what: str) -> None:
 
 def enter_network(path: Path) -> None:
     with open(path, "rb") as namespace:
-        _check(_libc.setns(namespace.fileno(), CLONE_NEWNET), f"enter {path}")
-
-
-def unshare(flags: int) -> None:
-    _check(_libc.unshare(flags), "unshare")
+        os.setns(namespace, os.CLONE_NEWNET)
 
 
 def _mount(
@@ -296,7 +287,7 @@ def _enter(state: State, node: str, options: dict[str, Any]) -> None:
     """Leave the host's namespaces and enter the node's."""
     directory = state.node(node)
     enter_network(netns.path(state.netns(node)))
-    unshare(CLONE_NEWNS | CLONE_NEWPID | CLONE_NEWIPC | CLONE_NEWUTS)
+    os.unshare(os.CLONE_NEWNS | os.CLONE_NEWPID | os.CLONE_NEWIPC | os.CLONE_NEWUTS)
     _mount("none", "/", flags=MS_REC | MS_SLAVE)
 
     if "stack" in options:

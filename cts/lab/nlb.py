@@ -101,7 +101,7 @@ class Plan:
         """The servers that are health-checked."""
         return {key: server for key, server in self.servers.items() if not server.draining}
 
-    def differs_only_in_servers(self, other: "Plan") -> bool:
+    def differs_only_in_servers(self, other: Plan) -> bool:
         """Return whether the two plans differ at most in their servers, which can change at run
         time.
         """

@@ -10,6 +10,7 @@ from collections.abc import Callable, Collection, Iterator
 from dataclasses import asdict, dataclass
 from pathlib import Path
 
+from lab.pidfd import open_process, send_signal
 from lab.state import LabError, until, write_atomically
 
 END_TIMEOUT_S = 10
@@ -25,12 +26,12 @@ class Process:
     started: int
 
     @classmethod
-    def of(cls, pid: int) -> "Process":
+    def of(cls, pid: int) -> Process:
         """Return the process that has this pid now. Raises ProcessLookupError when there is none."""
         return cls(pid, int(_stat(pid)[19]))
 
     @classmethod
-    def recorded(cls, file: Path) -> "Process | None":
+    def recorded(cls, file: Path) -> Process | None:
         """Return the process that record() wrote to a file, if it is still running."""
         if not file.exists():
             return None
@@ -71,14 +72,14 @@ class Process:
         """The first 15 characters of the program's name; empty if the process has ended."""
         try:
             return (PROC / str(self.pid) / "comm").read_text().rstrip("\n")
-        except (FileNotFoundError, ProcessLookupError):
+        except FileNotFoundError, ProcessLookupError:
             return ""
 
     def signal(self, number: int) -> None:
         """Send a signal to this process, never to a later one with the same pid."""
         with self._pidfd() as pidfd:
             if pidfd is not None:
-                signal.pidfd_send_signal(pidfd, number)
+                send_signal(pidfd, number)
 
     def kill(self) -> None:
         """Kill the process and wait for its end. Killing process 1 of a namespace ends all its
@@ -87,7 +88,7 @@ class Process:
         with self._pidfd() as pidfd:
             if pidfd is None:
                 return
-            signal.pidfd_send_signal(pidfd, signal.SIGKILL)
+            send_signal(pidfd, signal.SIGKILL)
             readable, _, _ = select.select([pidfd], [], [], END_TIMEOUT_S)
             if not readable:
                 raise LabError(f"process {self.pid} did not end within {END_TIMEOUT_S} s")
@@ -95,7 +96,7 @@ class Process:
     @contextlib.contextmanager
     def _pidfd(self) -> Iterator[int | None]:
         try:
-            pidfd = os.pidfd_open(self.pid)
+            pidfd = open_process(self.pid)
         except ProcessLookupError:
             yield None
             return
@@ -119,7 +120,7 @@ def in_namespace(kind: str, inodes: set[int]) -> list[Process]:
                 process = Process.of(int(pid))
                 if process.alive:
                     found.append(process)
-        except (FileNotFoundError, ProcessLookupError, PermissionError):
+        except FileNotFoundError, ProcessLookupError, PermissionError:
             # The process has ended, or its namespaces are not readable: it is none of the lab's.
             continue
     return found
@@ -188,6 +189,6 @@ def _stat(pid: int) -> list[str]:
     """Return the fields of /proc/PID/stat from the third, the state, on (proc(5))."""
     try:
         text = (PROC / str(pid) / "stat").read_text()
-    except (FileNotFoundError, ProcessLookupError):
+    except FileNotFoundError, ProcessLookupError:
         raise ProcessLookupError(f"no process {pid}") from None
     return text.rpartition(")")[2].split()

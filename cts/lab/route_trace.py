@@ -102,7 +102,7 @@ class _Follower:
             return RoutePath(None, tuple(names), str(end))
         return RoutePath(at, tuple(names), None)
 
-    def _next(self, table: _Table) -> "_Table | str":
+    def _next(self, table: _Table) -> _Table | str:
         """Return the next table, or the node that the packet reaches."""
         route = self._route(table)
         if table.of_gateway:

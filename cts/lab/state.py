@@ -11,7 +11,7 @@ import sys
 import time
 from collections.abc import Callable, Iterator
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 
 ROOT = Path("/run/aws-lab")
 REPOSITORY = Path(__file__).resolve().parents[2]
@@ -36,9 +36,6 @@ CLEAN_ENV = {
 }
 
 
-T = TypeVar("T")
-
-
 class LabError(Exception):
     """An error that the user of the lab can understand and fix."""
 
@@ -49,7 +46,7 @@ def slowdown() -> float:
     return min(max(load / USUAL_LOAD, 1), MAX_SLOWDOWN)
 
 
-def until(
+def until[T](
     condition: Callable[[], T | None], timeout_s: float, what: str, interval_s: float = 0.05
 ) -> T:
     """Evaluate `condition` until it is true and return its value.

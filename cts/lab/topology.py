@@ -773,7 +773,7 @@ class TransitGateway:
     region: str
     index: int
     vpcs: dict[Vpc, Subnet]
-    peers: list["TransitGateway"]
+    peers: list[TransitGateway]
 
     @property
     def namespace_part(self) -> str:
@@ -791,7 +791,7 @@ class TransitGateway:
         return f"fe80::2:{self.index:x}"
 
     @property
-    def neighbours(self) -> dict[int, "Vpc | TransitGateway"]:
+    def neighbours(self) -> dict[int, Vpc | TransitGateway]:
         """The neighbours by the number of the kernel routing table for packets from them."""
         return dict(enumerate([*self.vpcs, *self.peers], 100))
 
@@ -890,14 +890,14 @@ class Topology:
     clusters: dict[str, dict[str, Member]]  # the nodes of each cluster
 
     @classmethod
-    def load(cls, state: State) -> "Topology":
+    def load(cls, state: State) -> Topology:
         """Read topology.json. It exists after the daemon has created everything, and changes when a
         node gets a new instance.
         """
         return _parsed(state.topology_json.read_text())
 
     @classmethod
-    def from_document(cls, document: dict[str, Any]) -> "Topology":
+    def from_document(cls, document: dict[str, Any]) -> Topology:
         vpcs = [
             Vpc(
                 name=name,

@@ -10,7 +10,7 @@ from lint.csource import Finding, line_at
 LICENCE = "SPDX-License-Identifier: GPL-2.0-or-later"
 LICENCE_LINES = 3  # "#!", "<?xml" or a coding line may come first
 # The text of the licence, and formats without comments.
-UNMARKED_NAMES = {"COPYING", "changelog", "copyright", "format"}
+UNMARKED_NAMES = {".python-version", "COPYING", "changelog", "copyright", "format"}
 UNMARKED_SUFFIXES = {".json"}
 
 FOREIGN = {

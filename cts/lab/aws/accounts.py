@@ -10,8 +10,6 @@ subnets); Transit Gateways guide, "Transit gateway sharing considerations": only
 the APIs of route tables. A participant sees the gateway and the attachments of its own VPCs.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from typing import Any

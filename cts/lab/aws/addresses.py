@@ -7,8 +7,6 @@ before they change anything. Error codes and texts are EC2's where they are know
 those that EC2's documentation does not give.
 """
 
-from __future__ import annotations
-
 import ipaddress
 from collections.abc import Callable, Iterable, Iterator
 from typing import Any

@@ -6,8 +6,6 @@ headers to sign than some clients, so the list of signed headers comes from the 
 header.
 """
 
-from __future__ import annotations
-
 import calendar
 import hashlib
 import hmac

@@ -7,8 +7,6 @@ contains the addresses of all zones.
 Source: https://repost.aws/knowledge-center/elb-dns-cross-zone-balance-configuration
 """
 
-from __future__ import annotations
-
 import random
 from collections.abc import Callable
 from typing import Any

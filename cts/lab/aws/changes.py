@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Finds the differences between two snapshots of AWS's state, for the lab's event record."""
 
-from __future__ import annotations
-
 from typing import Any
 
 # Key in the snapshot -> kind of the object in an event.

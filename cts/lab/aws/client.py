@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """A client for the control socket of a lab's daemon; it needs the standard library only."""
 
-from __future__ import annotations
-
 import http.client
 import json
 import socket

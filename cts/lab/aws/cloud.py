@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """AWS's state: moto's backends in this process, with the interface that other modules use."""
 
-from __future__ import annotations
-
 import contextlib
 import copy
 import io

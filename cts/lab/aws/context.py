@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Objects that all request handlers of a lab share."""
 
-from __future__ import annotations
-
 import time
 from dataclasses import dataclass, field
 

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """The control API: JSON over HTTP on the lab's unix socket."""
 
-from __future__ import annotations
-
 import datetime
 import json
 import logging

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """The services of the daemon that simulates AWS; lab.aws.__main__ starts it."""
 
-from __future__ import annotations
-
 import json
 import logging
 import math

@@ -4,8 +4,6 @@
 They know the published records of Route 53 and the names of load balancers, and no other names.
 """
 
-from __future__ import annotations
-
 import logging
 import random
 import re

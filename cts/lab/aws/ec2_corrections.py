@@ -6,8 +6,6 @@ accepts. It runs before moto, because moto's ReplaceRoute removes the old target
 the new one. Both use the parameter names of the EC2 Query API.
 """
 
-from __future__ import annotations
-
 import contextlib
 import fnmatch
 import ipaddress

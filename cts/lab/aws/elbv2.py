@@ -6,8 +6,6 @@ targets, and answers DescribeTargetHealth from the balancers' own health checks.
 requests that AWS refuses and moto accepts.
 """
 
-from __future__ import annotations
-
 import itertools
 import re
 import threading

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Errors of AWS's services, and the documents of their protocols."""
 
-from __future__ import annotations
-
 import json
 from xml.sax.saxutils import escape
 

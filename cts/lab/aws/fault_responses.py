@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Applies fault rules to AWS's answers."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -5,8 +5,6 @@ gateway.py (AWS) and imds.py (instance metadata) apply a rule to the answer. `re
 in the node's packet filter, through the callbacks of FaultTable.
 """
 
-from __future__ import annotations
-
 import itertools
 import math
 import random

@@ -4,8 +4,6 @@
 One gateway serves all services and regions.
 """
 
-from __future__ import annotations
-
 import logging
 import re
 import threading

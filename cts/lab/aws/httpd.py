@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """A threaded HTTP/1.1 server that can also truncate, delay or reset its answers."""
 
-from __future__ import annotations
-
 import http.server
 import logging
 import socket

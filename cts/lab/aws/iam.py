@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """What IAM in moto 5.2.5 lacks: decisions with permissions boundaries, their simulation, and limits."""
 
-from __future__ import annotations
-
 import functools
 import re
 from dataclasses import dataclass

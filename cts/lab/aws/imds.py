@@ -4,8 +4,6 @@
 The data are read from moto for each request, so changes of an interface show immediately.
 """
 
-from __future__ import annotations
-
 import base64
 import json
 import secrets

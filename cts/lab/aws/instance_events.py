@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Events that AWS announces in the metadata of an instance before it stops or reboots the instance."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 from typing import Any

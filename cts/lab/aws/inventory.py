@@ -5,8 +5,6 @@ A key is "KIND ID DETAIL", with "in ACCOUNT" at its end for another account. Not
 the time, or on the order of the calls that have led to the state.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from typing import Any

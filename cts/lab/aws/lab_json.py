@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Lookups in lab.json with errors that name the place and the allowed values."""
 
-from __future__ import annotations
-
 from typing import Any
 
 

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Creates instances with their interfaces: those of the lab's machines, and those without one."""
 
-from __future__ import annotations
-
 import ipaddress
 from typing import Any
 
@@ -24,7 +22,7 @@ def interfaces(
 ) -> list[dict[str, Any]]:
     """Create the interfaces of a machine of lab.json; returns their entries for the topology."""
     ec2 = cloud.client("ec2", machine["region"])
-    primary = {key: machine.get(key) for key in ("subnet", "ip", "ip6")}
+    primary: dict[str, Any] = {key: machine.get(key) for key in ("subnet", "ip", "ip6")}
     groups = [
         lookup(vpc.get("security_groups", {}), group, f"{name}: security group")["id"]
         for group in machine.get("security_groups", [])

@@ -1,19 +1,12 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Opens sockets in another network namespace."""
 
-from __future__ import annotations
-
-import ctypes
 import os
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
-from typing import TypeVar
-
-_CLONE_NEWNET = 0x40000000
-Result = TypeVar("Result")
 
 
-def open_in_namespace(netns: str | None, opener: Callable[[], Result]) -> Result:
+def open_in_namespace[Result](netns: str | None, opener: Callable[[], Result]) -> Result:
     """Run `opener` inside a network namespace, given by its path (None is this process's), and
     return its result.
 
@@ -23,14 +16,8 @@ def open_in_namespace(netns: str | None, opener: Callable[[], Result]) -> Result
         return opener()
 
     def enter_and_open() -> Result:
-        libc = ctypes.CDLL(None, use_errno=True)
-        handle = os.open(netns, os.O_RDONLY | os.O_CLOEXEC)
-        try:
-            if libc.setns(handle, _CLONE_NEWNET) != 0:
-                number = ctypes.get_errno()
-                raise OSError(number, os.strerror(number), netns)
-        finally:
-            os.close(handle)
+        with open(netns, "rb") as namespace:
+            os.setns(namespace, os.CLONE_NEWNET)
         return opener()
 
     with ThreadPoolExecutor(1) as pool:

@@ -4,8 +4,6 @@
 A token is opaque. It is valid for a limited time, and only for the request that returned it.
 """
 
-from __future__ import annotations
-
 import json
 import secrets
 import time

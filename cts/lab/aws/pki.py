@@ -3,8 +3,6 @@
 one.
 """
 
-from __future__ import annotations
-
 import datetime
 import ipaddress
 from pathlib import Path

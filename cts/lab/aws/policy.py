@@ -5,8 +5,6 @@ Documents with unsupported elements are refused when they are loaded, so that a 
 more or less than on AWS.
 """
 
-from __future__ import annotations
-
 import enum
 import fnmatch
 import functools

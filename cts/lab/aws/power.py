@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Stop, Start, Reboot and TerminateInstances switch the lab's machines."""
 
-from __future__ import annotations
-
 import logging
 import math
 import threading

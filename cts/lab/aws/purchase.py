@@ -6,8 +6,6 @@ Sources: EC2 User Guide, "Manage your Spot Instances" and "Enable stop protectio
 instances"; the texts are those that users report.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Any
 

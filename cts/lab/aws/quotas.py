@@ -4,8 +4,6 @@
 The lab enforces them, and tests compare a request log with them.
 """
 
-from __future__ import annotations
-
 import bisect
 import threading
 import time

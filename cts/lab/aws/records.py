@@ -5,8 +5,6 @@ A zone's record sets are a dictionary from Key to the API's ResourceRecordSet, a
 model, with names in the form that Route 53 stores.
 """
 
-from __future__ import annotations
-
 import copy
 import ipaddress
 import re

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """The request log, for counting calls and sequential round trips."""
 
-from __future__ import annotations
-
 import re
 import threading
 import time

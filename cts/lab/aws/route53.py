@@ -5,8 +5,6 @@ moto stores the zones. This module answers requests about their record sets: a b
 one transaction, and PENDING until the name servers have it. The API shows it immediately.
 """
 
-from __future__ import annotations
-
 import contextlib
 import secrets
 import string

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Security groups: the checks that moto 5.2.5 lacks, and their part of the snapshot."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import Any

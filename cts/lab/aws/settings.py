@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Settings that change the behaviour of the lab's AWS."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 

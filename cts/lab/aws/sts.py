@@ -4,8 +4,6 @@
 moto's STS ignores trust policies, so these calls are answered here.
 """
 
-from __future__ import annotations
-
 import base64
 import json
 import re
@@ -67,7 +65,7 @@ class Issuer:
                 _decode(signature), signed.encode(), padding.PKCS1v15(), hashes.SHA256()
             )
             claims = json.loads(_decode(signed.partition(".")[2]))
-        except (InvalidSignature, ValueError):
+        except InvalidSignature, ValueError:
             text = "The ID Token provided is not a valid JWT. "
             text += "(You may see this error if you sent an Access Token)"
             raise AwsError("InvalidIdentityToken", text, 400) from None

@@ -7,8 +7,6 @@ its backend, where moto's CreateRoute and stale reads find them. Each side of a 
 in its own region. transit_gateways_api.py has the actions.
 """
 
-from __future__ import annotations
-
 import functools
 import ipaddress
 from collections.abc import Callable, Iterator

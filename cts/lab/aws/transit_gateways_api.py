@@ -6,8 +6,6 @@ attachment, a gateway that is being modified) are immediate here. Error codes an
 where they are known. A comment marks those that EC2's documentation does not give.
 """
 
-from __future__ import annotations
-
 import fnmatch
 import ipaddress
 from collections.abc import Callable

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Instances that come and go while a lab runs. This is AWS's part; lab.rebuild switches the machines."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from lab.aws import addresses, instances, launch

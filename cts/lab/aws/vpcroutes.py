@@ -5,8 +5,6 @@ The static routes of a gateway's VPN connections are propagated to each route ta
 propagation enabled. A static route to the same destination takes precedence.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from typing import Any
 

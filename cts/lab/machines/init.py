@@ -170,7 +170,7 @@ def main() -> None:
     """Print the pid of process 1, which continues after it has read a line, and prints "ready"."""
     state, name = State(sys.argv[1]), sys.argv[2]
     init.enter_network(netns.path(state.netns(name)))
-    init.unshare(init.CLONE_NEWPID)
+    os.unshare(os.CLONE_NEWPID)
     if pid := os.fork():
         print(pid, flush=True)
     elif sys.stdin.readline():

@@ -420,7 +420,7 @@ signal.pause()
 @pytest.mark.parametrize("queue", ["empty", "full"])
 def test_name_taken_by_another_user(probe: Runner, machines: Lab, queue: str) -> None:
     """The process is not mistaken for the listener, gets no signal, and makes no stop fail."""
-    argv = [*as_user(NOBODY), sys.executable, "-c", TAKE_NAME, queue]
+    argv = [*as_user(NOBODY), "python3", "-c", TAKE_NAME, queue]
     with running(machines, "n1", *argv, stdout=-1) as other:
         assert other.stdout.readline() == b"taken\n"
         assert probe.monitor("n1").code == NOT_RUNNING
@@ -440,7 +440,7 @@ print(len(control.recv(1024)))
 
 
 def test_other_users_cannot_drain(here: Runner, machines: Lab) -> None:
-    refused = machines.exec("n1", *as_user(NOBODY), sys.executable, "-c", DRAIN, check=False)
+    refused = machines.exec("n1", *as_user(NOBODY), "python3", "-c", DRAIN, check=False)
     # The connection was closed before or after the request.
     assert refused.stdout == "0\n" or re.search("BrokenPipe|ConnectionReset", refused.stderr)
     assert here.monitor("n1").code == OK

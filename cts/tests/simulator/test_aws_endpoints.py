@@ -1246,8 +1246,7 @@ def test_request_has_ended_when_its_answer_is_there(aws: Aws) -> None:
         client.describe_vpcs()
         answered.append(time.monotonic())
     ended = [entry["ended"] for entry in aws.control.requests()]
-    assert len(ended) == len(answered)
-    assert all(map(operator.le, ended, answered))
+    assert all(map(operator.le, ended, answered, strict=True))
 
 
 def test_requests_have_their_parameters_without_secrets(aws: Aws, ec2: Any) -> None:

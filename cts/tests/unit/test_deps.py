@@ -1,10 +1,11 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""cts/deps installs what replaces the packages that Ubuntu 24.04 lacks."""
+"""cts/deps installs what replaces the packages that Ubuntu 24.04 lacks, and needs a recent Python."""
 
 import os
 import re
 import shutil
 import subprocess
+import sys
 from pathlib import Path
 
 import pytest
@@ -26,22 +27,44 @@ PROGRAMS = {
         done
         printf '%s\\n' "$@" >>"$STATE/installed"
         """,
-    "python": 'mkdir -p "$4/bin" && cp "$STATE/pip" "$4/bin"',
+    "python": """
+        case $1 in
+        -c) echo "$STATE/python" ;;
+        *) mkdir -p "$4/bin" && cp "$STATE/pip" "$STATE/python" "$4/bin" ;;
+        esac""",
     "pip": 'echo "$4" >>"$STATE/installed" && touch "${0%/*}/aws"',
 }
 
 
-def deps(top: Path, unknown: str) -> str:
-    """Run a copy of cts/deps on a Debian without packages; returns its output."""
+@pytest.fixture
+def top(tmp_path: Path) -> Path:
+    """A copy of cts/deps on a Debian without packages."""
+    for name, text in PROGRAMS.items():
+        (tmp_path / name).write_text(f"#!/bin/sh\n{text}\n")
+        (tmp_path / name).chmod(0o755)
+    (tmp_path / "os-release").write_text("ID=debian\n")
+    for unpacked in ("sbd", "monitoring", "csync2"):
+        (tmp_path / ".venv" / unpacked).mkdir(parents=True)
+    (tmp_path / "cts").mkdir()
+    for file in ("cts/deps", ".python-version"):
+        shutil.copy(REPOSITORY / file, tmp_path / file)
+    for folder in ("cts", ".venv"):
+        (tmp_path / folder / "requirements.txt").touch()
+    return tmp_path
+
+
+def deps(top: Path, unknown: str = "", python: str = "python") -> str:
+    """Run the copy; returns its output."""
     # The script writes into /usr/sbin, so it gets an empty one.
     private = (
         "mount -t tmpfs tmpfs /usr/sbin && mount --bind os-release /etc/os-release && cts/deps"
     )
-    variables = {"STATE": str(top), "UNKNOWN": unknown, "PYTHON": str(top / "python")}
+    variables = {"STATE": str(top), "UNKNOWN": unknown, "PYTHON": str(top / python)}
     return subprocess.check_output(
         ["unshare", "--mount", "sh", "-c", private],
         cwd=top,
         env=variables | {"PATH": f"{top}:{os.defpath}"},
+        stderr=subprocess.STDOUT,
         text=True,
     )
 
@@ -54,24 +77,31 @@ def deps(top: Path, unknown: str) -> str:
     ],
     ids=["debian", "ubuntu"],
 )
-def test_packages_are_installed_once(tmp_path: Path, unknown: str, wanted: str) -> None:
-    for name, text in PROGRAMS.items():
-        (tmp_path / name).write_text(f"#!/bin/sh\n{text}\n")
-        (tmp_path / name).chmod(0o755)
-    (tmp_path / "os-release").write_text("ID=debian\n")
-    for unpacked in ("sbd", "monitoring", "csync2"):
-        (tmp_path / ".venv" / unpacked).mkdir(parents=True)
-    (tmp_path / "cts").mkdir()
-    shutil.copy(REPOSITORY / "cts" / "deps", tmp_path / "cts")
-    for folder in ("cts", ".venv"):
-        (tmp_path / folder / "requirements.txt").touch()
-
-    deps(tmp_path, unknown)
-    installed = re.sub(r"==.*", "==N", (tmp_path / "installed").read_text()).split()
+def test_packages_are_installed_once(top: Path, unknown: str, wanted: str) -> None:
+    deps(top, unknown)
+    installed = re.sub(r"==.*", "==N", (top / "installed").read_text()).split()
     either = [
         name for name in installed if re.fullmatch(r"awscli.*|resource-agents(?!-paf).*", name)
     ]
     assert sorted(either) == wanted.split()
     assert "pacemaker" in installed
-    assert (tmp_path / ".venv/awscli/for-nodes/aws").exists() == ("awscli" in unknown)
-    assert deps(tmp_path, unknown) == "deps: complete\n"
+    assert (top / ".venv/awscli/for-nodes/aws").exists() == ("awscli" in unknown)
+    assert deps(top, unknown) == "deps: complete\n"
+
+
+def test_environment_of_an_older_python_is_made_again(top: Path) -> None:
+    deps(top)
+    # As an older Python answers the question for its version.
+    (top / ".venv/bin/python").write_text("#!/bin/sh\nexit 1\n")
+    assert "installing Python packages" in deps(top)
+    assert deps(top) == "deps: complete\n"
+
+
+@pytest.mark.parametrize("python", ["missing", sys.executable], ids=["missing", "older"])
+def test_nothing_is_installed_without_a_recent_python(top: Path, python: str) -> None:
+    needed = f"3.{sys.version_info.minor + 1}"
+    (top / ".python-version").write_text(f"{needed}\n")
+    with pytest.raises(subprocess.CalledProcessError) as refused:
+        deps(top, python=python)
+    assert f"needs Python {needed} or later, but '{top / python}'" in refused.value.output
+    assert not (top / "installed").exists()

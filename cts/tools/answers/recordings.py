@@ -25,7 +25,7 @@ class Answer:
     root: ET.Element | None  # without namespaces; None if the body is not XML
 
     @classmethod
-    def of(cls, status: int, headers: dict[str, str], body: str) -> "Answer":
+    def of(cls, status: int, headers: dict[str, str], body: str) -> Answer:
         lower = {name.lower(): value.strip() for name, value in headers.items()}
         try:
             root = ET.fromstring(body.strip())

@@ -54,7 +54,7 @@ class Cluster:
     @contextmanager
     def running(
         cls, name: str, layout: Layout, agents: Path, logs: Path, token_ms: int = DEFAULT_TOKEN_MS
-    ) -> Iterator["Cluster"]:
+    ) -> Iterator[Cluster]:
         """Run a cluster for the duration of a with statement. After an error `logs` has its logs."""
         with (
             Lab.running(

@@ -86,5 +86,5 @@ class ProcessWatch:
         try:
             with open(file, "rb", buffering=0) as command_line:
                 return command_line.read(len(self._title)) == self._title
-        except (FileNotFoundError, ProcessLookupError):
+        except FileNotFoundError, ProcessLookupError:
             return False

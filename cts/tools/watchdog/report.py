@@ -83,7 +83,7 @@ def _table(results: list[Result]) -> Iterator[str]:
     widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
     rows.insert(1, tuple("-" * width for width in widths))
     for row in rows:
-        yield f"| {' | '.join(map(str.ljust, row, widths))} |"
+        yield f"| {' | '.join(map(str.ljust, row, widths, strict=True))} |"
 
 
 def _comparison(results: list[Result]) -> judge.SideBySide | None:

@@ -4,8 +4,6 @@
 The properties become parameters of AWS's API, so botocore refuses unknown names and wrong types.
 """
 
-from __future__ import annotations
-
 import ipaddress
 import json
 import secrets

@@ -3,8 +3,6 @@
 a secret from Secrets Manager, and send signals to S3.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 from collections.abc import Callable

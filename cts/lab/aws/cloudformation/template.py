@@ -5,8 +5,6 @@ Source: CloudFormation User Guide, "Template anatomy" and "Intrinsic function re
 that is not implemented here is an error.
 """
 
-from __future__ import annotations
-
 import base64
 import functools
 import ipaddress

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Creates everything in lab.json in moto, and describes the result as topology.json."""
 
-from __future__ import annotations
-
 import copy
 import json
 import re

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Creates the hosted zones of lab.json in Route 53, with their records."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from lab.aws.cloud import Cloud

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Creates the load balancers and target groups of lab.json in moto."""
 
-from __future__ import annotations
-
 import ipaddress
 from typing import Any
 

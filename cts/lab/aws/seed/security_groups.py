@@ -5,8 +5,6 @@ A group is {"in": RULES, "out": RULES}. A rule is [PORT, PEER]: "tcp/22" or "all
 the name of a group. Without "out" a group keeps the rule of AWS that allows all outbound traffic.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from lab.aws.lab_json import lookup

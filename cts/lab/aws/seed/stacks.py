@@ -4,8 +4,6 @@
 A VPC or machine with the key "resource" is that resource of the stack.
 """
 
-from __future__ import annotations
-
 import functools
 import hashlib
 import operator

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Creates the Transit Gateways of lab.json in EC2, with attachments, route tables and peerings."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from lab.aws import transit_gateways

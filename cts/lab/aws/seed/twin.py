@@ -4,8 +4,6 @@
 The twin has the same names and private addresses, other ids, and no machines.
 """
 
-from __future__ import annotations
-
 import copy
 import json
 from typing import Any

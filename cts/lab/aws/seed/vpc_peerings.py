@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Creates the peerings of lab.json between VPCs."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 
