@@ -37,6 +37,11 @@ PKGS      := libqb libcurl libcrypto json-c libxml-2.0 libmnl
 # version, so an agent that was linked with one would not start after an upgrade.
 HEADER_PKGS := pacemaker
 
+# C23, if the compiler knows it. The packages are built by the distributions' own compilers, the oldest of
+# which is gcc 7 (SLES 15), so the sources must also be valid C11. The analysers of `make lint` read them as that.
+OLDEST_STANDARD := -std=gnu11
+STANDARD  := $(shell $(CC) -std=gnu23 -E -x c /dev/null >/dev/null 2>&1 && echo -std=gnu23 || echo $(OLDEST_STANDARD))
+
 WARNINGS  := -Wall -Wextra -Wshadow -Wformat=2 -Wvla -Wstrict-prototypes -Wmissing-prototypes \
              -Wpointer-arith -Wwrite-strings -Wundef
 # gcc 7 (SLES 15) and 8 wrongly warn about the fields that a nested designated initializer omits.
@@ -56,7 +61,7 @@ PKG_LIBS   = $(eval PKG_LIBS := $(shell pkg-config --libs $(PKGS)) -lresolv)$(PK
 
 ALL_CPPFLAGS = -D_GNU_SOURCE -DPCMK_ALLOW_DEPRECATED=0 -Icommon \
                $(patsubst -I%,-isystem%,$(PKG_CFLAGS)) $(CPPFLAGS)
-ALL_CFLAGS   = -std=gnu11 $(CFLAGS) $(WARNINGS) $(WERROR) $(HARDEN) $(SANITIZER)
+ALL_CFLAGS   = $(STANDARD) $(CFLAGS) $(WARNINGS) $(WERROR) $(HARDEN) $(SANITIZER)
 # glibc before 2.34 has the thread functions in a separate library.
 ALL_LDFLAGS  = -pie -pthread -Wl,-z,relro,-z,now -Wl,--as-needed $(LDFLAGS)
 
@@ -642,15 +647,22 @@ lint-rules:
 
 # Tests replace functions of libraries, which is what the analysers warn of.
 lint-tidy: $(B)/pkg-config
-	$(PYTHON_RUN) -m lint.tidy $(SOURCES) -- -std=gnu11 $(ALL_CPPFLAGS)
+	$(PYTHON_RUN) -m lint.tidy $(SOURCES) -- $(OLDEST_STANDARD) $(ALL_CPPFLAGS)
 
 # gcc's own analyser, over what has changed; it finds the same at any level of optimisation, at none
 # the soonest.
 ANALYZED := $(SOURCES:%.c=build/analyzer/%.o)
+# GCC 16 takes a descriptor for valid and then for negative, so it reports those of OCF_CLOSE as leaks. It
+# also reports each dup2() before an exec.
+ANALYZER := -fanalyzer -Wno-analyzer-fd-leak
+# It assumes that errno can be 0 after pipe2() has failed.
+build/analyzer/common/base/program.o: ANALYZER += -Wno-analyzer-fd-use-without-check
+# It overlooks that an initializer sets the rest of an array to zero.
+build/analyzer/common/base/text.o: ANALYZER += -Wno-analyzer-use-of-uninitialized-value
 
 build/analyzer/%.o: %.c $(B)/pkg-config
 	@mkdir -p $(@D)
-	@gcc $(ALL_CPPFLAGS) -std=gnu11 -O0 -fanalyzer -Werror -MMD -MP -c -o $@ $<
+	@gcc $(ALL_CPPFLAGS) $(OLDEST_STANDARD) -O0 $(ANALYZER) -Werror -MMD -MP -c -o $@ $<
 
 lint-analyzer:
 	$(SUBMAKE) $(ANALYZED)
