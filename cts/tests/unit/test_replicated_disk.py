@@ -447,9 +447,8 @@ def test_port_on_the_disk_changes_only_while_the_server_is_stopped(node):
 
 def test_new_disk_with_only_the_signature_of_drbd_has_no_data(node):
     (node.root / "bin/debugfs").unlink()
-    metadata = bytearray(4096)
-    metadata[60:64] = bytes.fromhex("8374026b")
-    (node.root / "volume").write_bytes(bytes(8 << 20) + metadata)
+    (node.root / "volume").write_bytes(bytes(8 << 20))
+    node.run("drbdmeta", "--force", "-", "v08", "volume", "internal", "create-md")
     assert "drbd" in node.run("wipefs", "--no-act", "volume")
     script = f"""{steps("node/disk-facts", name="db", minor=0, prefix="", directory="srv")}
         partition=$PWD/volume; import_record; has_data || echo empty"""
