@@ -667,14 +667,11 @@ def test_silent_resolver_is_no_fault_at_level_0(here: Runner, cloud: HostedZones
 
 def test_stale_writer_fails_and_reads_again(name: Runner, cloud: HostedZones) -> None:
     """The record changes between the read and the write of a start."""
-    cloud.lab.fault("route53", "slow", action=CHANGE, count=1, param=4000)
+    cloud.lab.fault("route53", "held", action=CHANGE)
     running = name.begin("n2", "start", api_timeout="15s")
-    until(
-        lambda: any(entry["action"] == LIST for entry in running.requests()),
-        END_TIMEOUT_S,
-        "the start to read",
-    )
+    until(lambda: cloud.lab.control.faults()[0]["hits"], END_TIMEOUT_S, "the start to write")
     cloud.put(cloud.zone(), record(DB, "A", "192.0.2.77", ttl=77))
+    cloud.lab.clear_faults()
     started = name.end(running)
     assert started.code == OK
     made = [entry for entry in started.requests if entry["action"] in (LIST, CHANGE)]
