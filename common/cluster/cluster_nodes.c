@@ -11,9 +11,16 @@
 #include "base/parse.h"
 #include "cluster/cib.h"
 
+#include <arpa/inet.h>
 #include <stdio.h>
 
 /* --- Corosync ------------------------------------------------------------------------------- */
+
+/* The keys of the members in Corosync 3 and 2. corosync-cmapctl ignores a prefix without keys. */
+#define MEMBERS_3 "runtime.members"
+#define MEMBERS_2 "runtime.totem.pg.mrp.srp.members"
+
+#define CLEAR_HIGH_BIT "totem.clear_node_high_bit"
 
 /*
  * Look up a value in the output of corosync-cmapctl, whose lines have the form "LIST.N.KEY (TYPE) =
@@ -24,7 +31,7 @@ static const char *
 cmap_value(const struct buf *cmap, const char *list, uint64_t n, const char *key,
            char ret[CLUSTER_NODE_NAME_MAX])
 {
-    char start[64];
+    char start[96];
     const char *line = NULL;
 
     (void)snprintf(start, sizeof(start), "\n%s.%llu.%s (", list, (unsigned long long)n, key);
@@ -33,6 +40,14 @@ cmap_value(const struct buf *cmap, const char *list, uint64_t n, const char *key
         ret[0] = '\0';
     }
     return ret;
+}
+
+static const char *
+member_value(const struct buf *cmap, uint64_t id, const char *key, char ret[CLUSTER_NODE_NAME_MAX])
+{
+    return cmap_value(cmap, MEMBERS_3, id, key, ret)[0] != '\0'
+               ? ret
+               : cmap_value(cmap, MEMBERS_2, id, key, ret);
 }
 
 /* Find the address that Corosync has for a current or former member: "r(0) ip(10.0.0.1) ...". */
@@ -44,7 +59,7 @@ find_used_address(const struct buf *cmap, uint64_t id, unsigned link, struct add
     const char *found = NULL;
 
     (void)snprintf(text, sizeof(text), "r(%u)", link);
-    found = strstr(cmap_value(cmap, "runtime.members", id, "ip", all), text);
+    found = strstr(member_value(cmap, id, "ip", all), text);
     return found != NULL && sscanf(found, "%*s ip(%255[^)]", text) == 1 && addr_parse(text, ret);
 }
 
@@ -84,21 +99,33 @@ find_addresses(const struct buf *cmap, unsigned i, struct deadline d, struct clu
 }
 
 /*
- * Read the node list of corosync.conf. A node's name may be missing from this list, in which case
- * Pacemaker uses the host name.
+ * Return the id that Corosync 2 gives to a node without `nodeid`: its first IPv4 address as a
+ * number. Source: corosync.conf(5), "nodeid" and "clear_node_high_bit".
  */
+static uint64_t
+id_of_address(const struct buf *cmap, const struct cluster_node *node)
+{
+    bool clears_bit = strstr(buf_str(cmap), "\n" CLEAR_HIGH_BIT " (str) = yes") != NULL;
+    uint32_t id = 0;
+
+    if (node->addresses[0].family == AF_INET) {
+        memcpy(&id, node->addresses[0].ip.bytes, sizeof(id));
+    }
+    return ntohl(id) & (clears_bit ? INT32_MAX : UINT32_MAX);
+}
+
 static bool
 has_joined(const struct buf *cmap, uint64_t id)
 {
     char status[CLUSTER_NODE_NAME_MAX];
 
-    return strcmp(cmap_value(cmap, "runtime.members", id, "status", status), "joined") == 0;
+    return strcmp(member_value(cmap, id, "status", status), "joined") == 0;
 }
 
 bool
 cluster_node_is_still_member(const struct cluster_node *node, struct deadline d)
 {
-    static const char *const argv[] = {"corosync-cmapctl", "runtime.members.", NULL};
+    static const char *const argv[] = {"corosync-cmapctl", MEMBERS_3 ".", MEMBERS_2 ".", NULL};
     OCF_BUF struct buf cmap = BUF_INIT(CIB_OUTPUT_MAX);
     struct err e = {0};
 
@@ -106,24 +133,32 @@ cluster_node_is_still_member(const struct cluster_node *node, struct deadline d)
     return cib_ask(argv, d, &cmap, &e) == 0 && has_joined(&cmap, node->corosync_id);
 }
 
+/*
+ * Read the node list of corosync.conf. A node's name may be missing from this list, in which case
+ * Pacemaker uses the host name.
+ */
 static int
 read_members(struct deadline d, struct cluster_nodes *ret, struct err *e)
 {
-    static const char *const argv[] = {"corosync-cmapctl", "nodelist.", "runtime.members.", NULL};
+    static const char *const argv[] = {"corosync-cmapctl", "nodelist.",    MEMBERS_3 ".",
+                                       MEMBERS_2 ".",      CLEAR_HIGH_BIT, NULL};
     OCF_BUF struct buf cmap = BUF_INIT(CIB_OUTPUT_MAX);
 
     buf_adds(&cmap, "\n");
     TRY(cib_ask(argv, d, &cmap, e));
     for (unsigned i = 0; i < CLUSTER_NODES_MAX; i++) {
         struct cluster_node new = {0};
-        char id[CLUSTER_NODE_NAME_MAX];
+        char text[CLUSTER_NODE_NAME_MAX];
+        bool has_id =
+            parse_number(cmap_value(&cmap, "nodelist.node", i, "nodeid", text), &new.corosync_id);
 
-        if (!parse_number(cmap_value(&cmap, "nodelist.node", i, "nodeid", id), &new.corosync_id)) {
+        if (!has_id && cmap_value(&cmap, "nodelist.node", i, "ring0_addr", text)[0] == '\0') {
             break;
         }
         (void)cmap_value(&cmap, "nodelist.node", i, "name", new.name);
-        new.is_member = has_joined(&cmap, new.corosync_id);
         find_addresses(&cmap, i, d, &new);
+        new.corosync_id = has_id ? new.corosync_id : id_of_address(&cmap, &new);
+        new.is_member = has_joined(&cmap, new.corosync_id);
         ARRAY_PUSH(&ret->items, &ret->n, &new);
     }
     return 0;

@@ -84,7 +84,8 @@ cluster_nodes_read_joins_corosync_and_the_configuration(void **state)
     assert_null(cluster_nodes_find_instance(&all, "i-0123456789abcdef0"));
     /* Only the host name of the node that Corosync has never seen is resolved. */
     assert_string_equal(fake_program_arguments(),
-                        "nodelist.\nruntime.members.\nahosts\nn3.example\n"
+                        "nodelist.\nruntime.members.\nruntime.totem.pg.mrp.srp.members.\n"
+                        "totem.clear_node_high_bit\nahosts\nn3.example\n"
                         "--query\n--scope=nodes\n");
 }
 
@@ -122,12 +123,72 @@ cluster_nodes_read_needs_only_one_of_both(void **state)
     assert_null(all.items);
 }
 
+/* Like corosync-cmapctl, print the keys that begin with an argument. */
+#define CMAP_OF(keys) "for prefix; do printf '%s\\n' " keys " | grep \"^$prefix\"; done; exit 0"
+
+/* The keys are those of exec/main.c in Corosync 2.4.6. */
+#define MEMBER_OF_2_4(id, address, status)                                                         \
+    " 'runtime.totem.pg.mrp.srp.members." id ".ip (str) = r(0) ip(" address ") '"                  \
+    " 'runtime.totem.pg.mrp.srp.members." id ".status (str) = " status "'"
+
+static void
+members_of_corosync_2_are_known(void **state)
+{
+    OCF_CLEANUP(cluster_nodes_done) struct cluster_nodes all = {0};
+    struct err e = {0};
+
+    (void)state;
+    fake_program("corosync-cmapctl",
+                 CMAP_OF("'nodelist.node.0.nodeid (u32) = 1' "
+                         "'nodelist.node.0.ring0_addr (str) = n1' "
+                         "'nodelist.node.1.nodeid (u32) = 2' "
+                         "'nodelist.node.1.ring0_addr (str) = n2'" MEMBER_OF_2_4(
+                             "1", "10.0.2.10", "joined") MEMBER_OF_2_4("2", "10.0.4.10", "left")));
+    fake_program("cibadmin", CIB);
+    fake_program("getent", "exit 2");
+    assert_int_equal(cluster_nodes_read(soon(), &all, &e), 0);
+    assert_true(all.items[0].is_member && !all.items[1].is_member);
+    assert_node(&all, "n2", "10.0.4.10", "i-0123456789abcdef2");
+    assert_true(cluster_node_is_still_member(&all.items[0], soon()));
+    assert_false(cluster_node_is_still_member(&all.items[1], soon()));
+}
+
+static void
+node_without_a_number_has_that_of_its_address(void **state)
+{
+#define NODE "'nodelist.node.0.ring0_addr (str) = 172.31.0.10'"
+    static const struct {
+        const char *cmap;
+        const char *cib;
+    } cases[] = {
+        {CMAP_OF(NODE MEMBER_OF_2_4("2887712778", "172.31.0.10", "joined")),
+         "echo '<nodes><node id=\"2887712778\" uname=\"n1\"/></nodes>'"},
+        {CMAP_OF(NODE " 'totem.clear_node_high_bit (str) = yes'" MEMBER_OF_2_4(
+             "740229130", "172.31.0.10", "joined")),
+         "echo '<nodes><node id=\"740229130\" uname=\"n1\"/></nodes>'"},
+    };
+
+    (void)state;
+    for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+        OCF_CLEANUP(cluster_nodes_done) struct cluster_nodes all = {0};
+        struct err e = {0};
+
+        fake_program("corosync-cmapctl", cases[i].cmap);
+        fake_program("cibadmin", cases[i].cib);
+        assert_int_equal(cluster_nodes_read(soon(), &all, &e), 0);
+        assert_node(&all, "n1", "172.31.0.10", "");
+        assert_true(all.items[0].is_member);
+    }
+}
+
 int
 main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(cluster_nodes_read_joins_corosync_and_the_configuration),
         cmocka_unit_test(cluster_nodes_read_needs_only_one_of_both),
+        cmocka_unit_test(members_of_corosync_2_are_known),
+        cmocka_unit_test(node_without_a_number_has_that_of_its_address),
     };
 
     return cmocka_run_group_tests(tests, fake_program_setup, fake_program_teardown);
