@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
  * Check the settings of a DRBD disk on this node: that it has a shared secret, and that its handler
- * fence-peer can read the node states of this node's Pacemaker.
+ * fence-peer can read the node states of this node's Pacemaker, and never gives up.
  */
 #include "base/program.h"
 #include "check/node_checks.h"
@@ -44,6 +44,7 @@ pacemaker_writes_times(struct deadline d, bool *ret, struct err *e)
 struct settings {
     char handler[PATH_MAX]; /* its program, or "" */
     bool lacks_secret;
+    bool awaits_fencing; /* writes are suspended while the handler runs */
 };
 
 /* The settings stay empty if this node lacks the disk. */
@@ -80,6 +81,9 @@ read_settings(const struct cib *c, const struct xml_node *resource, struct deadl
     (void)snprintf(ret->handler, PATH_MAX, "%.*s", (int)strcspn(command, " \t"), command);
     ret->lacks_secret =
         xml_select(xml_root(dump, NULL), ".//option[@name='cram-hmac-alg']") == NULL;
+    ret->awaits_fencing =
+        xml_select(xml_root(dump, NULL),
+                   ".//option[@name='fencing'][@value='resource-and-stonith']") != NULL;
     xml_wipe(dump); /* it may have the shared secret */
     return 0;
 }
@@ -97,21 +101,24 @@ check_settings(const struct cib *c, const struct xml_node *resource, const char 
     if (settings.lacks_secret) {
         FINDING(ret, "disk-without-secret", "resource", resource_id(resource));
     }
-    TRY(pacemaker_writes_times(d, &has_times, e));
-    if (!has_times) {
-        return 0;
-    }
     /* drbd-fence-peer needs no trial, and a trial of an unknown handler might fence a node. */
     if (strcmp(basename(handler), "crm-fence-peer.sh") != 0 &&
         strcmp(basename(handler), "crm-fence-peer.9.sh") != 0) {
         return 0;
     }
-    rc = program_run((const char *const[]){trial, handler, NULL}, NULL, cib_deadline(d), NULL, e);
+    TRY(pacemaker_writes_times(d, &has_times, e));
+    if (has_times) {
+        rc = program_run((const char *const[]){trial, handler, NULL}, NULL, cib_deadline(d), NULL,
+                         e);
+    }
     TRY(rc);
     if (rc == TRIAL_HANDLER_WAITS) {
         FINDING(ret, "drbd-handler-too-old", "resource", resource_id(resource), "handler", handler);
     } else if (rc != 0) {
         return err_set(e, ERR_SYSTEM, "%s is missing, or has failed in a trial", handler);
+    } else if (settings.awaits_fencing) {
+        FINDING(ret, "drbd-handler-gives-up", "resource", resource_id(resource), "handler",
+                handler);
     }
     return 0;
 }

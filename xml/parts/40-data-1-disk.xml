@@ -120,9 +120,9 @@
       ja="ノードが一時的に応答しなくても、2 秒 (既定では 0.5 秒) までは接続を維持する。"/>
     <line text="    }" if="!asynchronous"/>
     <line text="    handlers {" if="!asynchronous"/>
-    <line text='        fence-peer "/usr/libexec/ocf-aws/drbd-fence-peer /usr/lib/drbd/crm-fence-peer{handler.{version}}.sh --timeout=86400 --dc-timeout=86500";' if="!asynchronous"
-      en="After its timeouts, 90 s by default, the handler lets writes go on without fencing. If the other node then takes over, these writes are lost. A day is long enough for any fencing. `drbd-fence-peer` lets an older handler read the node states of Pacemaker 2.1.7 and later."
-      ja="タイムアウト (既定では 90 秒) を過ぎると、ハンドラーはフェンシングを待たずに書き込みを再開させる。その後に相手ノードが引き継ぐと、再開後の書き込みが失われるため、十分に長い 1 日とする。`drbd-fence-peer` は、古いハンドラーでも Pacemaker 2.1.7 以降のノード状態を読めるようにする。"/>
+    <line text='        fence-peer "/usr/libexec/ocf-aws/drbd-fence-peer /usr/lib/drbd/crm-fence-peer{handler.{version}}.sh --timeout=2000000000 --dc-timeout=2000000000";' if="!asynchronous"
+      en="The handler waits for the fencing without a limit, because writes that go on without it are lost if the other node takes over. `drbd-fence-peer` enforces these timeouts, and lets an older handler read the node states of Pacemaker 2.1.7 and later."
+      ja="フェンシングを待たずに再開した書き込みは、相手ノードが引き継ぐと失われるため、ハンドラーは無期限に待つ。`drbd-fence-peer` は、このタイムアウト値を強制し、古いハンドラーでも Pacemaker 2.1.7 以降のノード状態を読めるようにする。"/>
     <line text='        unfence-peer "/usr/lib/drbd/crm-unfence-peer{handler.{version}}.sh";' if="!asynchronous"
       en="Removes the constraint when both disks are up to date."
       ja="両方のディスクが最新になると、制約を削除する。"/>

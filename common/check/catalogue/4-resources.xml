@@ -266,11 +266,19 @@
   <finding id="drbd-handler-too-old" scope="resource" severity="error" failover="impossible">
     <cause>{resource} cannot fail over, and its writes hang when the other node is lost: {handler} cannot read the node states of this Pacemaker</cause>
     <cause-ja>{resource} はフェイルオーバーできず、相手ノードが停止すると書き込みも止まります。{handler} が、この Pacemaker のノード状態を読み取れません</cause-ja>
-    <remedy>on each node, put /usr/libexec/ocf-aws/drbd-fence-peer before the handler in DRBD's configuration, or install drbd-utils 9.28 or later</remedy>
-    <remedy-ja>各ノードで、DRBD の設定のハンドラーの前に /usr/libexec/ocf-aws/drbd-fence-peer を追加するか、drbd-utils 9.28 以降をインストールする</remedy-ja>
+    <remedy>on each node, put /usr/libexec/ocf-aws/drbd-fence-peer before the handler in DRBD's configuration</remedy>
+    <remedy-ja>各ノードで、DRBD の設定のハンドラーの前に /usr/libexec/ocf-aws/drbd-fence-peer を追加する</remedy-ja>
     <command>sed -i 's|"/usr/lib/drbd/crm-fence-peer|"/usr/libexec/ocf-aws/drbd-fence-peer /usr/lib/drbd/crm-fence-peer|' /etc/drbd.d/*</command>
     <details>Pacemaker 2.1.7 has changed the form of the node states. DRBD uses the new setting without a restart.</details>
     <details-ja>Pacemaker 2.1.7 でノード状態の形式が変わりました。新しい設定は、DRBD を再起動しなくても有効になります。</details-ja>
+    <page>set-up/drbd.md#the-fence-peer-handler</page>
+  </finding>
+  <finding id="drbd-handler-gives-up" scope="resource" severity="warning">
+    <cause>{resource} can lose writes if fencing takes long: after its timeout, {handler} lets them go on without fencing</cause>
+    <cause-ja>フェンシングが長引くと、{resource} の書き込みが失われるおそれがあります。{handler} は、タイムアウト後にフェンシングを待たずに書き込みを再開させます</cause-ja>
+    <remedy>on each node, put /usr/libexec/ocf-aws/drbd-fence-peer before the handler in DRBD's configuration; DRBD needs no restart</remedy>
+    <remedy-ja>各ノードで、DRBD の設定のハンドラーの前に /usr/libexec/ocf-aws/drbd-fence-peer を追加する。DRBD の再起動は不要</remedy-ja>
+    <command>sed -i 's|"/usr/lib/drbd/crm-fence-peer|"/usr/libexec/ocf-aws/drbd-fence-peer /usr/lib/drbd/crm-fence-peer|' /etc/drbd.d/*</command>
     <page>set-up/drbd.md#the-fence-peer-handler</page>
   </finding>
   <finding id="check-on-drbd" scope="resource" severity="warning">

@@ -16,8 +16,10 @@
 #define DUMP(command)                                                                              \
     "echo a warning >&2; echo \"<resource name='db'><section name='handlers'>"                     \
     "<option name='fence-peer' value='" command "'/></section>" SECRET "</resource>\""
-#define DIRECT DUMP("/usr/lib/drbd/crm-fence-peer.sh --timeout=86400")
+#define DIRECT              DUMP("/usr/lib/drbd/crm-fence-peer.sh --timeout=86400")
+#define SUSPENDING(command) DUMP(command "'/><option name='fencing' value='resource-and-stonith")
 
+#define GIVES_UP    "drbd-handler-gives-up"
 #define WAITS       "exit 10"
 #define TOO_OLD     "drbd-handler-too-old"
 #define NOT_CHECKED "drbd-handler-not-checked"
@@ -37,6 +39,12 @@ static const struct {
     {"new handler", WITH_TIMES, DIRECT, "test \"$*\" = /usr/lib/drbd/crm-fence-peer.sh", ""},
     {"wrapper", WITH_TIMES, DUMP("/usr/libexec/ocf-aws/drbd-fence-peer /x/crm-fence-peer.sh"),
      WAITS, ""},
+    {"timeouts", WITH_TIMES, SUSPENDING("/x/crm-fence-peer.sh --timeout=86400"), "true", GIVES_UP},
+    {"timeouts with Pacemaker 2.1.6", PACEMAKER("3.17.4"), SUSPENDING("/x/crm-fence-peer.9.sh"),
+     WAITS, GIVES_UP},
+    {"timeouts of an old handler", WITH_TIMES, SUSPENDING("/x/crm-fence-peer.sh"), WAITS, TOO_OLD},
+    {"timeouts behind the wrapper", WITH_TIMES,
+     SUSPENDING("/x/drbd-fence-peer /x/crm-fence-peer.sh -t 90"), "true", ""},
     {"other handler", WITH_TIMES, DUMP("/usr/lib/drbd/stonith_admin-fence-peer.sh"), WAITS, ""},
     {"no handler", WITH_TIMES, "echo \"<resource>" SECRET "</resource>\"", WAITS, ""},
     {"no secret", PACEMAKER("3.17.4"), "echo '<resource/>'", WAITS, "disk-without-secret"},

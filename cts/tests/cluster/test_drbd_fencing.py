@@ -69,14 +69,15 @@ def test_check_names_a_handler_that_would_wait_and_its_remedy(cluster, version, 
     old = drbd_handler.without_wrapper(new)
     write(cluster, "/etc/drbd.d/db.res", old)
     monkeypatch.setattr(drbd_handler, "configuration", lambda _: old)
-    if handle(cluster, version) == WAITS:
-        (found,) = findings()
-        assert (found["id"], found["severity"]) == ("drbd-handler-too-old", "error"), found
-        for _ in range(2):
-            cluster.exec("n1", "sh", "-c", found["command"])
-            assert cluster.exec("n1", "cat", "/etc/drbd.d/db.res").stdout == new
-    else:
+    wanted = ("drbd-handler-too-old", "error")
+    if handle(cluster, version) != WAITS:
+        wanted = ("drbd-handler-gives-up", "warning")
         assert_banned_until_up_to_date(cluster, version)
+    (found,) = findings()
+    assert (found["id"], found["severity"]) == wanted, found
+    for _ in range(2):
+        cluster.exec("n1", "sh", "-c", found["command"])
+        assert cluster.exec("n1", "cat", "/etc/drbd.d/db.res").stdout == new
     assert findings() == []
 
 

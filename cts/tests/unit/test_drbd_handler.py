@@ -6,6 +6,7 @@ cluster/test_drbd_fencing.py lets Pacemaker write them.
 """
 
 import os
+import re
 import subprocess
 import xml.etree.ElementTree as ET
 
@@ -56,11 +57,11 @@ def banned(directory):
     return drbd_handler.banned(ET.fromstring(run(directory, "crm_mon", "--output-as=xml").stdout))
 
 
-def fence(directory, version):
+def fence(directory, version, more_stubs=""):
     stubs = directory / "stubs"
     # The handler of DRBD 9 unsets CIB_file to reach the cluster.
     cluster = f'unset() {{ builtin unset "$@"; export CIB_file={directory}/cib.xml; }}'
-    stubs.write_text(drbd_handler.STUBS + NO_DAEMONS + cluster)
+    stubs.write_text(drbd_handler.STUBS + NO_DAEMONS + more_stubs + cluster)
     return run(directory, *drbd_handler.command(version, "fence-peer", str(stubs)))
 
 
@@ -79,6 +80,22 @@ def test_writes_go_on_only_when_the_other_node_cannot_be_promoted(tmp_path, vers
 @pytest.mark.parametrize("version", FILES)
 def test_writes_do_not_go_on_without_an_answer_of_the_cluster(tmp_path, version):
     assert fence(tmp_path, version).returncode == FAILED
+
+
+@pytest.mark.parametrize("version", FILES)
+@pytest.mark.parametrize("options", ["", " --timeout=86400 --dc-timeout=86500"])
+@pytest.mark.parametrize("silent", ["fencing", "DC"])
+def test_writes_still_wait_after_a_year(tmp_path, version, options, silent, monkeypatch):
+    text = re.sub(r" --timeout=\d+ --dc-timeout=\d+", options, drbd_handler.configuration(version))
+    monkeypatch.setattr(drbd_handler, "configuration", lambda _: text)
+    write_cib(tmp_path, "lost")
+    stubs = f"SECONDS={365 * 86400}\n"
+    if silent == "DC":
+        # Only the first query is local. The handler counts the others, and pauses between them.
+        stubs += f"""cibadmin() {{ [ "$1" = -Ql ] && command cibadmin "$@"; }}
+            let() {{ [[ $1 != cibtimeout* ]] || exit {WAITS}; builtin let "$@"; }}\n"""
+    assert fence(tmp_path, version, stubs).returncode == WAITS
+    assert banned(tmp_path) == []
 
 
 def test_wrapper_keeps_the_exit_code_of_cibadmin(tmp_path):

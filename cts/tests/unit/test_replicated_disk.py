@@ -374,7 +374,8 @@ def secrets(node):
     [
         (lambda text: text, 0, "nothing to change"),
         (lambda text: without_wrapper(text).replace("# A", "# Another"), 0, "of this version"),
-        (lambda text: text.replace("--timeout=86400", "--timeout=90"), 0, "stays as it is"),
+        (lambda text: re.sub(r"timeout=\d+", "timeout=86400", text), 0, "of this version"),
+        (lambda text: text.replace("ko-count 3", "ko-count 7"), 0, "stays as it is"),
         (lambda text: text.replace("drbd0", "drbd1"), 1, "is not /dev/drbd0"),
         (lambda text: text.replace("db-drbd", "other"), 1, "belongs to another disk"),
         (lambda text: text.replace("10.0.2.10", "10.0.2.9"), 1, "connected by other addresses"),

@@ -5,9 +5,10 @@ places_of() {
     grep "$place_lines" "$1" | sort
 }
 
-# Earlier versions of ocf-aws ran the handler directly. Such a file is replaced, also while DRBD runs.
+# Earlier versions of ocf-aws ran the handler directly, or with other timeouts. Such a file is replaced, also while DRBD runs.
 tuning_of() {
-    sed -e '/^ *#/d' -e "/$secret_lines/d" -e "/$place_lines/d" -e 's|"/usr/libexec/ocf-aws/drbd-fence-peer |"|' "$1"
+    sed -e '/^ *#/d' -e "/$secret_lines/d" -e "/$place_lines/d" -e 's|"/usr/libexec/ocf-aws/drbd-fence-peer |"|' \
+        -e '/^ *fence-peer /s/ --\(dc-\)\{0,1\}timeout=[0-9]*//g' "$1"
 }
 
 # is_taken MINOR PORT
