@@ -271,6 +271,71 @@ def test_no_record_or_no_id_is_no_restore(node):
     assert agent(node, "start")
 
 
+def image_of_check_partition(node, directory):
+    """Give the small partition the files of a directory, on a newly installed node."""
+    node.run("mkfs.ext4", "-qF", "-d", directory, "by-partlabel/db-check", "2M")
+    (node.root / "bin/debugfs").unlink(missing_ok=True)
+    node.tool("findmnt", "exit 1")
+    shutil.rmtree(node.root / "var/lib/ocf-aws", ignore_errors=True)
+
+
+def monitor_with_mounted_check(node):
+    node.write("check/.Filesystem_status", "")
+    node.write("by-partlabel/db-check", "")
+    node.tool("findmnt", "case $* in *db-check) echo $PWD/check ;; *) exit 1 ;; esac")
+    assert agent(node, "monitor", "interval=20000")
+
+
+@pytest.fixture
+def reinstalled(node):
+    """A new node with the contents of vol-0000000a, which a running disk has had."""
+    node.write("var/lib/ocf-aws/drbd-db.volume", "vol-0000000a\n")
+    monitor_with_mounted_check(node)
+    image_of_check_partition(node, "check")
+    node.drbd(None)
+    return node
+
+
+def test_new_node_starts_on_the_original_volume(reinstalled):
+    assert agent(reinstalled, "start")
+
+
+def test_new_node_refuses_a_snapshot_until_it_is_discarded(reinstalled):
+    node = reinstalled
+    node.attach("vol-0000000b")
+    assert not agent(node, "start", code=1)
+    assert not agent(node, "notify", "notify_operation=start")
+    assert not agent(node, "promote", code=1)
+    node.drbd("Secondary", "Primary")  # started by hand
+    assert not agent(node, "monitor", "interval=20000", code=1)
+    node.drbd(None)
+    assert "erasing" in node.run("mirror", "db", "discard")
+    assert agent(node, "start")
+    monitor_with_mounted_check(node)
+    image_of_check_partition(node, "check")
+    assert agent(node, "start")
+
+
+def test_new_metadata_on_a_snapshot_is_no_restore(reinstalled):
+    node = reinstalled
+    node.attach("vol-0000000b")
+    script = f"""is_removing() {{ false; }}; is_configured() {{ true; }}; change() {{ shift; "$@"; }}
+        {steps("node/helpers", "node/drbd-start", name="db", partition="none", is_new_volume="yes")}"""
+    node.run("sh", "-euc", node.relocated(script))
+    assert agent(node, "start")
+    node.attach("vol-0000000c")
+    assert not agent(node, "start", code=1)
+
+
+def test_new_node_starts_on_a_volume_without_an_id_but_not_on_an_unreadable_one(node):
+    node.drbd(None)
+    image_of_check_partition(node, "srv")
+    assert agent(node, "start")
+    image_of_check_partition(node, "srv")
+    node.write("by-partlabel/db-check", "")
+    assert not agent(node, "start", code=1)
+
+
 def test_id_is_recorded_after_a_change_from_xen_to_nitro(node):
     for volume in ("", "vol-0000000a"):
         node.attach(volume)

@@ -2,8 +2,8 @@
 create_metadata() {
     # drbdadm itself fails for a partition that is missing.
     [ ! -e "$partition" ] || is_blank "$partition" || return 0
-    # An empty volume is no restored one.
-    rm -f "/var/lib/ocf-aws/drbd-$name.volume"
+    # An empty record says that the volume is no restored one, whichever id its other partition has.
+    write_file "/var/lib/ocf-aws/drbd-$name.volume" 644 ''
     # Without --force DRBD takes the random bytes of a new encrypted volume for data.
     drbdadm create-md --force "$name" </dev/null
 }
