@@ -57,7 +57,8 @@ int
 local_server_of_url(const char *url, struct local_server *ret, struct err *e)
 {
     OCF_FREE char *base = must_have(strndup(url, strcspn(url, "?#")));
-    const char *rest = text_after_userinfo(base);
+    /* With a later "@", the "?" or "#" may be in the middle of a password. */
+    const char *rest = strchr(url + strlen(base), '@') != NULL ? "" : text_after_userinfo(base);
     struct local_server s = {.url = url};
     struct http_url parts;
     const char *colon = NULL;

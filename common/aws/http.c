@@ -19,6 +19,7 @@
 
 #define STATUS_MIN         100 /* an HTTP status has three digits: RFC 9110, section 15 */
 #define STATUS_MAX         999
+#define STATUS_PROXY_LOGIN 407
 #define POLL_MAX_MS        1000
 #define IDLE_MAX           64L  /* connections that stay open between requests */
 #define FDS_OWN            12   /* file descriptors that the process needs besides connections */
@@ -172,6 +173,56 @@ must_be_set(CURLcode c)
 #define SET(option, value) must_be_set(curl_easy_setopt(t->easy, (option), (value)))
 
 /*
+ * Return the proxy that is set for a request, or "". libcurl applies no_proxy later.
+ * Source: libcurl-env(3).
+ */
+static const char *
+configured_proxy(const struct http *h, const struct http_request *q)
+{
+    bool tls = text_begins_with(q->url, "https:");
+    const char *const variables[] = {tls ? "https_proxy" : "http_proxy",
+                                     tls ? "HTTPS_PROXY" : "http_proxy", "all_proxy", "ALL_PROXY"};
+
+    if (q->direct || h->options.proxy != NULL) {
+        return q->direct ? "" : h->options.proxy;
+    }
+    for (size_t i = 0; i < ARRAY_LEN(variables); i++) {
+        const char *value = getenv(variables[i]);
+
+        if (value != NULL && *value != '\0') {
+            return value;
+        }
+    }
+    return "";
+}
+
+/*
+ * libcurl refuses a URL whose password has a character such as "@", and quotes that URL in its
+ * error. So it gets user and password apart from the URL. It still decodes "%40" in them.
+ */
+static void
+set_proxy(const struct transfer *t)
+{
+    const char *proxy = configured_proxy(t->h, &t->x->request);
+    const char *host = text_after_userinfo(proxy);
+    size_t name_len = strcspn(proxy, ":@");
+    size_t scheme_len = text_begins_with(proxy + name_len, "://") ? name_len + strlen("://") : 0;
+    OCF_BUF struct buf login = BUF_INIT_SECRET(strlen(proxy) + 1);
+    OCF_BUF struct buf url = BUF_INIT(strlen(proxy) + 1);
+
+    if (host == NULL) {
+        SET(CURLOPT_PROXY, proxy);
+        return;
+    }
+    buf_add(&login, proxy + scheme_len, (size_t)(host - 1 - proxy) - scheme_len);
+    buf_add(&url, proxy, scheme_len);
+    buf_adds(&url, host);
+    SET(CURLOPT_PROXY, url.len > 0 ? url.data : "http://"); /* "" would bypass the proxy */
+    /* libcurl refuses an encoded null character, and the proxy then refuses the request. */
+    (void)curl_easy_setopt(t->easy, CURLOPT_PROXYUSERPWD, buf_str(&login));
+}
+
+/*
  * Set the allowed protocols, the proxy and the trusted certificates of a request. The same TLS
  * settings apply to AWS and to an HTTPS proxy.
  */
@@ -200,7 +251,7 @@ set_security(const struct transfer *t)
         SET(CURLOPT_CAPATH, t->ca_directory);
         SET(CURLOPT_PROXY_CAPATH, t->ca_directory);
     }
-    SET(CURLOPT_PROXY, t->x->request.direct ? "" : options->proxy);
+    set_proxy(t);
     /* Ignore the proxy's answer to CONNECT, so that its Date header is not taken for AWS's time. */
     SET(CURLOPT_SUPPRESS_CONNECT_HEADERS, 1L);
 }
@@ -359,24 +410,31 @@ is_in_no_proxy(const char *url)
 }
 
 /*
- * Return the proxy that libcurl uses for a request, or NULL for a direct connection. Error messages
- * need the proxy's name, and libcurl does not report it, so this function repeats libcurl's rules.
- * Source: libcurl-env(3), CURLOPT_NOPROXY(3).
+ * Return the proxy that libcurl uses for a request, without user and password, or NULL for a direct
+ * connection. libcurl does not report it, so this function repeats libcurl's rules.
+ * Source: CURLOPT_NOPROXY(3).
  */
 static const char *
-proxy_of(const struct http *h, const struct http_request *q)
+proxy_of(const struct transfer *t, CURLcode c)
 {
-    static const char *const variables[] = {"https_proxy", "HTTPS_PROXY", "all_proxy", "ALL_PROXY"};
-    bool tls = strncmp(q->url, "https:", 6) == 0;
-    const char *found = h->options.proxy;
+    const char *proxy = configured_proxy(t->h, &t->x->request);
+    const char *host = text_after_userinfo(proxy);
 
-    if (found == NULL && !tls) {
-        found = getenv("http_proxy");
+    if (*proxy == '\0' || (c != CURLE_COULDNT_RESOLVE_PROXY && is_in_no_proxy(t->x->request.url))) {
+        return NULL;
     }
-    for (size_t i = tls ? 0 : 2; found == NULL && i < ARRAY_LEN(variables); i++) {
-        found = getenv(variables[i]);
-    }
-    return found == NULL || *found == '\0' || q->direct || is_in_no_proxy(q->url) ? NULL : found;
+    return host == NULL ? proxy : host;
+}
+
+static bool
+is_url(const char *text)
+{
+    CURLU *u = must_have(curl_url());
+    CURLUcode c =
+        curl_url_set(u, CURLUPART_URL, text, CURLU_NON_SUPPORT_SCHEME | CURLU_GUESS_SCHEME);
+
+    curl_url_cleanup(u);
+    return c == CURLUE_OK;
 }
 
 /* Check whether a request that went through a proxy has failed before it got past the proxy. */
@@ -470,7 +528,7 @@ static void
 explain(const struct transfer *t, CURLcode c)
 {
     struct http_exchange *x = t->x;
-    const char *proxy = proxy_of(t->h, &x->request);
+    const char *proxy = proxy_of(t, c);
     const char *detail = t->detail[0] != '\0' ? t->detail : curl_easy_strerror(c);
     long tunnel_status = 0;
     char host[HTTP_HOST_MAX];
@@ -489,10 +547,19 @@ explain(const struct transfer *t, CURLcode c)
     if (tunnel_status >= 300) {
         (void)err_set(&x->error, ERR_PROXY, "proxy %s refuses access with HTTP %ld",
                       origin_of(proxy, host), tunnel_status);
-        (void)err_advise(&x->error, "check the access rules of the proxy");
+        if (tunnel_status == STATUS_PROXY_LOGIN) {
+            (void)err_advise(&x->error, "check the password in https_proxy of Pacemaker");
+        } else {
+            (void)err_advise(&x->error, "check the access rules of the proxy");
+        }
         return;
     }
-    describe(x, code_of(c, t), origin_of(proxy, host), true, detail);
+    if (is_url(proxy)) {
+        describe(x, code_of(c, t), origin_of(proxy, host), true, detail);
+    } else {
+        /* Any part of such a text may be a password, and libcurl's message quotes it. */
+        (void)err_set(&x->error, ERR_PROXY, "proxy is not written like http://HOST:PORT");
+    }
     if (x->error.code != -ERR_TLS) {
         x->error.code = -ERR_PROXY;
         (void)err_advise(&x->error, "check the proxy, then %s",

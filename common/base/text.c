@@ -99,6 +99,22 @@ decode(const unsigned char *s, unsigned *ret)
     return c >= forms[more].lowest && is_in_xml(c) ? more + 1 : 0;
 }
 
+/* Return the length of "://USER:PASSWORD@" at the beginning of a text, or 0. */
+static size_t
+login_len(const char *text)
+{
+    const char *user = NULL;
+    const char *end = NULL;
+
+    if (!text_begins_with(text, "://")) {
+        return 0;
+    }
+    user = text + strlen("://");
+    end = memrchr(user, '@', strcspn(user, " \t\r\n"));
+    return end != NULL && memchr(user, ':', (size_t)(end - user)) != NULL ? (size_t)(end + 1 - text)
+                                                                          : 0;
+}
+
 void
 text_one_line(const char *text, char *out, size_t size)
 {
@@ -109,7 +125,10 @@ text_one_line(const char *text, char *out, size_t size)
         size_t len = decode((const unsigned char *)text, &c);
         char shown[16] = {*text};
 
-        if (len == 0) {
+        if (login_len(text) > 0) {
+            len = login_len(text);
+            (void)snprintf(shown, sizeof(shown), "://...@");
+        } else if (len == 0) {
             shown[0] = '?';
         } else if (c < ' ' || (c >= 0x7f && c < 0xa0)) {
             /* C1 characters are replaced too, because a terminal may interpret them as commands. */

@@ -28,7 +28,8 @@ const char *text_after_userinfo(const char *url);
  * \brief Convert a text to one line of printable ASCII
  *
  * A control character becomes a space, a non-ASCII character becomes its code point ("<U+3000>"),
- * and an invalid UTF-8 byte becomes '?'.
+ * and an invalid UTF-8 byte becomes '?'. The user and the password of a URL become "...", because
+ * libraries and other programs quote URLs in their errors.
  *
  * All output of an action must pass through this function, because non-ASCII text can corrupt
  * Pacemaker's XML. In Pacemaker 2.1.5, crm_xml_escape() fails to escape a quote that follows a

@@ -212,6 +212,9 @@ set_url(struct setting s)
 {
     const char *scheme = text_begins_with(s.value, "https") ? "https://" : "http://";
 
+    if (strstr(s.p->name, "proxy") != NULL && text_after_userinfo(s.value) != NULL) {
+        return refuse(s, "http://HOST:PORT, or a password in https_proxy of Pacemaker");
+    }
     if (!text_begins_with(s.value, scheme) || s.value[strlen(scheme)] == '\0' ||
         strpbrk(s.value, " \t\r\n?#@") != NULL) {
         return refuse(s, "http://HOST[:PORT][/PATH] or https://...");

@@ -1406,9 +1406,17 @@ http_proxy_sees_nothing_but_the_host(void **state)
 static void
 http_password_of_a_proxy_is_not_told(void **state)
 {
-    static const char *const proxies[] = {"http://user:pass-word@127.0.0.1:1",
-                                          "http://user:pass-word@host.invalid:1",
-                                          "https://user:pass-word@127.0.0.1:1"};
+    static const char *const proxies[] = {"http://user:first-second@127.0.0.1:1",
+                                          "https://user:first-second@127.0.0.1:1",
+                                          "http://user:first@second@127.0.0.1:1",
+                                          "http://user:first/second@127.0.0.1:1",
+                                          "http://user:first#second@127.0.0.1:1",
+                                          "http://user:first second@127.0.0.1:1",
+                                          "user:first://second@127.0.0.1:1",
+                                          "ftp://user:first-second@127.0.0.1:1",
+                                          "http://user:first-second@127.0.0.1:port",
+                                          "http://user:first-second",
+                                          "http://user:first@second:x"};
 
     (void)state;
     for (size_t i = 0; i < ARRAY_LEN(proxies); i++) {
@@ -1417,9 +1425,51 @@ http_password_of_a_proxy_is_not_told(void **state)
         assert_int_equal(setenv("https_proxy", proxies[i], 1), 0);
         assert_int_equal(ask(&(struct once){.base = tls, .path = "/ok"}, &x), 0);
         (void)unsetenv("https_proxy");
+        print_message("    %s\n", x.error.text);
         assert_true(x.error.code < 0);
-        assert_null(strstr(x.error.text, "pass-word"));
+        assert_null(strstr(x.error.text, "first"));
+        assert_null(strstr(x.error.text, "second"));
     }
+}
+
+static void
+http_proxy_gets_its_password_whether_encoded_or_not(void **state)
+{
+    static const char *const logins[] = {"svc:a@b/c#d", "svc:a%40b%2Fc%23d"};
+
+    (void)state;
+    for (size_t i = 0; i < ARRAY_LEN(logins); i++) {
+        EXCHANGE x = {0};
+        char proxy[128];
+
+        memset(seen, 0, sizeof(*seen));
+        (void)snprintf(proxy, sizeof(proxy), "http://%s@%s", logins[i], plain + strlen("http://"));
+        assert_int_equal(setenv("https_proxy", "", 1), 0); /* counts as not set */
+        assert_int_equal(setenv("HTTPS_PROXY", proxy, 1), 0);
+        assert_int_equal(
+            ask(&(struct once){.base = tls, .path = "/ok", .options = {.ca_file = ca_path}}, &x),
+            0);
+        (void)unsetenv("https_proxy");
+        (void)unsetenv("HTTPS_PROXY");
+        assert_int_equal(x.error.code, 0);
+        assert_non_null(
+            strstr(seen->requests[0], "Proxy-Authorization: Basic c3ZjOmFAYi9jI2Q=\r\n"));
+    }
+}
+
+static void
+http_password_of_a_proxy_goes_to_no_server(void **state)
+{
+    EXCHANGE x = {0};
+
+    (void)state;
+    assert_int_equal(setenv("http_proxy", "http://svc:a@b@127.0.0.1:1", 1), 0);
+    assert_int_equal(setenv("no_proxy", "127.0.0.1", 1), 0);
+    assert_int_equal(ask(&(struct once){.path = "/ok"}, &x), 0);
+    (void)unsetenv("http_proxy");
+    (void)unsetenv("no_proxy");
+    assert_int_equal(x.answer.status, 200);
+    assert_null(strstr(seen->requests[0], "Authorization"));
 }
 
 static void
@@ -1693,6 +1743,8 @@ main(void)
         SERVER_TEST(http_proxy_in_tls_is_checked),
         SERVER_TEST(http_proxy_sees_nothing_but_the_host),
         SERVER_TEST(http_password_of_a_proxy_is_not_told),
+        SERVER_TEST(http_proxy_gets_its_password_whether_encoded_or_not),
+        SERVER_TEST(http_password_of_a_proxy_goes_to_no_server),
         SERVER_TEST(http_certificate_in_ca_file_trusted),
         SERVER_TEST(http_hashed_directory_of_each_system_trusted),
         SERVER_TEST(http_missing_ca_file_is_tls_error),

@@ -84,6 +84,19 @@ err_texts_are_one_line(void **state)
 }
 
 static void
+err_texts_have_no_password_of_a_url(void **state)
+{
+    struct err e = {0};
+
+    (void)state;
+    (void)err_set(&e, ERR_PROXY, "%s", "http://host:80/ for a@b");
+    (void)err_add_detail(&e, "%s", "bad 'http://svc:p@ss/word@proxy:3128'");
+    (void)err_prefix(&e, "%s", "postgresql://app:word@db");
+    assert_string_equal(
+        e.text, "postgresql://...@db: http://host:80/ for a@b (bad 'http://...@proxy:3128')");
+}
+
+static void
 err_texts_are_ascii(void **state)
 {
     static const struct {
@@ -188,6 +201,7 @@ main(void)
         cmocka_unit_test(err_class_unknown_code_is_bug),
         cmocka_unit_test(err_set_clears_what_was_known),
         cmocka_unit_test(err_texts_are_one_line),
+        cmocka_unit_test(err_texts_have_no_password_of_a_url),
         cmocka_unit_test(err_texts_are_ascii),
         cmocka_unit_test(err_of_has_the_text_of_its_code),
         cmocka_unit_test(err_advise_is_one_line_beside_the_text),

@@ -367,6 +367,7 @@ UNIT = {"start": None, "stop": None, "unit": "shop"}
         ({"check_port": "65536"}, WRONG, "allowed is PORT or ADDRESS:PORT"),
         ({"check_port": "::1:80"}, WRONG, "allowed is PORT or ADDRESS:PORT"),
         ({"check_url": "http://me:word@localhost/"}, WRONG, 'check_url="...@localhost/"'),
+        ({"check_url": "http://me:wo#rd@localhost/"}, WRONG, 'check_url="...@"'),
     ],
 )
 def test_wrong_parameter_is_named_and_fences_no_node(
