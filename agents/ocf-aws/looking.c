@@ -61,7 +61,7 @@ show(struct terminal *t, const struct call *call, enum purpose purpose, struct o
     p->service =
         call->argument != NULL && o->services.n == 1 ? o->services.items[0].name : call->argument;
     if (purpose == FOR_REPORT) {
-        view_support(t, o, p);
+        view_support(t, o, p, call->option[OPTION_SCRIPT_OUTPUT] != NULL);
         return STATUS_OK;
     }
     if (call->option[OPTION_BRIEF] != NULL) {
@@ -180,5 +180,6 @@ const struct command command_report = {
     .name = "report",
     .summary = {"what a supporter needs, without secrets",
                 "サポートに必要な情報を、機密情報を除いて出力する"},
+    .options = TAKES(SCRIPT_OUTPUT),
     .run = run_report,
 };

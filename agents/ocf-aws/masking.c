@@ -8,14 +8,29 @@
 #define SNAPSHOT_BEGIN "\n<snapshot "
 #define SNAPSHOT_END   "</snapshot>"
 
+static bool add_xml(const struct secrets *s, const char *text, size_t len, struct buf *ret);
+
+/* Such a line must stay XML, because `ocf-aws status --from` reads it. */
+static bool
+is_own_xml(const char *line)
+{
+    return text_begins_with(line, "<finding ") || text_begins_with(line, "<sender ") ||
+           text_begins_with(line, "<history>");
+}
+
 static void
-add_lines(const struct secrets *s, const char *text, size_t len, struct buf *ret)
+add_lines(const struct secrets *s, const char *text, size_t len,
+          struct buf *ret) /* NOLINT(misc-no-recursion) */
 {
     OCF_BUF struct buf copy = BUF_INIT_SECRET(len + 1);
 
     buf_add(&copy, text, len);
     for (char *rest = copy.data; rest != NULL;) {
-        secrets_mask(s, strsep(&rest, "\n"), ret);
+        const char *line = strsep(&rest, "\n");
+
+        if (!is_own_xml(line) || !add_xml(s, line, strlen(line), ret)) {
+            secrets_mask(s, line, ret);
+        }
         buf_adds(ret, rest == NULL ? "" : "\n");
     }
 }
@@ -56,8 +71,6 @@ has_secret_value(const struct xml_node *n)
     return secrets_may_be_in(name, cib_attribute(n, "value"));
 }
 
-static bool add_xml(const struct secrets *s, const char *text, size_t len, struct buf *ret);
-
 static void
 mask_element(const struct secrets *s, const struct xml_node *n) /* NOLINT(misc-no-recursion) */
 {
@@ -73,8 +86,7 @@ mask_element(const struct secrets *s, const struct xml_node *n) /* NOLINT(misc-n
         /* A short password can be guessed from a digest of the parameters. */
         if (strstr(name, "digest") != NULL || (strcmp(name, "value") == 0 && has_secret_value(n))) {
             buf_adds(&masked, text_begins_with(name, "digest") ? "" : SECRET_MASK);
-        } else if (!text_begins_with(value, "<finding ") ||
-                   !add_xml(s, value, strlen(value), &masked)) {
+        } else {
             add_lines(s, value, strlen(value), &masked);
         }
         if (strcmp(value, buf_str(&masked)) != 0) {
@@ -102,9 +114,9 @@ add_xml(const struct secrets *s, const char *text, size_t len,
 }
 
 void
-masking_add(const struct cib *c, const char *report, struct buf *ret)
+masking_add(const struct cib *c, const char *report, bool spares_output, struct buf *ret)
 {
-    OCF_SECRETS struct secrets s = {0};
+    OCF_SECRETS struct secrets s = {.spares_output = spares_output};
     const char *begin = NULL;
 
     if (c->root != NULL) {

@@ -142,6 +142,40 @@ url_secret(const char *at, const char **ret_begin)
     return (size_t)((end == NULL ? host + len : end) - *ret_begin);
 }
 
+/*
+ * Return where a message begins to quote a script of the user, or NULL. No rule knows the secrets
+ * in such output. It follows the first `sign` after `words`, and takes the rest of the message.
+ */
+static const char *
+script_output(const char *line)
+{
+    static const struct {
+        const char *words;
+        const char *sign;
+    } quotes[] = {{" exited with ", ": "},
+                  {" command got signal ", ": "},
+                  {" command does not exit in time", ": "},
+                  /* A start whose checks fail adds its own output to their error. */
+                  {"check_port: ", ": "},
+                  {"check_url: ", ": "},
+                  {"cannot open a socket: ", ": "},
+                  {"cannot run the check command: ", ": "},
+                  {" and the output", " "},
+                  {"出力:", ""}};
+    const char *first = NULL;
+
+    for (size_t i = 0; i < ARRAY_LEN(quotes); i++) {
+        const char *words = strstr(line, quotes[i].words);
+        const char *sign =
+            words == NULL ? NULL : strstr(words + strlen(quotes[i].words), quotes[i].sign);
+
+        if (sign != NULL && (first == NULL || sign < first)) {
+            first = sign + strlen(quotes[i].sign);
+        }
+    }
+    return first;
+}
+
 /* Find the next secret from `from` on by its form. Returns its length, or 0 if there is none. */
 static size_t
 next_secret(const char *line, const char *from, const char **ret_begin)
@@ -243,13 +277,14 @@ known_len(const struct secrets *s, const char *line, const char *at)
 void
 secrets_mask(const struct secrets *s, const char *line, struct buf *ret)
 {
-    OCF_BUF struct buf text = BUF_INIT_SECRET(strlen(line) + 1);
+    OCF_BUF struct buf text = BUF_INIT_SECRET(strlen(line) + sizeof(SECRET_MASK));
+    const char *output = s->spares_output ? NULL : script_output(line);
     const char *rest = NULL;
     const char *found = NULL;
 
     /* Known values go first, because they may have blanks and quotes. */
     for (const char *at = line; *at != '\0';) {
-        size_t len = known_len(s, line, at);
+        size_t len = output != NULL && at >= output ? strlen(at) : known_len(s, line, at);
 
         buf_add(&text, len > 0 ? SECRET_MASK : at, len > 0 ? strlen(SECRET_MASK) : 1);
         at += len > 0 ? len : 1;

@@ -12,6 +12,7 @@
 struct secrets {
     char **values;
     size_t n;
+    bool spares_output; /* what the user's scripts have printed is masked only like other text */
 };
 
 /*! \brief Collect the secrets in the parameters of a CIB. Free them with secrets_done(). */

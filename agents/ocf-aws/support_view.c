@@ -115,13 +115,14 @@ add_sections(struct terminal *t, const struct overview *o, const struct past *p)
 }
 
 void
-view_support(struct terminal *t, const struct overview *o, const struct past *p)
+view_support(struct terminal *t, const struct overview *o, const struct past *p,
+             bool has_script_output)
 {
     struct terminal unmasked = *t;
 
     unmasked.text = BUF_INIT_SECRET(t->text.max);
     add_sections(&unmasked, o, p);
-    masking_add(o->cib, buf_str(&unmasked.text), &t->text);
+    masking_add(o->cib, buf_str(&unmasked.text), has_script_output, &t->text);
     t->text.overflowed = t->text.overflowed || unmasked.text.overflowed;
     buf_done(&unmasked.text);
 }

@@ -50,6 +50,7 @@ void view_prometheus(struct terminal *t, const struct overview *o);
 /* --- support_view.c --- */
 
 /*! \brief All that a supporter needs, without secrets. */
-void view_support(struct terminal *t, const struct overview *o, const struct past *p);
+void view_support(struct terminal *t, const struct overview *o, const struct past *p,
+                  bool has_script_output);
 
 #endif

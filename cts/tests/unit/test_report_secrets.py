@@ -24,7 +24,8 @@ def cluster(root: ET.Element, folder: Path, crm_mon: str = "") -> str:
         "cibadmin": f"cat {folder}/cib",
         "corosync-quorumtool": "printf 'Total votes: 2\\nQuorum: 1\\nFlags: 2Node Quorate\\n'",
         "crm_mon": f"cat {folder}/text",
-        "attrd_updater": f'case "$*" in *aws-report*) cat {folder}/reports ;; *) exit 78 ;; esac',
+        "attrd_updater": f'case "$*" in *aws-report*) cat {folder}/reports ;;'
+        f" *aws-history*) cat {folder}/history || exit 78 ;; *) exit 78 ;; esac",
     }
     for name, commands in programs.items():
         (folder / name).write_text(f"#!/bin/sh\n{commands}\n")
@@ -120,3 +121,45 @@ def test_report_gives_the_verdict_of_its_cluster(name: str, tmp_path: Path) -> N
         for each in (root, saved)
     )
     assert (after["services"], problems(after)) == (before["services"], problems(before))
+
+
+# The messages that quote a script of the user.
+QUOTES = [
+    "start exited with 3: {}",
+    "stop command got signal 9: {}",
+    "check command does not exit in time: {}",
+    "check_port: nothing listens on 127.0.0.1:8080: {}",
+    "check_url: HTTP 503 from 127.0.0.1:8080: {}",
+    'the program ends with code 1 and the output "{}"',
+]
+PRINTED = "licence Xq7Zk; then: Xq7Zk <a>"
+
+
+@pytest.mark.parametrize("locale", ["C", "ja_JP.UTF-8"])
+@pytest.mark.parametrize("quote", QUOTES)
+def test_output_of_scripts_is_left_out_unless_asked(
+    quote: str, locale: str, tmp_path: Path
+) -> None:
+    text = quote.format(PRINTED)
+    root = snapshot("healthy")
+    root.findall(".//lrm_rsc_op")[0].set("exit-reason", f"clients not served: {text}")
+    ET.SubElement(root.findall("report/part")[0], "finding", id="agent-warning", error=text)
+    sender = f'<sender claim="1"><finding id="degraded" error={quoteattr(text)}/></sender>'
+    attributes = root.findall(".//transient_attributes/instance_attributes")[0]
+    ET.SubElement(attributes, "nvpair", id="sender", name="aws-sender-command", value=sender)
+    history = (
+        '<history><event id="a" kind="restart" service="web" from="n1" to="n1">'
+        f'<cause id="action-failed" detail={quoteattr(text)}/></event></history>'
+    )
+    (tmp_path / "history").write_text(
+        f'<pacemaker-result><attribute name="aws-history" host="n1" value={quoteattr(history)}/>'
+        "</pacemaker-result>"
+    )
+    path = cluster(root, tmp_path, text)
+
+    report = run("report", PATH=path, LANG=locale).stdout
+    assert "Xq7Zk" not in report
+    assert quote.partition("{}")[0].rstrip('"') + "****" in report
+    saved = json.loads(status(report, "--json").stdout)
+    assert saved["last_event"]["cause"]["text"].endswith("****")
+    assert text in run("report", "--script-output", PATH=path, LANG=locale).stdout
