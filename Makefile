@@ -261,8 +261,8 @@ POSTGRESQL_SET_UP := commands/replace commands/import commands/prepare commands/
                      commands/secure commands/repair-role commands/plan commands/standby commands/confine \
                      commands/repair
 
-POSTGRESQL_REGIONS := facts/regions facts/heartbeat facts/databases facts/clients hooks/serve hooks/watch \
-                      hooks/passive commands/take-over commands/release commands/discard
+POSTGRESQL_REGIONS := facts/regions facts/heartbeat facts/databases facts/clients facts/instances hooks/serve \
+                      hooks/watch hooks/passive commands/take-over commands/release commands/discard
 
 $(B)/libexec/postgresql: $(call postgresql_parts,head $(POSTGRESQL_SHARED) $(POSTGRESQL_SET_UP) \
                          $(POSTGRESQL_REGIONS) main)

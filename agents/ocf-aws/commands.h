@@ -19,6 +19,8 @@
     X(resume)                                                                                      \
     X(release)                                                                                     \
     X(take_over)                                                                                   \
+    X(place)                                                                                       \
+    X(instances)                                                                                   \
     X(repair)                                                                                      \
     X(notify)                                                                                      \
     X(notify_job)                                                                                  \

@@ -62,6 +62,7 @@ _COMMANDS = """confine copy discard migrate rejoin release repair repair-role re
     standby take-over"""
 VERB_FILES = (
     *(f"agents/postgresql/commands/{name}.sh" for name in _COMMANDS.split()),
+    "agents/postgresql/facts/instances.sh",
     *(f"agents/drbd/{name}" for name in ("mirror", "facts.sh", "drbd-secret")),
 )
 

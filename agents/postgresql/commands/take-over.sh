@@ -130,6 +130,7 @@ name_losses() {
 
 name_risk() {
     name_losses
+    show_remote_instances
     echo "Go on only if the other region serves nobody."
 }
 

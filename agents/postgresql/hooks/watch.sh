@@ -10,6 +10,7 @@ watch_primary() {
     none) echo unprotected ;;
     esac
     [ "$copies" = all ] || require_latest_grant "$(whether [ "$copies" = some ])" clients_left_by_monitor
+    record_place >&2 || true
 }
 
 watch_member() {

@@ -267,6 +267,27 @@ def test_active_region_was_off_and_both_regions_try_to_take_over(scene):
         home.take_over("no-region-active")
 
 
+def test_forced_takeover_first_shows_the_instances_of_the_silent_region(scene):
+    lab, home, far = scene.lab, scene.home, scene.far
+
+    def question():
+        far.findings("region-silent")
+        argv = ("ocf-aws", "take-over", "db", "--force")
+        answers = [lab.exec(node, *argv, check=False) for node in far.nodes]
+        return next(done.stdout for done in answers if "add --yes" in done.stderr)
+
+    comment = "SELECT obj_description('ocf_aws.heartbeat'::regclass, 'pg_class')"
+    until(lambda: home.region in sql(lab, far.nodes[0], comment), WAIT_S, "the place in the copy")
+    instances = [lab.topology.member(node).instance for node in home.nodes]
+    lab.cut_region(home.region, api=False)
+    shown = question()
+    assert re.findall(r"EC2 shows (i-\w+) \S+ as running", shown) == instances
+    assert f"--region {home.region} --instance-ids {' '.join(instances)}\n" in shown
+    lab.cut_region(home.region)
+    assert f"EC2 in {home.region} does not tell" in question()
+    lab.heal()
+
+
 def test_takeover_forced_against_the_warning_stops_the_old_region(scene, system):
     """With Transit Gateways the API stays, and the old region learns it from the routes alone."""
     lab, home, far = scene.lab, scene.home, scene.far

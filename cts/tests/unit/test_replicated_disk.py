@@ -16,6 +16,7 @@ from harness.steps import steps
 PROMOTE = """sed -i /resource/s/Secondary/Primary/ events
     crm_simulate -QS -x cib.xml -O cib.xml >/dev/null"""
 FORCE = ("take-over", "--force")
+FENCE = "stonith_admin --fence n1 --timeout 60"
 
 
 @pytest.fixture
@@ -68,7 +69,27 @@ def test_force_names_the_loss_and_keeps_the_other_data(node):
     assert node.run("mirror", "db", "watch") == f"cut-off {TIME}\n"
     assert "does not answer" in refusal(node, "take-over")
     assert "n1 has written after 2026-12-31 01:20:00 +0000" in take_over(node, "--force")
-    assert (marks(node), node.calls()) == (["kept", "active"], "stonith_admin --confirm n1\n")
+    assert (marks(node), node.calls()) == (["kept", "active"], f"{FENCE}\n")
+
+
+@pytest.mark.parametrize("attempt", ["exit 1", "exec /bin/sleep 600"], ids=["fails", "hangs"])
+def test_force_declares_a_node_off_only_after_fencing_has_failed(node, attempt):
+    node.lose_other()
+    node.drbd("Secondary")
+    node.run("sed", "-i", "s/FENCING_S=60/FENCING_S=1/", "usr/libexec/ocf-aws/mirror")
+    node.run("sed", "-i", f"s|; |; [ $1 = --confirm ] \\|\\| {attempt}; |", "bin/stonith_admin")
+    assert "n1 could not be fenced" in take_over(node, "--force")
+    assert node.calls() == "stonith_admin --fence n1 --timeout 1\nstonith_admin --confirm n1\n"
+    assert marks(node) == ["kept", "active"]
+
+
+def test_node_that_returns_during_its_fencing_is_not_declared_off(node):
+    node.run("cp", "cib.xml", "online.xml")
+    node.lose_other()
+    node.drbd("Secondary")
+    node.tool("stonith_admin", 'echo "$1" >>calls; cp online.xml cib.xml; exit 1')
+    assert "n1 is active" in node.run("mirror", "db", *FORCE, code=1)
+    assert (marks(node), node.calls()) == (["active"], "--fence\n")
 
 
 def test_planned_move_raises_the_epoch(node):
