@@ -215,6 +215,10 @@ repair(const struct ocf_ctx *ctx, const struct connection *c)
     const struct params *p = ctx->params;
     struct err e = {0};
 
+    if (!ocf_may_change(ctx)) {
+        return false;
+    }
+    log_notice("initiating the connection again");
     if (c->daemon->check(c, deadline_cap(ctx->deadline, LOOK_MS), &e) == 0 &&
         c->daemon->change(c, IPSEC_TERMINATE, &p->ping_target, deadline_cap(ctx->deadline, LOOK_MS),
                           &e) < 0) {
@@ -270,7 +274,7 @@ supervise(const struct ocf_ctx *ctx, uint64_t repair_time_ms, struct err *why)
         return OCF_UNKNOWN;
     }
     if (rc < 0) {
-        log_warning("%s; initiating the connection again", MESSAGE(why));
+        log_warning("%s", MESSAGE(why));
         if (!ocf_time_since(ctx, DOWN_SINCE, &down_ms)) {
             ocf_time_note(ctx, DOWN_SINCE);
         }

@@ -293,7 +293,9 @@ lost_regions_write_deferred(struct ocf_ctx *ctx, struct ocf_probe *p)
         return;
     }
     if (are_other_regions_right(ctx, t)) {
-        write_owed_routes(ctx, t, p);
+        if (ocf_may_change(ctx)) {
+            write_owed_routes(ctx, t, p);
+        }
     } else if (ocf_time_since(ctx, PLAN_WRITTEN_KEY, &ago_ms) && ago_ms < OCF_READ_LAG_MS) {
         log_info("AWS may still show old routes: the next monitor makes the deferred writes");
     } else if (lost_regions_check_no_takeover(ctx, t, &e) < 0) {

@@ -172,6 +172,18 @@ bool ocf_is_active_monitor(const struct ocf_ctx *ctx);
 /*! \brief Whether Pacemaker's executor runs this action. */
 bool ocf_is_run_by_cluster(void);
 
+/*! \brief The name of this node in the cluster; NULL unless Pacemaker's executor runs this action.
+ */
+const char *ocf_node(void);
+
+/*!
+ * \brief Whether this action may change anything. Call it right before each change of a monitor
+ *
+ * A monitor only reports while its resource is unmanaged, or while that is not known. The function
+ * asks the cluster, because a recurring monitor keeps the environment of its first run.
+ */
+bool ocf_may_change(const struct ocf_ctx *ctx);
+
 /*
  * The name of the state entry that holds the stored parameters. Each is stored as "NAME=VALUE" and
  * ends with a NUL, because a value may contain line breaks. Never change the name, because the next

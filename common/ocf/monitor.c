@@ -184,7 +184,8 @@ repair_local(struct ocf_ctx *ctx, struct ocf_probe *p)
 {
     const struct err why = p->why;
 
-    if (ctx->agent->restore_local == NULL || !ctx->agent->restore_local(ctx)) {
+    if (ctx->agent->restore_local == NULL || !ocf_may_change(ctx) ||
+        !ctx->agent->restore_local(ctx)) {
         return;
     }
     log_notice("monitor: %s; added it again because of on_drift=repair", why.text);
@@ -234,11 +235,11 @@ report_state(const struct ocf_ctx *ctx, struct ocf_probe *p)
 int
 ocf_monitor(struct ocf_ctx *ctx)
 {
-    bool may_write = ocf_is_active_monitor(ctx);
-    bool may_repair = may_write && ctx->aws_params->on_drift == ON_DRIFT_REPAIR;
+    bool is_active = ocf_is_active_monitor(ctx);
+    bool may_repair = is_active && ctx->aws_params->on_drift == ON_DRIFT_REPAIR;
     struct ocf_probe p;
 
-    if (may_write) {
+    if (is_active) {
         ocf_follow_connections(ctx);
     }
     ocf_probe(ctx, &p);
@@ -252,18 +253,18 @@ ocf_monitor(struct ocf_ctx *ctx)
         p.state = OCF_INACTIVE;
     }
     confirm_loss(ctx, &p);
-    if (may_write && ctx->agent->write_deferred != NULL) {
+    if (is_active && ctx->agent->write_deferred != NULL) {
         ctx->agent->write_deferred(ctx, &p);
     }
-    if (may_repair && p.state == OCF_DEGRADED) {
+    if (may_repair && p.state == OCF_DEGRADED && ocf_may_change(ctx)) {
         repair(ctx, &p);
     }
-    if (may_write && !is_lost(&p) && !p.unconfirmed && ctx->agent->check_traffic != NULL) {
+    if (is_active && !is_lost(&p) && !p.unconfirmed && ctx->agent->check_traffic != NULL) {
         ctx->agent->check_traffic(ctx, &p);
     }
     ctx->monitored = p.state;
     if (p.state == OCF_UNKNOWN) {
-        if (may_write && p.why.code != -ERR_CANCELLED) {
+        if (is_active && p.why.code != -ERR_CANCELLED) {
             show_unknown(ctx, true);
         }
         return report_unknown(ctx, &p);

@@ -25,12 +25,6 @@ ocf_attribute_deadline(const struct ocf_ctx *ctx)
                        MIN(SHOW_MS, deadline_left_ms(ctx->deadline) + ctx->grace_ms), -1);
 }
 
-bool
-ocf_is_run_by_cluster(void)
-{
-    return getenv("OCF_RESKEY_CRM_meta_on_node") != NULL;
-}
-
 /* Set an attribute to a finding, and append the value to `ret`. */
 static bool
 publish(const struct ocf_ctx *ctx, const char *name, const struct finding *f, struct buf *ret)

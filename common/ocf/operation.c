@@ -1,6 +1,41 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* Small queries about the current action, and about the result of a write. */
+#include "base/log.h"
+#include "cluster/cluster_view.h"
 #include "ocf/actions.h"
+
+const char *
+ocf_node(void)
+{
+    return getenv("OCF_RESKEY_CRM_meta_on_node");
+}
+
+bool
+ocf_is_run_by_cluster(void)
+{
+    return ocf_node() != NULL;
+}
+
+bool
+ocf_may_change(const struct ocf_ctx *ctx)
+{
+    OCF_XML struct xml_document *view = NULL;
+    struct err e = {0};
+
+    if (ctx->operation != OCF_OP_MONITOR || !ocf_is_run_by_cluster() ||
+        cluster_view_read(ctx->deadline, &view, &e) == -ERR_NOT_FOUND) {
+        return true;
+    }
+    if (view == NULL) {
+        log_warning("monitor: changing nothing, because the resource may be unmanaged: %s", e.text);
+        return false;
+    }
+    if (cluster_view_is_unmanaged(view, ctx->instance, ocf_node())) {
+        log_notice("monitor: changing nothing, because the resource is unmanaged");
+        return false;
+    }
+    return true;
+}
 
 bool
 ocf_is_active_monitor(const struct ocf_ctx *ctx)

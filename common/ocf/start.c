@@ -65,8 +65,7 @@ planned_move(const struct ocf_ctx *ctx)
         cib_read(ctx->deadline, &c, &(struct err){0}) < 0) {
         return LEASE_NO_MOVE;
     }
-    return lease_move_of(&c, (uint64_t)deadline_wall_s(ctx->deadline), ctx->instance,
-                         getenv("OCF_RESKEY_CRM_meta_on_node"));
+    return lease_move_of(&c, (uint64_t)deadline_wall_s(ctx->deadline), ctx->instance, ocf_node());
 }
 
 static bool

@@ -94,7 +94,7 @@ open_connections_follow(const struct ocf_ctx *ctx, bool is_enabled,
                         const struct client_addresses *of)
 {
     static const struct client_addresses none = {0};
-    const char *node = getenv("OCF_RESKEY_CRM_meta_on_node");
+    const char *node = ocf_node();
     struct err e = {0};
 
     of = is_enabled ? of : &none;

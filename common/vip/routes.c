@@ -262,7 +262,7 @@ watch_check(struct ocf_ctx *ctx, const struct route_params *params, const char *
         }
         return;
     }
-    if (!params->disable_source_dest_check) {
+    if (!params->disable_source_dest_check || !ocf_may_change(ctx)) {
         report_check_on(ctx, eni_id, &p->why);
     } else if (source_dest_turn_off(ctx, eni_id, false, &e) == 0) {
         log_notice("turned the source/dest check of %s off", eni_id);

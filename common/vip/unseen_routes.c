@@ -77,6 +77,9 @@ unseen_routes_write(struct ocf_ctx *ctx, struct ocf_probe *p)
         return;
     }
     if (p->state == OCF_DEGRADED) {
+        if (!ocf_may_change(ctx)) {
+            return;
+        }
         result = write_owed(ctx, &seen, &e);
     }
     if (result > OCF_ACQUIRE_ACCEPTED) {

@@ -269,6 +269,7 @@ setup(void **state)
     memset(&the, 0, sizeof(the));
     the.local = OCF_UNKNOWN;
     fake_program("cibadmin", "exit 105");
+    fake_program("crm_mon", "exit 102");
     (void)fake_program_arguments();
     for (size_t i = 0; i < ARRAY_LEN(unset); i++) {
         (void)unsetenv(unset[i]);

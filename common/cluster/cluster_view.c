@@ -1,0 +1,36 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Read the XML output of crm_mon. */
+#include "cluster/cluster_view.h"
+
+#include "base/program.h"
+
+#include <crm/common/results.h>
+
+/* The elements of a primitive. Its id may end in the number of a clone instance, such as ":1". */
+#define INSTANCES "resources//resource[substring-before(concat(@id, ':'), ':') = '%.*s']"
+#define ID(id)    (int)strcspn((id), ":"), (id)
+
+int
+cluster_view_read(struct deadline d, struct xml_document **ret, struct err *e)
+{
+    static const char *const argv[] = {"crm_mon", "--output-as=xml", "--inactive", NULL};
+    OCF_BUF struct buf output = BUF_INIT(CIB_OUTPUT_MAX);
+    int rc = program_run(argv, NULL, cib_deadline(d), &output, e);
+
+    if (rc > 0) {
+        return err_set(e, rc == CRM_EX_DISCONNECT ? ERR_NOT_FOUND : ERR_SYSTEM,
+                       "%s finds no cluster (exit code %d)", argv[0], rc);
+    }
+    return rc < 0 ? rc : cib_parse_output(argv[0], &output, ret, e);
+}
+
+bool
+cluster_view_is_unmanaged(const struct xml_document *view, const char *resource, const char *node)
+{
+    /* An instance of a clone on another node may be unmanaged because of that node alone. */
+    return xml_select(xml_root(view, NULL),
+                      "summary/cluster_options[@maintenance-mode='true'] | "
+                      "nodes/node[@name='%s'][@maintenance='true'] | " INSTANCES
+                      "[@managed='false'][not(node) or node/@name='%s']",
+                      node, ID(resource), node) != NULL;
+}
