@@ -139,40 +139,106 @@ add_attribute(const char *name, const char *value, struct buf *ret)
     buf_adds(ret, "\"");
 }
 
+/* How much of a part is written. A part that loses a fact or a problem says that it is incomplete.
+ */
+enum extent {
+    EXTENT_ALL,
+    EXTENT_NO_PASSED, /* without the links and the checks that have passed, which decide nothing */
+    EXTENT_FACTS,     /* the facts and the worst problem */
+    EXTENT_WORST,
+    EXTENT_NONE,
+};
+
 static void
-write_report(const struct report *r, enum finding_severity least, struct buf *ret)
+write_findings(const struct report_part *p, enum extent extent, struct buf *ret)
 {
+    enum finding_severity worst = findings_severity(&p->findings);
+    OCF_FINDINGS struct findings loss = {0};
+    bool has_worst = false;
+
+    for (const struct finding *f = p->findings.items; f < p->findings.items + p->findings.n; f++) {
+        bool is_fact = finding_is(f, "fact");
+        bool is_passed = !is_fact && f->kind->severity == SEVERITY_OK;
+        bool is_worst = !has_worst && worst > SEVERITY_OK && f->kind->severity == worst;
+        enum extent last = is_fact ? EXTENT_FACTS : is_passed ? EXTENT_ALL : EXTENT_NO_PASSED;
+
+        has_worst = has_worst || is_worst;
+        if (is_worst || extent <= last) {
+            finding_write(f, ret);
+        } else if (!is_passed && loss.n == 0) {
+            finding_write(FINDING(&loss, "report-incomplete", "resource", p->resource), ret);
+        }
+    }
+}
+
+static void
+write_part(const struct report_part *p, enum extent extent, struct buf *ret)
+{
+    buf_done(ret);
+    if (extent == EXTENT_NONE) {
+        return;
+    }
+    buf_adds(ret, "<part");
+    add_attribute("kind", kinds[p->kind], ret);
+    add_attribute("resource", p->resource, ret);
+    add_attribute("digest", p->digest, ret);
+    add_attribute("events", NUMBER(p->events), ret);
+    add_attribute("at", NUMBER(p->at_s), ret);
+    buf_adds(ret, p->is_due ? " due=\"1\">" : ">");
+    write_findings(p, extent, ret);
+    buf_adds(ret, "</part>");
+}
+
+struct written {
+    struct buf text;
+    enum extent extent;
+};
+
+/* Shorten the longest of the parts that have lost least, until all fit into `room`. */
+static void
+fit_parts(const struct report *r, size_t room, struct written *parts)
+{
+    for (;;) {
+        size_t total = 0;
+        size_t next = 0;
+
+        for (size_t i = 0; i < r->n; i++) {
+            total += parts[i].text.len;
+            if (parts[i].extent == parts[next].extent ? parts[i].text.len > parts[next].text.len
+                                                      : parts[i].extent < parts[next].extent) {
+                next = i;
+            }
+        }
+        if (total <= room) {
+            return;
+        }
+        parts[next].extent++;
+        write_part(&r->parts[next], parts[next].extent, &parts[next].text);
+    }
+}
+
+void
+report_write(const struct report *r, struct buf *ret)
+{
+    static const char end[] = "</report>";
+    OCF_FREE struct written *parts = NEW(struct written, r->n + 1);
+
     buf_adds(ret, "<report");
     add_attribute("request", NUMBER(r->request), ret);
     if (r->node != NULL) {
         add_attribute("node", r->node, ret);
     }
     buf_adds(ret, ">");
-    for (const struct report_part *p = r->parts; p < r->parts + r->n; p++) {
-        buf_adds(ret, "<part");
-        add_attribute("kind", kinds[p->kind], ret);
-        add_attribute("resource", p->resource, ret);
-        add_attribute("digest", p->digest, ret);
-        add_attribute("events", NUMBER(p->events), ret);
-        add_attribute("at", NUMBER(p->at_s), ret);
-        buf_adds(ret, p->is_due ? " due=\"1\">" : ">");
-        for (size_t i = 0; i < p->findings.n; i++) {
-            if (p->findings.items[i].kind->severity >= least) {
-                finding_write(&p->findings.items[i], ret);
-            }
-        }
-        buf_adds(ret, "</part>");
+    for (size_t i = 0; i < r->n; i++) {
+        parts[i].text = BUF_INIT(CIB_OUTPUT_MAX);
+        write_part(&r->parts[i], EXTENT_ALL, &parts[i].text);
     }
-    buf_adds(ret, "</report>");
-}
-
-void
-report_write(const struct report *r, struct buf *ret)
-{
-    OCF_BUF struct buf whole = BUF_INIT(NODE_DATA_MAX);
-
-    write_report(r, SEVERITY_OK, &whole);
-    write_report(r, whole.overflowed ? SEVERITY_NOTE : SEVERITY_OK, ret);
+    fit_parts(r, ret->max - MIN(ret->max, ret->len + sizeof(end)), parts);
+    for (size_t i = 0; i < r->n; i++) {
+        buf_adds(ret, buf_str(&parts[i].text));
+        buf_done(&parts[i].text);
+    }
+    buf_adds(ret, end);
 }
 
 static void
@@ -221,9 +287,6 @@ report_publish(const struct report *r, struct deadline d, struct err *e)
     OCF_BUF struct buf text = BUF_INIT(NODE_DATA_MAX);
 
     report_write(r, &text);
-    if (text.overflowed) {
-        return err_set(e, ERR_TOO_BIG, "the report of this node is too long");
-    }
     return node_attribute_set_data(REPORT_ATTRIBUTE, buf_str(&text), true, d, e);
 }
 

@@ -78,7 +78,12 @@ bool report_is_complete(const struct report *r);
 void report_digest(const struct cib *c, enum part_kind kind, const char *resource,
                    char ret[REPORT_DIGEST_SIZE]);
 
-/*! \brief Append a report as one line of XML. A long one loses the checks that have passed. */
+/*!
+ * \brief Append a report as one line of XML, which fits into \p ret
+ *
+ * A long report first loses the checks that have passed. If that is not enough, each part that
+ * loses more gets the finding "report-incomplete". The facts go last.
+ */
 void report_write(const struct report *r, struct buf *ret);
 
 /*! \brief Read the element <report>. Parts of a later version are left out. */

@@ -64,7 +64,8 @@ take_part(struct overview *o, const char *node, const struct report_part *p)
         struct finding *copy = NULL;
 
         /* A node that cannot be fenced is reported by those that would have to fence it. */
-        if ((p->kind == PART_DATABASE && !database_finding_applies(o, node, p, f)) ||
+        if ((p->kind == PART_DATABASE && !finding_is(f, "report-incomplete") &&
+             !database_finding_applies(o, node, p, f)) ||
             (p->kind == PART_FENCER && finding_is(f, "fact")) ||
             (p->kind > PART_FENCER && !applies_to_service(o, node, p, f)) ||
             (p->kind == PART_HISTORY && is_shown(o, node, f)) ||

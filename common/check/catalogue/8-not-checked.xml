@@ -57,6 +57,12 @@
     <command>ocf-aws check</command>
     <page>reference/instance-health.md#is-the-standby-ready</page>
   </finding>
+  <finding id="report-incomplete" scope="node" severity="unknown">
+    <cause>some results of this node are missing, because its report would exceed 100 kB</cause>
+    <cause-ja>レポートが 100 kB を超えるため、このノードの確認結果の一部が欠けています</cause-ja>
+    <remedy>mend the other findings of this node, which take up the room; if it has none, spread the services over several clusters</remedy>
+    <remedy-ja>容量を占めている、このノードの他の検出項目を解消する。他に検出項目がなければ、サービスを複数のクラスターに分ける</remedy-ja>
+  </finding>
   <finding id="report-old" scope="node" severity="unknown">
     <cause>the results of {node} are older than the interval of the deep monitor</cause>
     <cause-ja>{node} の確認結果が、詳細監視の間隔より古くなっています</cause-ja>

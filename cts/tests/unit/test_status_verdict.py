@@ -116,6 +116,14 @@ def test_answers(case: str) -> None:
     assert (answer["code"], answer["services"][0]["evidence"], problems(answer)) == expected
 
 
+@pytest.mark.parametrize(("node", "failover"), [("n1", "yes"), ("n2", "unknown")])
+def test_incomplete_report_is_unknown(node: str, failover: str) -> None:
+    loss = add(f"report[@node='{node}']/part[@kind='node']", '<finding id="report-incomplete"/>')
+    answer = judged(changed("served", loss))
+    assert (answer["status"], problems(answer)) == ("UNKNOWN", ["report-incomplete"])
+    assert answer["services"][0]["failover"] == failover
+
+
 def test_silence_after_a_start_passes_for_a_bounded_time() -> None:
     def at(seconds: int) -> list[str]:
         root = snapshot("served")

@@ -1,0 +1,122 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#include "tests/harness.h"
+
+#include "check/report.h"
+#include "cluster/node_attribute.h"
+
+#define MANY 3000
+
+static struct report_part *
+add_many(struct report *r, const char *resource, const char *id)
+{
+    struct report_part *p = report_add(r, PART_RESOURCE, resource);
+
+    for (uint64_t i = 0; i < MANY; i++) {
+        (void)findings_add(&p->findings,
+                           (const char *const[]){id, "kind", "many", "name", NUMBER(i), "table",
+                                                 "rtb-0123456789", NULL});
+    }
+    return p;
+}
+
+/* Add the answer of a service, and return the report as the other nodes get it. */
+static void
+publish(struct report *r, struct report *ret)
+{
+    OCF_BUF struct buf text = BUF_INIT(NODE_DATA_MAX);
+
+    FINDING(&report_add(r, PART_ANSWER, "web")->findings, "fact", "kind", "answer", "name", "",
+            "value", "no-reply");
+    report_write(r, &text);
+    assert_false(text.overflowed);
+    assert_true(report_parse(buf_str(&text), ret));
+}
+
+static bool
+has_answer(const struct report *r)
+{
+    return report_fact(report_find(r, PART_ANSWER, "web"), "answer", NULL) != NULL;
+}
+
+static size_t
+count(const struct report *r, const char *id)
+{
+    size_t n = 0;
+
+    for (const struct report_part *p = r->parts; p < r->parts + r->n; p++) {
+        for (size_t i = 0; i < p->findings.n; i++) {
+            n += finding_is(&p->findings.items[i], id);
+        }
+    }
+    return n;
+}
+
+static void
+report_with_many_links_loses_nothing_else(void **state)
+{
+    OCF_REPORT struct report own = {0};
+    OCF_REPORT struct report r = {0};
+
+    (void)state;
+    FINDING(&add_many(&own, "vip", "link")->findings, "iam-denied");
+    publish(&own, &r);
+    assert_true(has_answer(&r));
+    assert_int_equal(count(&r, "iam-denied"), 1);
+    assert_int_equal(count(&r, "report-incomplete"), 0);
+}
+
+static void
+report_with_many_problems_keeps_facts_and_worst_and_is_unknown(void **state)
+{
+    OCF_REPORT struct report own = {0};
+    OCF_REPORT struct report r = {0};
+
+    (void)state;
+    FINDING(&add_many(&own, "vip", "route-table-denied")->findings, "iam-denied");
+    publish(&own, &r);
+    assert_true(has_answer(&r));
+    assert_int_equal(count(&r, "iam-denied"), 1);
+    assert_int_equal(count(&r, "report-incomplete"), 1);
+}
+
+static void
+report_with_many_facts_keeps_the_answer_and_is_unknown(void **state)
+{
+    OCF_REPORT struct report own = {0};
+    OCF_REPORT struct report r = {0};
+
+    (void)state;
+    (void)add_many(&own, "vip", "fact");
+    publish(&own, &r);
+    assert_true(has_answer(&r));
+    assert_int_equal(findings_severity(&report_find(&r, PART_RESOURCE, "vip")->findings),
+                     SEVERITY_UNKNOWN);
+}
+
+static void
+report_with_many_parts_is_unknown(void **state)
+{
+    OCF_REPORT struct report own = {0};
+    OCF_REPORT struct report r = {0};
+
+    (void)state;
+    for (uint64_t i = 0; i < MANY / 2; i++) {
+        FINDING(&report_add(&own, PART_NEEDS, NUMBER(i))->findings, "fact", "name", "", "value",
+                "");
+    }
+    publish(&own, &r);
+    assert_true(count(&r, "report-incomplete") > 0);
+}
+
+int
+main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(report_with_many_links_loses_nothing_else),
+        cmocka_unit_test(report_with_many_problems_keeps_facts_and_worst_and_is_unknown),
+        cmocka_unit_test(report_with_many_facts_keeps_the_answer_and_is_unknown),
+        cmocka_unit_test(report_with_many_parts_is_unknown),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
