@@ -5,13 +5,20 @@
 #include "cluster/resources.h"
 #include "views.h"
 
+/* The service runs, and no check finds that it loses clients. */
+static bool
+is_up(const struct service *s)
+{
+    return s->clients == CLIENTS_SERVED;
+}
+
 static const char *
 clients_name(const struct service *s)
 {
     if (s->clients >= CLIENTS_SOME_LOST) {
         return s->clients == CLIENTS_SOME_LOST ? "some-lost" : "lost";
     }
-    return s->clients == CLIENTS_SERVED ? "served" : "unknown";
+    return is_up(s) && s->has_answered ? "served" : "unknown";
 }
 
 static const char *const evidences[] = {
@@ -49,6 +56,8 @@ add_service(struct buf *b, const struct overview *o, const struct service *s)
     json_add_text(b, "state", states[s->state]);
     json_add_text(b, "active", s->active);
     json_add_text(b, "destination", s->destination);
+    json_add_key(b, "up");
+    buf_adds(b, is_up(s) ? "true" : "false");
     json_add_text(b, "clients", clients_name(s));
     json_add_text(b, "evidence", evidences[s->evidence.level]);
     json_add_text(b, "observer", s->evidence.level == EVIDENCE_NONE ? "" : s->evidence.node);
@@ -171,10 +180,17 @@ view_prometheus(struct terminal *t, const struct overview *o)
     add_sample(b, "status", LABELS(NULL), view_status_of(o));
     add_metric(b, "status_timestamp_seconds", "When the cluster was asked.");
     add_sample(b, "status_timestamp_seconds", LABELS(NULL), o->snapshot->at_s);
-    add_metric(b, "service_served",
-               "1 if the service runs, and no check finds that it loses clients.");
+    add_metric(b, "service_up", "1 if the service runs, and no check finds that it loses clients.");
     for (const struct service *s = o->services.items; s < end; s++) {
-        add_sample(b, "service_served", LABELS("service", s->name), s->clients == CLIENTS_SERVED);
+        add_sample(b, "service_up", LABELS("service", s->name), is_up(s));
+    }
+    add_metric(b, "service_served",
+               "1 if the service is up and has answered, 0 if it is not up, else absent.");
+    for (const struct service *s = o->services.items; s < end; s++) {
+        /* A 0 would raise an alarm for a service that no node can ask. */
+        if (!is_up(s) || s->has_answered) {
+            add_sample(b, "service_served", LABELS("service", s->name), is_up(s));
+        }
     }
     add_metric(b, "service_answered",
                "1 if the service has answered another node at the clients' address.");

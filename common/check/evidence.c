@@ -165,6 +165,7 @@ evidence_check(struct overview *o, struct service *s)
     const struct entrance p = entrance_of(o->cib, s, s->active);
     const struct witness local = witness_of(o, s, s->active);
     bool has_fault = false;
+    bool has_miss = false;
 
     entrance_check(o->cib, s, &o->findings);
     if (s->state != SERVICE_RUNNING) {
@@ -175,6 +176,8 @@ evidence_check(struct overview *o, struct service *s)
         const struct witness w = witness_of(o, s, cib_attribute(others[i], "name"));
 
         has_fault = (w.fact != NULL && judge_other(o, s, &p, &local, &w)) || has_fault;
+        has_miss =
+            has_miss || (w.fact != NULL && w.result != ASK_NOT_SENT && w.result != ASK_ANSWERED);
     }
     /* A translation of ports applies only to other hosts, so their answer outranks this node's. */
     if (local.result == ASK_ANSWERED) {
@@ -183,6 +186,8 @@ evidence_check(struct overview *o, struct service *s)
                answer_is_fault(local.fact)) {
         describe(s, &local, add_by_result(o, s, &p, &local));
     }
+    s->has_answered =
+        s->evidence.level >= EVIDENCE_NODE || (local.result == ASK_ANSWERED && !has_miss);
     if (p.protocol != PROTOCOL_NONE && !entrance_may_be_asked(&p) &&
         (p.port != 0 || p.host[0] != '\0') && !resource_is_address(o->cib, s->main)) {
         FINDING(&o->findings, "service-not-asked", "resource", s->id);

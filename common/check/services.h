@@ -63,6 +63,7 @@ struct service {
     const char *destination; /* of a move or a recovery, else "" */
     enum clients clients;    /* SERVED, UNKNOWN, SOME_LOST or LOST */
     struct service_evidence evidence;
+    bool has_answered;  /* another node, or else its own while no other has asked in vain */
     uint64_t changed_s; /* when a member was last started or promoted */
     /* What keeps the destination from taking the service, or NULL. */
     const struct finding_kind *obstacle;

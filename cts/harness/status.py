@@ -66,3 +66,8 @@ def record(lab: Lab, node: str, name: str) -> None:
     """Keep the output of `ocf-aws report`, from which `ocf-aws status --from` shows the cluster."""
     RECORDS.mkdir(parents=True, exist_ok=True)
     (RECORDS / f"{name}.txt").write_text(lab.exec(node, "ocf-aws", "report").stdout)
+
+
+def clients_of(service: dict[str, Any]) -> str:
+    """Return "up", whether or not the service has answered yet, or else what its clients get."""
+    return "up" if service["up"] else str(service["clients"])

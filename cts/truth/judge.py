@@ -55,8 +55,8 @@ def _names(clients: frozenset[str]) -> str:
 def _false_service(look: Look) -> Iterator[str]:
     if look.unserved and look.reading.code == 0:
         yield f"check was 0, and unserved: {_names(look.unserved)}"
-    elif look.unserved and look.reading.service.get("clients") == "served":
-        yield f"check said served, and unserved: {_names(look.unserved)}"
+    elif look.unserved and look.reading.service.get("up"):
+        yield f"check said up, and unserved: {_names(look.unserved)}"
 
 
 def _false_takeover(cell: Cell) -> Iterator[str]:

@@ -49,7 +49,7 @@ def _disagreements(site: Site, node: str) -> list[str]:
 
 def _look(scene: Scene, reading: Reading) -> Look:
     scene.site.note(f"check: {reading.code} {reading.problems} {reading.service}")
-    is_promised = reading.code == 0 or reading.service.get("clients") == "served"
+    is_promised = reading.code == 0 or reading.service.get("up")
     patience_s = SERVED_S if is_promised else SERVED_SHORT_S
     return Look(reading, scene.site.unserved(scene.service, patience_s))
 

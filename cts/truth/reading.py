@@ -9,6 +9,7 @@ from typing import Any
 WORDS = ("OK", "WARNING", "CRITICAL", "UNKNOWN")
 _CODES = {"warning": 1, "error": 2, "unknown": 3}
 _NOT_SERVED = ("lost", "some-lost")
+_ANSWERS = ("local", "node", "answer")
 
 
 @dataclass(frozen=True)
@@ -35,7 +36,7 @@ class Reading:
     @property
     def verdict(self) -> tuple[Any, ...]:
         """What is equal in two readings between which nothing has happened."""
-        keys = ("state", "active", "clients", "failover")
+        keys = ("state", "active", "up", "clients", "failover")
         return self.code, self.ids, *map(self.service.get, keys)
 
 
@@ -50,6 +51,9 @@ def contradictions(reading: Reading) -> Iterator[str]:
     clients, failover = service.get("clients"), service.get("failover")
     if code == 0 and (clients in _NOT_SERVED or failover != "yes"):
         yield f"the exit code is 0 with clients: {clients} and failover: {failover}"
+    evidence = service.get("evidence")
+    if clients == "served" and not (service.get("up") and evidence in _ANSWERS):
+        yield f"clients: served with up: {service.get('up')} and evidence: {evidence}"
     takeovers = [one["takeover"] for one in service.get("standbys", [])]
     if failover is not None and (failover == "yes") != ("yes" in takeovers):
         yield f"failover: {failover} with the standbys {takeovers}"

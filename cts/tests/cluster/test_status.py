@@ -69,7 +69,11 @@ def shown(lab: Lab, finding: str, code: int, clients: str, failover: str) -> Sta
     for node in ("n1", "n2"):
         now = status.wait_for(lab, node, finding)
         service = now.services[GROUP]
-        assert (now.code, service["clients"], service["failover"]) == (code, clients, failover)
+        assert (now.code, status.clients_of(service), service["failover"]) == (
+            code,
+            clients,
+            failover,
+        )
     status.record(lab, "n1", finding)
     return now
 
@@ -79,8 +83,8 @@ def test_cluster_without_instance_health_says_what_it_cannot_know(
 ) -> None:
     _lab, (first, *checks) = by_hand
     assert (first.code, first.problems) == (UNKNOWN, {"no-instance-health"})
-    assert (first.services[GROUP]["clients"], first.services[GROUP]["failover"]) == (
-        "served",
+    assert (status.clients_of(first.services[GROUP]), first.services[GROUP]["failover"]) == (
+        "up",
         "unknown",
     )
     assert [each.code for each in checks] == [UNKNOWN, OK]
@@ -123,13 +127,13 @@ PLANNED = {
 @pytest.mark.parametrize("finding", PLANNED)
 def test_work_of_an_operator_is_a_warning(lab: Lab, finding: str) -> None:
     shell(lab, PLANNED[finding].format(standby=roles(lab)[1]))
-    shell(lab, shown(lab, finding, WARNING, "served", "no").finding(finding)["command"])
+    shell(lab, shown(lab, finding, WARNING, "up", "no").finding(finding)["command"])
 
 
 def test_ban_that_stays_is_critical(lab: Lab) -> None:
     """Just after a move, which leaves a ban for a moment, it is only a warning."""
     shell(lab, f"pcs resource ban web {roles(lab)[1]}")
-    shell(lab, shown(lab, "no-failover", CRITICAL, "served", "no").finding("ban-left")["command"])
+    shell(lab, shown(lab, "no-failover", CRITICAL, "up", "no").finding("ban-left")["command"])
 
 
 def test_table_that_the_role_may_not_change(lab: Lab) -> None:
@@ -185,7 +189,7 @@ def test_node_that_cannot_be_fenced(lab: Lab) -> None:
     instance = lab.topology.member(roles(lab)[0]).instance
     Ec2(lab).call("ModifyInstanceAttribute", InstanceId=instance, DisableApiStop={"Value": True})
     assert status.ask(lab, "n1", "check").problems == {"stop-protected"}
-    command = shown(lab, "stop-protected", CRITICAL, "served", "no").finding("stop-protected")
+    command = shown(lab, "stop-protected", CRITICAL, "up", "no").finding("stop-protected")
     assert instance in command["command"]
     Ec2(lab).call("ModifyInstanceAttribute", InstanceId=instance, DisableApiStop={"Value": False})
 
@@ -202,7 +206,7 @@ def test_check_uses_the_environment_of_pacemaker(lab: Lab) -> None:
 def test_file_that_differs_can_be_ignored(lab: Lab) -> None:
     lab.exec("n2", "sh", "-c", "echo '# a change' >>/etc/corosync/corosync.conf")
     assert status.ask(lab, "n1", "check").problems == {"file-differs"}
-    shown(lab, "file-differs", WARNING, "served", "yes")
+    shown(lab, "file-differs", WARNING, "up", "yes")
     shell(lab, "pcs resource defaults update aws-ignore-findings=file-differs")
     assert status.ask(lab, "n1").code == OK
     lab.exec("n2", "sed", "-i", "$d", "/etc/corosync/corosync.conf")
@@ -219,7 +223,7 @@ def test_failed_start_outlasts_the_failure_timeout(lab: Lab) -> None:
     shell(lab, f"crm_resource --move -r {GROUP} -N {standby}")
     status.wait_for(lab, active, "action-failed")
     shell(lab, f"crm_resource --clear -r {GROUP}; crm_resource --wait")
-    shown(lab, "start-failed", WARNING, "served", "unknown")
+    shown(lab, "start-failed", WARNING, "up", "unknown")
     lab.exec(standby, "mkdir", "/run/job")
     assert status.wait_for(lab, active, None).finding("failed-earlier") is not None
     shell(lab, "pcs resource delete job")

@@ -136,7 +136,7 @@ def test_standby_that_cannot_use_ec2(lab: Lab, kind: str) -> None:
     selectors, finding = OF_STANDBY[kind]
     lab.fault("ec2", kind, node=roles(lab)[1], **selectors)
     service = named(lab, finding, f"standby-{kind}").services[GROUP]
-    assert (service["clients"], service["failover"]) == ("served", "no")
+    assert (service["up"], service["failover"]) == (True, "no")
 
 
 def test_standby_that_may_not_fence(lab: Lab) -> None:

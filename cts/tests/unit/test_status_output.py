@@ -16,7 +16,7 @@ from pathlib import Path
 
 import pytest
 from harness.agent_runner import BUILD
-from harness.status import CRITICAL, OK, UNKNOWN, WARNING
+from harness.status import CRITICAL, OK, UNKNOWN, WARNING, clients_of
 from lab.state import REPOSITORY
 
 RECORDS = Path(__file__).with_name("status")
@@ -27,18 +27,18 @@ ENVIRONMENT = {"PATH": "/usr/bin:/bin", "TZ": "UTC0", "TERM": "xterm"}
 
 # For each record: the exit code, the clients and the failover of its service, and its first finding.
 ANSWERS = {
-    "healthy": (OK, "served", "yes", None),
-    "served": (OK, "served", "yes", None),
-    "by-hand": (UNKNOWN, "served", "unknown", "no-instance-health"),
+    "healthy": (OK, "up", "yes", None),
+    "served": (OK, "up", "yes", None),
+    "by-hand": (UNKNOWN, "up", "unknown", "no-instance-health"),
     "route-lost": (CRITICAL, "some-lost", "yes", "some-clients-lost"),
     "no-answer": (CRITICAL, "unknown", "no", "no-answer"),
-    "stop-protected": (CRITICAL, "served", "no", "stop-protected"),
-    "node-in-standby": (WARNING, "served", "no", "node-in-standby"),
+    "stop-protected": (CRITICAL, "up", "no", "stop-protected"),
+    "node-in-standby": (WARNING, "up", "no", "node-in-standby"),
     "service-moving": (WARNING, "lost", None, "node-in-standby"),
     "node-unclean": (CRITICAL, "lost", None, "node-unclean"),
-    "postgresql-3": (OK, "served", "yes", None),
-    "postgresql-named": (OK, "served", "yes", None),
-    "standby-not-replicating": (WARNING, "served", "yes", "standby-not-replicating"),
+    "postgresql-3": (OK, "up", "yes", None),
+    "postgresql-named": (OK, "up", "yes", None),
+    "standby-not-replicating": (WARNING, "up", "yes", "standby-not-replicating"),
     "commits-wait-2": (CRITICAL, "lost", "no", "commits-wait"),
     "address-apart": (CRITICAL, "lost", "no", "address-apart"),
     "region-silent": (CRITICAL, "lost", None, "region-silent"),
@@ -88,7 +88,7 @@ def test_answer(name: str) -> None:
     answer = json.loads(done.stdout)
     (service,) = answer["services"]
     first = next(iter(problems(answer)), None)
-    assert (done.returncode, service["clients"], service["failover"], first) == ANSWERS[name]
+    assert (done.returncode, clients_of(service), service["failover"], first) == ANSWERS[name]
 
 
 @pytest.mark.parametrize(("language", "locale"), [("en", "C"), ("ja", "ja_JP.UTF-8")])

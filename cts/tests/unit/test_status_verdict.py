@@ -5,6 +5,7 @@ cluster/test_status_service.py shows that real nodes give such reports.
 """
 
 import json
+import re
 import xml.etree.ElementTree as ET
 
 import pytest
@@ -56,7 +57,7 @@ def test_all_forms_agree(record: str) -> None:
     is_served = service["clients"] == "served" and service["evidence"] == "answer"
     assert ("  served  " in row) == is_served
     assert (": served" in first) <= is_served
-    works = service["clients"] == "served" and service["failover"] == "yes"
+    works = service["up"] and service["failover"] == "yes"
     assert ("a failover would work" in first.replace("unknown if a", "")) == works
     assert first.endswith("and a failover would work") == (done.returncode == OK)
 
@@ -122,6 +123,32 @@ def test_incomplete_report_is_unknown(node: str, failover: str) -> None:
     answer = judged(changed("served", loss))
     assert (answer["status"], problems(answer)) == ("UNKNOWN", ["report-incomplete"])
     assert answer["services"][0]["failover"] == failover
+
+
+UNASKED = [fact(node, "answer", active="none") for node in ("n1", "n2")]
+
+
+@pytest.mark.parametrize(
+    ("changes", "clients", "served", "up"),
+    [
+        ([], "served", ["1"], True),
+        ([fact("n2", "answer", via="node")], "served", ["1"], True),
+        (UNASKED[1:], "served", ["1"], True),
+        (UNASKED, "unknown", [], True),
+        (ASKED["a path that was never open"][0], "unknown", [], True),
+        (ASKED["a server that has never answered"][0], "unknown", [], True),
+        (ASKED["a path that was open"][0], "some-lost", ["0"], False),
+    ],
+    ids=["answer", "at its node", "alone", "not asked", "no path", "no reply", "a loss"],
+)
+def test_programs_read_served_only_after_an_answer(changes, clients, served, up) -> None:
+    text = changed("served", *changes)
+    metrics = status(text, "--prometheus").stdout
+    (service,) = judged(text)["services"]
+    assert service["clients"] == clients
+    assert re.findall(r"^ocf_aws_service_served\S+ (.*)", metrics, re.MULTILINE) == served
+    assert service["up"] == up
+    assert f'ocf_aws_service_up{{service="web"}} {up:d}\n' in metrics
 
 
 def test_silence_after_a_start_passes_for_a_bounded_time() -> None:

@@ -27,6 +27,7 @@ def finding(severity: str, **more: str) -> dict[str, Any]:
 
 def reading(code: int = 0, *findings: dict[str, Any], **changed: Any) -> Reading:
     service = {"name": "web", "state": "running", "active": "n1", "clients": "served"}
+    service |= {"up": changed.get("clients", "served") == "served", "evidence": "answer"}
     service |= {"failover": "yes"} | changed
     standbys = [{"node": "n2", "takeover": service["failover"]}]
     usual = [finding(("note", "warning", "error", "unknown")[code])]
@@ -52,7 +53,7 @@ RIGHT = {
 WRONG = {
     "check was 0, and unserved: client": cell(GREEN, ONE, NOBODY),
     "check was 0, and unserved after the kill": cell(GREEN, NOBODY, ONE, is_taken_over=True),
-    "check said served": cell(WARNED, BOTH, NOBODY),
+    "check said up": cell(WARNED, BOTH, NOBODY),
     "failover: yes, and unserved after the kill: client, client-c": cell(LOST, BOTH, BOTH),
     "failover: yes": cell(WARNED, NOBODY, ONE, is_taken_over=True),
     "was 0, and unserved after": cell(NO_FAILOVER, NOBODY, BOTH, **MENDED),
