@@ -285,9 +285,11 @@ ask_http(const struct question *q, struct deadline d)
     const char *place = PLACE(ADDR_TEXT(&q->address), q->port);
     uint64_t left_ms = deadline_left_ms(d);
     char root[PLACE_MAX + sizeof("https:///")];
+    /* A query may hold a token. The local check may send that, but this crosses the network. */
+    OCF_FREE char *page = q->url == NULL ? NULL : must_have(strndup(q->url, strcspn(q->url, "?#")));
     OCF_CLEANUP(http_exchange_done)
     struct http_exchange x = {.request = {.method = "GET",
-                                          .url = q->url == NULL ? root : q->url,
+                                          .url = page == NULL ? root : page,
                                           .local_server = place,
                                           .direct = true,
                                           .max_answer = PAGE_MAX,

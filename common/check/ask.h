@@ -26,7 +26,7 @@ struct question {
     enum protocol protocol;
     struct addr address;
     uint16_t port;
-    const char *url;   /* for HTTP; NULL asks for "/" */
+    const char *url;   /* for HTTP; NULL asks for "/". Its query is not sent. */
     bool avoids_login; /* for PostgreSQL: ask only what comes before a login */
 };
 

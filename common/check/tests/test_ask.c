@@ -129,6 +129,30 @@ ask_replies_have_their_results(void **state)
     }
 }
 
+static void
+ask_query_of_url_is_not_sent(void **state)
+{
+    struct question q = {.protocol = PROTOCOL_HTTP, .url = "http://localhost/health?token=secret"};
+    OCF_CLOSE int fd = bound(&q);
+    pid_t pid = listen(fd, 8) == 0 ? harness_fork() : -1;
+    char request[512] = "";
+
+    (void)state;
+    if (pid == 0) {
+        (void)ask_within(&q, WAIT_MS);
+        _exit(0);
+    }
+    {
+        OCF_CLOSE int client = accept4(fd, NULL, NULL, SOCK_CLOEXEC);
+
+        assert_true(read(client, request, sizeof(request) - 1) > 0);
+    }
+    assert_int_equal(waitpid(pid, NULL, 0), pid);
+    assert_null(strstr(request, "secret"));
+    request[strcspn(request, "\r")] = '\0';
+    assert_string_equal(request, "GET /health HTTP/1.1");
+}
+
 int
 main(void)
 {
@@ -137,6 +161,7 @@ main(void)
         cmocka_unit_test(ask_closed_port_is_refused),
         cmocka_unit_test(ask_other_protocol_is_unexpected),
         cmocka_unit_test(ask_replies_have_their_results),
+        cmocka_unit_test(ask_query_of_url_is_not_sent),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
