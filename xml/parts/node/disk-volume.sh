@@ -5,11 +5,27 @@ is_blank() {
     [ -z "$signatures" ]
 }
 
-# Databases on raw devices leave no signature. A new volume of EBS reads as zeros, or if it is encrypted
-# as random bytes, which cannot be compressed.
+# is_unwritten DEVICE OFFSET LENGTH, in MiB. A new volume of EBS reads as zeros, or if it is encrypted as random
+# bytes, which cannot be compressed.
+is_unwritten() {
+    cmp -s -i "$(($2 << 20)):0" -n "$(($3 << 20))" "$1" /dev/zero ||
+        [ "$(dd if="$1" bs=1M skip="$2" count="$3" status=none | gzip -1 | wc -c)" -gt "$(($3 << 20))" ]
+}
+
+# Databases on raw devices leave no signature. Reading a whole volume would take hours, so this reads its
+# beginning, and one MiB at each power of two, at 64 even distances and at the end.
 looks_new() {
-    size=$((16 << 20))
-    cmp -s -n "$size" "$1" /dev/zero || [ "$(head -c "$size" "$1" | gzip -1 | wc -c)" -gt "$size" ]
+    is_unwritten "$1" 0 16 || return 1
+    last=$(blockdev --getsize64 "$1") || fail "$1 cannot be read"
+    last=$(((last >> 20) - 1))
+    for step in $(seq 64); do
+        is_unwritten "$1" $((last * step / 64)) 1 || return 1
+    done
+    offset=16
+    while [ "$offset" -lt "$last" ]; do
+        is_unwritten "$1" "$offset" 1 || return 1
+        offset=$((offset * 2))
+    done
 }
 
 create_partitions() {
@@ -46,8 +62,10 @@ if is_blank "$own_volume"; then
         fail "the data of $name is in $partition, on another volume than $own_volume; keep that volume attached, and" \
             "correct --disk. The scripts do not move data to other volumes"
     [ ! -e "$partition" ] || fail "another volume than $own_volume has the partition $partition; correct --disk, or detach that volume"
+    # Encryption without a header looks like a new volume, but shows here while it is open.
+    [ -z "$(ls "/sys/dev/block/$number/holders" 2>/dev/null)" ] || fail "$own_volume is in use (see lsblk), and is unchanged; give a new volume"
     looks_new "$own_volume" || fail "$own_volume has data of an unknown kind, and is unchanged; give a new volume," \
-        "or erase this one by: dd if=/dev/zero of=$own_volume bs=1M count=16"
+        "or erase this one by: blkdiscard --zeroout $own_volume"
     is_new_volume=yes
     change "+ partitions ${prefix}check and ${prefix}drbd on $own_volume, which is empty" create_partitions
 elif ! has_partitions "$own_volume"; then
