@@ -51,4 +51,14 @@
   <refuse each="p in bound_ports" if="p@taken_ports"
     en="Port {p} belongs to another service of the cluster; choose another one. To change that service, give its --name."
     ja="ポート {p} は、クラスターの別のサービスが使用しています。別のポートを指定してください。既存のサービスを変更する場合は、そのサービスの --name を指定します。"/>
+
+  <!-- The ports that a gateway forwards are open on its nodes too, whatever the clients of another service are. -->
+  <refuse each="p in taken_ports" if="routes !installed forwarded_ports={usual_ports}"
+    en="The gateway would also open port {p} of another service to its own clients. Name the ports that may pass by --forwarded-ports."
+    ja="ゲートウェイは、他のサービスのポート {p} も自身のクライアントに開放してしまいます。通過させるポートを --forwarded-ports で指定してください。"/>
+  <set name="open_gateway" cib="crm_config/*/nvpair[contains(@name, '-setup-options')][not(contains(@value, ' --forwarded-ports '))]
+    [contains(concat(' ', @value, ' '), ' --service nat ') or contains(@value, ' --vpn-connection ')]"/>
+  <refuse if="ports !installed open_gateway"
+    en="A gateway of the cluster opens nearly all ports of the nodes to its own clients, including those of {name}. First give it --forwarded-ports. It has: {open_gateway}"
+    ja="クラスターのゲートウェイは、{name} のポートを含むノードのほぼすべてのポートを、自身のクライアントに開放しています。先にゲートウェイに --forwarded-ports を指定してください。ゲートウェイのオプション: {open_gateway}"/>
 </part>

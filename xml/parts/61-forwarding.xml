@@ -2,8 +2,9 @@
 <part if="routes" en="NAT and VPN gateways" ja="NAT ゲートウェイと VPN ゲートウェイ">
   <option name="forwarded_ports" kind="ports" argument="PORT,..." en="The ports that may pass. Default: all but those of ssh and the cluster." ja="通過させるポート。既定値は、ssh とクラスターのポート以外のすべて。"/>
   <!-- A security group cannot tell packets through a node from those to it. The gaps are ssh, pcsd, DRBD, csync2 and Corosync. -->
-  <set name="forwarded_ports" value="1-21 23-2223 2225-7788 7797-30864 30866-65535 udp/1-5403 udp/5413-65535"/>
-  <set name="forwarded_ports" value="1-21 23-2223 2225-30864 30866-65535 udp/1-5403 udp/5413-65535" if="vpn_connection"/>
+  <set name="usual_ports" value="1-21 23-2223 2225-7788 7797-30864 30866-65535 udp/1-5403 udp/5413-65535"/>
+  <set name="usual_ports" value="1-21 23-2223 2225-30864 30866-65535 udp/1-5403 udp/5413-65535" if="vpn_connection"/>
+  <set name="forwarded_ports" value="{usual_ports}"/>
   <add name="forwarded_list" each="p in forwarded_ports" value="{p}" join=","/>
   <add name="local_list" each="c in vpn_local_networks" value="{c}" join=","/>
   <add name="gateway_rules" value="in:{forwarded_list},icmp={client_list}" if="!vpn_connection"/>

@@ -270,6 +270,24 @@ def test_same_service_under_another_name_is_refused(web, options, said):
     assert said in web.refusal(options)
 
 
+def test_gateway_does_not_open_the_port_of_a_service(web):
+    options = "--name nat --service nat --route-tables rtb-1 --clients 10.0.0.0/8"
+    web.write_second(options)
+    assert "would also open port 8080" in web.refusal(options)
+    web.write_second(f"{options} --forwarded-ports 443")
+    assert "+ group nat" in web.apply(f"{options} --forwarded-ports 443")
+
+
+def test_service_is_not_added_behind_the_open_ports_of_a_gateway(empty):
+    options = "--name nat --service nat --route-tables rtb-1 --clients 10.0.0.0/8"
+    empty.install(options)
+    empty.apply(options)
+    empty.write_second(SHOP)
+    assert "First give it --forwarded-ports" in empty.refusal(SHOP)
+    empty.apply("--name nat --forwarded-ports 443")
+    assert "+ group web-2" in empty.apply(SHOP)
+
+
 def test_files_for_an_empty_cluster_add_no_default_to_other_services(web):
     web.write_second(SHOP)
     assert "+ group web-2" in web.compare(SHOP).stdout
