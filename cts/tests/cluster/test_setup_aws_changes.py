@@ -137,7 +137,9 @@ def test_named_group_keeps_its_own_rules(account):
     (group,) = [key.split()[1] for key in matching(account, "group sg-", '"billing"')]
     first = account.state()
     account.write(f"--ip {VIP} --clients 10.0.0.0/8 --more-ports 443 --security-group {group}")
-    assert "also apply to" in account.run()
+    assert "would also open these ports on eni-" in account.refusal()
+    account.run("--adopt", f"shared:{group}")
+    account.run()
     assert f"+ rule {group} in tcp/443-443 10.0.0.0/8" in account.changes(first)
     account.run(*EVERYTHING)
     assert account.state() == first

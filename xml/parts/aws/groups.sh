@@ -170,7 +170,9 @@ open_ports() (
         id=$(for id in $security_group; do pick 1 groups "$id" "$2"; done | joined ' ')
         case $id in '' | *' '*) refuse "--security-group $security_group: name exactly one group of $2" && exit 0 ;; esac
         place=$2/$(pick 3 groups "$id") strangers=$(strangers_in "$id" | joined ' ')
-        [ -z "$strangers" ] || note "The rules in $id also apply to $strangers."
+        if [ -n "$strangers" ] && ! has marks _ "rules:$id" "$us" && ! is_adopted "shared:$id"; then
+            refuse "--security-group $id would also open these ports on $strangers; leave the option out, or: --adopt shared:$id"
+        fi
         remember "rules:$id"
         ! needs_mark "$1" "group:$id" attachment "$1" "$place" || want mark "group:$id" "$1"
     elif has groups _ "$2" "$3" && ! has groups _ "$2" "$3" "$label"; then
