@@ -8,5 +8,6 @@
     <param name="start" value="{start}" en="The command that starts the service." ja="サービスを起動するコマンド。"/>
     <param name="stop" value="{stop}" en="The command that stops it. The agent ends the remaining processes." ja="停止するコマンド。残ったプロセスはエージェントが終了させる。"/>
   </resource>
+  <step of="node" file="scripts.sh" rank="8" uses="name start stop user check check_port check_url addresses"/>
   <step of="cluster" file="scripts.sh" rank="49" uses="start stop directory"/>
 </part>

@@ -175,6 +175,32 @@ def test_instance_store_is_refused(node):
     node.assert_refuses(REPLICATION, "/srv is on an instance store")
 
 
+@pytest.mark.parametrize(
+    ("check", "message"),
+    [
+        ("--check true", "the checks find the service on"),
+        ("--check-port 5432", "the checks find the service on"),
+        ("--check 'nc -z 10.1.0.10 80'", "--check names 10.1.0.10"),
+    ],
+    ids=["always-passes", "port-of-another-program", "address-of-the-service"],
+)
+def test_check_that_would_get_a_standby_fenced_is_refused(node, check, message):
+    if "5432" in check:
+        node.start_unit("postgresql")
+    options = f"--service scripts --start true --stop true {check}"
+    node.assert_refuses(options, message)
+
+
+def test_running_service_allows_a_dry_run_and_is_accepted_once_stopped(node):
+    check = "--check 'test -e /run/test/10.1.0.100'"
+    node.sh("touch /run/test/10.1.0.100")
+    done = node.prepare(f"--service scripts --start true --stop true {check}", "--dry-run")
+    assert (done.returncode, "note: the checks find the service" in done.stdout) == (0, True)
+    node.sh("rm /run/test/10.1.0.100")
+    done = node.run()
+    assert done.returncode == 0, done.stderr
+
+
 def test_files_of_another_cluster_with_the_same_node_names_are_refused(node):
     nodes = ",".join(f"{name}={one.enis[0].ip}" for name, one in node.lab.topology.nodes.items())
     options = f"--service nginx --region eu-west-1 --clients 10.0.0.0/8 --nodes {nodes}"
