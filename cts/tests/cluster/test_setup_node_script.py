@@ -201,6 +201,11 @@ def test_running_service_allows_a_dry_run_and_is_accepted_once_stopped(node):
     assert done.returncode == 0, done.stderr
 
 
+def test_password_that_crmsh_sets_is_refused(node):
+    node.install("getent", 'echo "hacluster:$(openssl passwd -6 linux):20000::::::"')
+    node.assert_refuses("--service nginx", "passwd hacluster")
+
+
 def test_files_of_another_cluster_with_the_same_node_names_are_refused(node):
     nodes = ",".join(f"{name}={one.enis[0].ip}" for name, one in node.lab.topology.nodes.items())
     options = f"--service nginx --region eu-west-1 --clients 10.0.0.0/8 --nodes {nodes}"

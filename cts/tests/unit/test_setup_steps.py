@@ -308,3 +308,14 @@ def test_needrestart_leaves_the_cluster_alone(steps):
     plan_upgrades(steps)
     assert file.read_text() == "$nrconf{override_rc}{qr(^(corosync|pacemaker))} = 0;\n"
     assert "nothing to change" in plan_upgrades(steps)
+
+
+@pytest.mark.parametrize(
+    ("password", "lock", "code"), [("linux", "", 1), ("linux", "!", 0), ("another", "", 0)]
+)
+def test_only_the_password_that_crmsh_sets_is_refused(steps, password, lock, code):
+    hashed = subprocess.check_output(["openssl", "passwd", "-6", password], text=True).strip()
+    shadow = f"getent() {{ echo 'hacluster:{lock}{hashed}:20000::::::'; }}"
+    said = steps.run(shadow, "node/hacluster", code=code)
+    assert ("passwd hacluster" in said) == bool(code)
+    assert hashed not in said
