@@ -107,6 +107,20 @@ def test_instance_that_got_the_address_of_a_terminated_node_is_left_alone(agents
 
 
 @pytest.mark.long
+def test_replaced_node_records_itself_by_instance_health(agents: Path) -> None:
+    """As behind a tunnel, nothing else records n2: no fence agent runs, and n1 makes no checks."""
+    with cluster(agents, "op", "monitor", "interval=1h") as lab:
+        configure = """pcs constraint location fence avoids n2
+            pcs resource create health ocf:aws:instance-health clone --disabled
+            pcs constraint location health-clone avoids n1
+            pcs resource enable health-clone --wait"""
+        lab.exec("n1", "sh", "-ec", configure)
+        wait_for_record(lab, "n2")
+        replace_n2(lab)
+        wait_for_record(lab, "n2")
+
+
+@pytest.mark.long
 @pytest.mark.parametrize("scenario", ["textbook", "peered-vpcs", "regions"])
 def test_replaced_node_is_fenced_although_the_map_is_old(agents: Path, scenario: str) -> None:
     with cluster(agents, scenario=scenario, nodes=2) as lab:
