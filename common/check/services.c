@@ -17,6 +17,13 @@
 /* XPath of the constraints that keep resources together. */
 #define TIES "constraints/rsc_colocation[not(starts-with(@score, '-') or @score='0')]"
 
+/* XPath of the orders that stop the later resource with the earlier one. */
+#define ORDERS                                                                                     \
+    "constraints/rsc_order[not(@kind != 'Mandatory' or @score='0' or @symmetrical='false')]"
+
+/* XPath of the ids of a primitive, and of its group and clone. */
+#define IDS_OF "//resources//primitive[@id='%s']/ancestor-or-self::*/@id"
+
 /* The outermost resources. Those of a service have the same label. */
 struct ties {
     const struct cib *cib;
@@ -382,6 +389,30 @@ service_is_replicated(const struct service *s)
         }
     }
     return false;
+}
+
+const struct xml_node *
+service_order_after(const struct cib *c, const struct service *s, const char *primitive,
+                    const char **ret_action)
+{
+    for (size_t i = 0; !service_has(c, s, primitive) && i < s->n_members; i++) {
+        const char *then = resource_id(s->members[i]);
+        const struct xml_node *first = xml_select(
+            c->root,
+            ORDERS "[@first = " IDS_OF "][@then = " IDS_OF "] | " ORDERS "/*[*[@id = " IDS_OF "]"
+                   "[(following-sibling::*[not(../@sequential='false')] | "
+                   "../following-sibling::*/*)/@id = " IDS_OF "]]",
+            primitive, then, primitive, then);
+
+        if (first != NULL) {
+            bool is_promotion =
+                xml_select(first, "self::*[(@first-action | @action)='promote']") != NULL;
+
+            *ret_action = is_promotion ? "promote" : "start";
+            return xml_select(first, "ancestor-or-self::rsc_order");
+        }
+    }
+    return NULL;
 }
 
 bool

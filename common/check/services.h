@@ -109,6 +109,16 @@ bool service_runs_in(const struct xml_node *state, const struct service *s, cons
 /*! \brief Whether a member is a promotable clone. */
 bool service_is_replicated(const struct service *s);
 
+/*!
+ * \brief Find the mandatory order by which a service restarts with a primitive outside it
+ *
+ * \param[out] ret_action  the action of that primitive for which the service waits
+ *
+ * \return the constraint, or NULL
+ */
+const struct xml_node *service_order_after(const struct cib *c, const struct service *s,
+                                           const char *primitive, const char **ret_action);
+
 /*! \brief Whether a finding is about a service or one of its resources. */
 bool service_is_subject(const struct cib *c, const struct service *s, const struct finding *f);
 

@@ -101,3 +101,22 @@ rules_exclude(const struct cib *c, const char *resource, const char *node)
     }
     return false;
 }
+
+bool
+rules_location_score(const struct cib *c, const struct xml_node *location, const char *node,
+                     int *ret)
+{
+    OCF_FREE const struct xml_node **scored = xml_select_all(
+        location, "(self::*[@node] | rule)[not((. | ..)[@role='Unpromoted' or @role='Slave'])]");
+    bool is_known = true;
+
+    *ret = 0;
+    for (size_t i = 0; scored[i] != NULL; i++) {
+        enum truth is_named = cib_is(location, "node", node) ? TRUTH_YES : TRUTH_NO;
+        enum truth holds = scored[i] == location ? is_named : rule_holds(c, scored[i], node);
+
+        is_known = is_known && holds != TRUTH_UNKNOWN;
+        *ret += holds == TRUTH_NO ? 0 : cib_score(xml_attribute(scored[i], "score"));
+    }
+    return is_known;
+}

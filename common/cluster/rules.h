@@ -29,4 +29,14 @@ const char *rules_parameter(const struct cib *c, const struct xml_node *resource
  */
 bool rules_exclude(const struct cib *c, const char *resource, const char *node);
 
+/*!
+ * \brief Compute the score that a location constraint gives to a node for the active role
+ *
+ * \param[out] ret  counts a condition that this module cannot evaluate, such as a date, as true
+ *
+ * \return false if the score depends on such a condition
+ */
+bool rules_location_score(const struct cib *c, const struct xml_node *location, const char *node,
+                          int *ret);
+
 #endif

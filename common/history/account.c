@@ -17,6 +17,7 @@
 
 struct account {
     const struct cib *cib; /* at the end */
+    const struct service *s;
     const struct xml_node *service;
     const struct xml_node *open;
     const struct xml_node **ops; /* in the order of time */
@@ -112,7 +113,9 @@ explains(const struct account *a, const struct xml_node *cause)
         return !has_left;
     }
     /* A move that is cleared during the stop ends where it began. */
-    if (!has_left && !cib_is(cause, "towards", "")) {
+    if (!has_left &&
+        xml_select(cause, "self::*[@id='moved' or @id='constraint' or @id='some-command']") !=
+            NULL) {
         return xml_select(a->cib->root, "constraints/*[@id='%s']",
                           cib_attribute(cause, "subject")) == NULL;
     }
@@ -133,7 +136,7 @@ find_beginning(struct account *a)
 
     if (trouble != NULL && silent_ms < a->began_ms &&
         (!has_stop || cib_number(trouble, "silence") > 0)) {
-        a->cause = xml_first(trouble);
+        a->cause = xml_find(trouble, "cause");
         a->is_accident = true;
         a->began_ms = silent_ms;
         a->outage = xml_select(trouble, HAS_KNOWN_BEGINNING) != NULL ? "at-most" : "";
@@ -143,10 +146,16 @@ find_beginning(struct account *a)
         a->outage = "at-least";
     } else {
         a->cause = explains(a, intent) ? intent : NULL;
+        if (a->cause == NULL && (has_stop || (decided_ms > 0 && strcmp(a->from, a->to) == 0))) {
+            a->cause = causes_add_dependency(
+                a->cib, a->s, a->service,
+                decided_ms > 0 ? MIN(decided_ms, a->began_ms) : a->began_ms, a->ended_ms);
+        }
         a->is_accident = cib_is(a->cause, "id", "no-quorum") || (a->cause == NULL && !has_stop);
         a->outage = has_stop ? "about" : "";
         /* In a restart, the record of the start replaces that of the stop. */
-        if (!has_stop && cib_is(a->cause, "id", "parameters") && decided_ms > 0) {
+        if (!has_stop && decided_ms > 0 &&
+            (cib_is(a->cause, "id", "parameters") || cib_is(a->cause, "id", "dependency"))) {
             a->began_ms = MIN(a->began_ms, decided_ms);
             a->outage = "about";
         }
@@ -187,7 +196,7 @@ is_work_of(const struct account *a, const struct xml_node *verb)
     if (cib_is(verb, "name", "switchover") || cib_is(verb, "name", HISTORY_NO_ANSWER)) {
         return a->from[0] != '\0' && a->to[0] != '\0' &&
                (a->cause == NULL || cib_is(a->cause, "id", "constraint") ||
-                cib_is(a->cause, "id", "some-command"));
+                cib_is(a->cause, "id", "dependency") || cib_is(a->cause, "id", "some-command"));
     }
     return cib_is(verb, "name", kind_of(a));
 }
@@ -242,7 +251,7 @@ add_steps(const struct account *a, const struct xml_node *event)
         for (; *next != NULL && is_start(*op) &&
                cib_number(*next, "at") / MS_PER_S <= cib_number(*op, "second");
              next++) {
-            add_setback(a, xml_first(*next), event);
+            add_setback(a, xml_find(*next, "cause"), event);
             troubles_add_steps(*next, event);
         }
         if (!cib_is(*op, "ms", "")) {
@@ -252,11 +261,28 @@ add_steps(const struct account *a, const struct xml_node *event)
     }
 }
 
+/* Return a resource that has acted, if the one for which the service is named has not; else "". */
+static const char *
+part_of(const struct account *a)
+{
+    const char *part = "";
+
+    for (const struct xml_node **op = a->ops; *op != NULL; op++) {
+        part = resource_id(resource_top(resource_find(a->cib, cib_attribute(*op, "resource"))));
+        if (strcmp(part, a->s->id) == 0) {
+            return "";
+        }
+    }
+    return part;
+}
+
 bool
-account_add(const struct xml_node *service, const char *to, const struct sight *now)
+account_add(const struct service *s, const struct xml_node *service, const char *to,
+            const struct sight *now)
 {
     OCF_FREE const struct xml_node **ops = xml_select_all(service, "open/op[@second > 0]");
     struct account a = {.cib = now->cib,
+                        .s = s,
                         .service = service,
                         .open = xml_find(service, "open"),
                         .ops = ops,
@@ -278,7 +304,7 @@ account_add(const struct xml_node *service, const char *to, const struct sight *
         RECORD_ID(resource_id(service), to, a.key[0] != '\0' ? a.key : NUMBER(now->at_ms)), "kind",
         kind_of(&a), "service", cib_attribute(service, "name"), "from", a.from, "to", to, "tried",
         a.tried, "began", NUMBER(MIN(a.began_ms, a.ended_ms)), "ended", NUMBER(a.ended_ms),
-        "outage", a.outage);
+        "outage", a.outage, "part", part_of(&a));
     if (cib_is(verb, "name", HISTORY_NO_ANSWER)) {
         RECORD_ADD(event, "cause", "id", HISTORY_NO_ANSWER, "node", a.from);
         RECORD_SET(event, "outage", "at-least");

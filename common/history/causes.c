@@ -4,15 +4,12 @@
 #include "check/node_checks.h"
 #include "cluster/lease.h"
 #include "cluster/resources.h"
+#include "cluster/rules.h"
 #include "history/observe.h"
 
-#define DETAIL_SIZE 200
+#include <sys/param.h>
 
-/* XPath of the parts of location constraints that name a node. Those with a lifetime have rules. */
-#define PLACES                                                                                     \
-    "constraints/rsc_location[@node] | "                                                           \
-    "constraints/rsc_location/rule/expression[@attribute='#uname'][@operation='eq' or "            \
-    "@operation='ne']"
+#define DETAIL_SIZE 200
 
 void
 causes_digest(const struct service *s, char ret[RECORD_ID_SIZE])
@@ -93,36 +90,110 @@ is_part_of(const struct service *s, const char *id)
     return false;
 }
 
-/* Name the constraint that pushes the service off its node, or draws it to another, most strongly.
- */
+/* Return the preference for another node that a service withstands. */
+static int64_t
+stickiness_of(const struct cib *c, const struct service *s)
+{
+    int64_t sum = 0;
+
+    for (size_t i = 0; i < s->n_members; i++) {
+        sum += cib_score(resource_meta(c, s->members[i], "resource-stickiness"));
+    }
+    /* The scores of a replicated service's agent may outweigh any finite preference. */
+    return service_is_replicated(s) ? MAX(sum, CIB_INFINITY - 1) : sum;
+}
+
+static const char *
+cause_of_constraint(const struct xml_node *location)
+{
+    if (text_begins_with(resource_id(location), "cli-")) {
+        return "moved";
+    }
+    return text_begins_with(resource_id(location), LEASE_ID) ? "some-command" : "constraint";
+}
+
+struct pull {
+    const struct xml_node *location; /* the strongest constraint; NULL if the service can stay */
+    int force;
+    const char *towards; /* "" if it only pushes the service away */
+};
+
+/* Weigh the location constraints of a service between its node and another one. */
+static struct pull
+weigh(const struct cib *c, const struct service *s, const char *here, const char *there)
+{
+    OCF_FREE const struct xml_node **all = xml_select_all(c->root, "constraints/rsc_location");
+    struct pull strongest = {0};
+    bool is_decisive = false;
+    int64_t sum = 0;
+
+    for (size_t i = 0; all[i] != NULL; i++) {
+        /* A command makes its constraint for this move, so its lifetime has not ended. */
+        bool is_command = strcmp(cause_of_constraint(all[i]), "constraint") != 0;
+        bool is_known = false;
+        int scores[2] = {0, 0};
+        int force = 0;
+
+        if (!is_part_of(s, cib_attribute(all[i], "rsc"))) {
+            continue;
+        }
+        is_known = rules_location_score(c, all[i], here, &scores[0]);
+        is_known = rules_location_score(c, all[i], there, &scores[1]) && is_known;
+        if (!is_known && !is_command) {
+            continue;
+        }
+        force = scores[0] <= -CIB_INFINITY ? CIB_INFINITY : scores[1] - scores[0];
+        sum += force;
+        if (force > 0 && force >= strongest.force) {
+            strongest = (struct pull){all[i], force, scores[0] < 0 ? "" : there};
+            is_decisive = is_command || scores[0] <= -CIB_INFINITY;
+        }
+    }
+    return is_decisive || sum > stickiness_of(c, s) ? strongest : (struct pull){0};
+}
+
+/* Name the constraint that pushes the service off its node, or draws it to another, if one does. */
 static void
 add_constraint(const struct cib *c, const struct service *s, const char *node,
                const struct xml_node *open)
 {
-    OCF_FREE const struct xml_node **all = xml_select_all(c->root, PLACES);
-    int strongest = 1;
+    OCF_FREE const struct xml_node **nodes = xml_select_all(c->status, "node_state");
+    struct pull strongest = {0};
 
-    for (size_t i = 0; all[i] != NULL; i++) {
-        bool is_rule = xml_attribute(all[i], "node") == NULL;
-        const struct xml_node *scored = is_rule ? xml_parent(all[i]) : all[i];
-        const struct xml_node *constraint = is_rule ? xml_parent(scored) : scored;
-        const char *named = cib_attribute(all[i], is_rule ? "value" : "node");
-        bool is_negated = cib_is(all[i], "operation", "ne");
-        bool is_here = (strcmp(named, node) == 0) != is_negated;
-        int force = cib_score(xml_attribute(scored, "score")) * (is_here ? -1 : 1);
+    for (size_t i = 0; nodes[i] != NULL; i++) {
+        const struct pull p = weigh(c, s, node, cib_attribute(nodes[i], "uname"));
 
-        if (force >= strongest && is_part_of(s, cib_attribute(constraint, "rsc"))) {
-            const char *other =
-                text_begins_with(resource_id(constraint), LEASE_ID) ? "some-command" : "constraint";
+        strongest = p.force > strongest.force ? p : strongest;
+    }
+    if (strongest.location != NULL) {
+        RECORD_ADD(open, "cause", "id", cause_of_constraint(strongest.location), "subject",
+                   resource_id(strongest.location), "towards", strongest.towards);
+    }
+}
 
-            strongest = force;
-            record_remove(open, "cause");
-            RECORD_ADD(open, "cause", "id",
-                       text_begins_with(resource_id(constraint), "cli-") ? "moved" : other,
-                       "subject", resource_id(constraint), "towards",
-                       is_here || is_negated ? "" : named);
+const struct xml_node *
+causes_add_dependency(const struct cib *c, const struct service *s, const struct xml_node *service,
+                      uint64_t began_ms, uint64_t ended_ms)
+{
+    OCF_FREE const struct xml_node **ops = xml_select_all(
+        c->status, "*/lrm/*/*/*[@rc-code=0][@last-rc-change >= %s][@last-rc-change <= %s]",
+        NUMBER(began_ms / MS_PER_S), NUMBER(ended_ms / MS_PER_S));
+
+    for (size_t i = 0; ops[i] != NULL; i++) {
+        const char *id = resource_id(xml_parent(ops[i]));
+        const char *node = cib_attribute(xml_select(ops[i], "ancestor::node_state"), "uname");
+        const char *action = "";
+        const struct xml_node *order = service_order_after(c, s, id, &action);
+
+        /* An instance of a clone on another node may start without any effect on the service. */
+        if (order != NULL && cib_is(ops[i], "operation", action) &&
+            (strcmp(action, "promote") == 0 || !resource_is_cloned(resource_find(c, id)) ||
+             cib_is(service, "node", node))) {
+            return RECORD_ADD(xml_find(service, "open"), "cause", "id", "dependency", "subject", id,
+                              "action", action, "node", node, "order", resource_id(order));
         }
     }
+    return NULL;
 }
 
 void

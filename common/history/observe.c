@@ -236,10 +236,10 @@ conclude(struct watch *w, const char *active)
         if (is_in_place) {
             return xml_find(w->service, "open/op") == NULL || is_stopped_on_purpose(w);
         }
-        return is_stopped_on_purpose(w) && account_add(w->service, "", w->now);
+        return is_stopped_on_purpose(w) && account_add(w->s, w->service, "", w->now);
     }
     if (!is_in_place || xml_select(w->service, STARTS) != NULL) {
-        return account_add(w->service, active, w->now);
+        return account_add(w->s, w->service, active, w->now);
     }
     /* The CIB shows the resources of a fenced node for another moment. */
     return xml_select(w->service, "open/trouble[@fenced][@node=../../@node]") == NULL;
@@ -274,6 +274,22 @@ observe_service(const struct xml_node *state, const struct service *s, const str
     }
     RECORD_SET(w.service, "name", s->name);
     buf_done(&w.keys);
+}
+
+/* A disabled resource that has not run with the service stops nothing, so it is no member yet. */
+static void
+drop_unused_members(const struct xml_node *state, const struct cib *c, struct service *s)
+{
+    const struct xml_node *known = xml_select(state, "service[@id='%s'][@node != '']", s->id);
+    size_t n = 0;
+
+    for (size_t i = 0; i < s->n_members; i++) {
+        if (known == NULL || s->members[i] == s->main || !resource_is_disabled(c, s->members[i]) ||
+            has_word(cib_attribute(known, "members"), resource_id(s->members[i]))) {
+            s->members[n++] = s->members[i];
+        }
+    }
+    s->n_members = n;
 }
 
 static void
@@ -339,6 +355,7 @@ observe_cib(const struct xml_node *state, const struct sight *now)
     note_gap(state, now);
     troubles_observe(state, now);
     for (size_t i = 0; i < list.n; i++) {
+        drop_unused_members(state, now->cib, &list.items[i]);
         observe_service(state, &list.items[i], now);
     }
     for (size_t i = 0; i < ARRAY_LEN(versions); i++) {

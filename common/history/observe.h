@@ -10,7 +10,9 @@
  * they remember is in the record, so another node can go on in the middle of an event:
  *
  *   <state version by cursor input dc admin_epoch epoch num_updates>
- *     <trouble node at silence timed fenced><cause/></trouble>...     a node that may be fenced
+ *     <trouble node at silence timed planned fenced>                  a node that may be fenced
+ *       <cause/> <step/>                                              the wait before the fencing
+ *     </trouble>...
  *     <service id name node members parameters seen verb>             as it last ran; or no node
  *       <open since decided>                                          the event that may follow
  *         <cause/> <trouble/>
@@ -92,6 +94,11 @@ void causes_add_failure(const struct xml_node *parent, const char *node, const s
 void causes_add_intent(const struct cib *c, const struct service *s,
                        const struct xml_node *service);
 
+/*! \brief Add and return a <cause> if a resource that the service needs has started meanwhile. */
+const struct xml_node *causes_add_dependency(const struct cib *c, const struct service *s,
+                                             const struct xml_node *service, uint64_t began_ms,
+                                             uint64_t ended_ms);
+
 /* --- account.c --- */
 
 /*!
@@ -101,6 +108,7 @@ void causes_add_intent(const struct cib *c, const struct service *s,
  *
  * \return false if nothing was added, because the stop may yet turn out to be part of a restart
  */
-bool account_add(const struct xml_node *service, const char *to, const struct sight *now);
+bool account_add(const struct service *s, const struct xml_node *service, const char *to,
+                 const struct sight *now);
 
 #endif

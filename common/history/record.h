@@ -12,7 +12,7 @@
  * records: add attributes and values, but change none. Times are milliseconds since 1970.
  *
  *   <history>
- *     <event id kind service from to tried by began ended outage="about|at-least|at-most">
+ *     <event id kind service part from to tried by began ended outage="about|at-least|at-most">
  *       <cause id node subject action detail user .../>     missing if it is unknown
  *       <setback><cause/></setback>                         what went wrong on the way
  *       <step name resource node ms/>...

@@ -11,7 +11,8 @@
 /* The rest of an event's time is shown as a step from this length on. */
 #define REST_MS 100
 
-/* {NAME} stands for an attribute. The last phrase of a table is for any other id. */
+/* {NAME} stands for an attribute, and {what} for the service or its part. The last phrase of a
+ * table is for any other id. */
 struct phrase {
     const char *id;
     const char *text[2];
@@ -19,19 +20,18 @@ struct phrase {
 
 static const struct phrase headlines[] = {
     {"failover",
-     {"{service} failed over from {from} to {to}",
-      "{service} が {from} から {to} にフェイルオーバーしました"}},
+     {"{what} failed over from {from} to {to}",
+      "{what} が {from} から {to} にフェイルオーバーしました"}},
     {"switchover",
-     {"{service} switched over from {from} to {to}",
-      "{service} を {from} から {to} に切り替えました"}},
+     {"{what} switched over from {from} to {to}", "{what} を {from} から {to} に切り替えました"}},
     {"returned",
-     {"{service} did not stay on {tried} and returned to {to}",
-      "{service} は {tried} への切り替え後、{to} に戻りました"}},
-    {"restart", {"{service} was restarted on {to}", "{service} を {to} で再起動しました"}},
-    {"stop", {"{service} was stopped on {from}", "{service} を {from} で停止しました"}},
-    {"start", {"{service} was started on {to}", "{service} を {to} で起動しました"}},
+     {"{what} did not stay on {tried} and returned to {to}",
+      "{what} は {tried} への切り替え後、{to} に戻りました"}},
+    {"restart", {"{what} was restarted on {to}", "{what} を {to} で再起動しました"}},
+    {"stop", {"{what} was stopped on {from}", "{what} を {from} で停止しました"}},
+    {"start", {"{what} was started on {to}", "{what} を {to} で起動しました"}},
     {"fencing", {"{from} was fenced", "{from} をフェンシングしました"}},
-    {NULL, {"{service}: {kind}", "{service}: {kind}"}},
+    {NULL, {"{what}: {kind}", "{what}: {kind}"}},
 };
 
 static const struct phrase causes[] = {
@@ -59,6 +59,9 @@ static const struct phrase causes[] = {
       "pcs、crm または crm_resource による移動 ({subject})"}},
     {"constraint", {"the location constraint {subject}", "場所の制約 {subject}"}},
     {"parameters", {"its parameters were changed", "パラメーターの変更"}},
+    {"dependency",
+     {"it depends on {subject}, which had a {action} on {node} ({order})",
+      "依存先の {subject} が {node} で {action} を実行 ({order})"}},
     {"disabled", {"an operator disabled or restarted it", "管理者による無効化または再起動"}},
     {"ticket", {"the cluster had no ticket for it", "チケットの喪失"}},
     {"enabled", {"it was enabled, or got its ticket", "有効化またはチケットの付与"}},
@@ -67,6 +70,7 @@ static const struct phrase causes[] = {
 
 static const struct phrase steps[] = {
     {"detect", {"detection", "検知"}},
+    {"wait", {"waiting for {resource}", "{resource} の完了待ち"}},
     {"fence", {"fencing", "フェンシング"}},
     {"stop", {"stop {resource}", "{resource} の停止"}},
     {"start", {"start {resource}", "{resource} の起動"}},
@@ -82,6 +86,23 @@ static const struct phrase outages[] = {
 };
 
 static void
+add_value(const struct xml_node *n, const char *name, enum language language, struct buf *ret)
+{
+    const char *service = cib_attribute(n, "service");
+    const char *part = cib_attribute(n, "part");
+
+    if (strcmp(name, "what") != 0) {
+        buf_adds(ret, cib_attribute(n, name));
+    } else if (part[0] == '\0') {
+        buf_adds(ret, service);
+    } else if (language == LANGUAGE_JA) {
+        BUF_CAT(ret, service, " の ", part);
+    } else {
+        BUF_CAT(ret, part, " of ", service);
+    }
+}
+
+static void
 add_phrase(const struct phrase *p, const char *id, const struct xml_node *n, enum language language,
            struct buf *ret)
 {
@@ -94,7 +115,7 @@ add_phrase(const struct phrase *p, const char *id, const struct xml_node *n, enu
     for (char *rest = text; rest != NULL;) {
         buf_adds(ret, strsep(&rest, "{"));
         if (rest != NULL) {
-            buf_adds(ret, cib_attribute(n, strsep(&rest, "}")));
+            add_value(n, strsep(&rest, "}"), language, ret);
         }
     }
 }
@@ -250,7 +271,7 @@ history_json(const struct history_event *event, enum language language, struct b
 
     history_headline(event, language, &headline);
     buf_adds(ret, "{");
-    ADD_ATTRIBUTES(ret, n, "id", "kind", "service", "from", "to", "tried", "by");
+    ADD_ATTRIBUTES(ret, n, "id", "kind", "service", "part", "from", "to", "tried", "by");
     json_add_text(ret, "text", buf_str(&headline));
     add_json_seconds(ret, "began", event->began_ms);
     add_json_seconds(ret, "ended", event->ended_ms);

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* Follow a node from its failure to its fencing. */
+#include "cluster/resources.h"
 #include "history/observe.h"
 
 #include <sys/param.h>
@@ -15,6 +16,9 @@
 /* Pacemaker may note that the controller of a lost node is gone before it notes the loss. */
 #define SAME_LOSS_MS 2000
 
+/* The scheduler runs within this time after the last action of a transition. */
+#define NEXT_INPUT_MS 3000
+
 static const struct xml_node *
 trouble_of(const struct xml_node *parent, const char *node)
 {
@@ -25,6 +29,28 @@ static uint64_t
 end_of(const struct xml_node *op)
 {
     return cib_number(op, "last-rc-change") * MS_PER_S + cib_number(op, "exec-time");
+}
+
+/* Pacemaker fences no node until the actions of the running transition have ended. */
+static void
+note_wait(const struct xml_node *trouble, const struct sight *now)
+{
+    uint64_t at_ms = cib_number(trouble, "at");
+    OCF_FREE const struct xml_node **ops =
+        xml_select_all(now->cib->status, "*/lrm/*/*/*[@interval=0][@last-rc-change <= %s]",
+                       NUMBER(at_ms / MS_PER_S));
+    const struct xml_node *last = NULL;
+
+    for (size_t i = 0; ops[i] != NULL; i++) {
+        last = end_of(ops[i]) > end_of(last) ? ops[i] : last;
+    }
+    if (end_of(last) >= at_ms + MS_PER_S && end_of(last) <= now->at_ms &&
+        end_of(last) + NEXT_INPUT_MS >= now->at_ms) {
+        RECORD_ADD(trouble, "step", "name", "wait", "resource", resource_id(xml_parent(last)),
+                   "node", cib_attribute(xml_select(last, "ancestor::node_state"), "uname"), "ms",
+                   NUMBER(end_of(last) - at_ms));
+    }
+    RECORD_SET(trouble, "planned", "1");
 }
 
 static void
@@ -57,14 +83,17 @@ observe_node(const struct xml_node *state, const struct xml_node *n, const struc
             RECORD_ADD(trouble, "cause", "id", "pacemaker-failed", "node", node);
         }
     }
-    if (is_lost && cib_is(xml_first(trouble), "id", "pacemaker-failed") &&
+    if (is_lost && cib_is(xml_find(trouble, "cause"), "id", "pacemaker-failed") &&
         now->at_ms < cib_number(trouble, "at") + SAME_LOSS_MS) {
-        RECORD_SET(xml_first(trouble), "id", "node-lost");
+        RECORD_SET(xml_find(trouble, "cause"), "id", "node-lost");
         RECORD_SET(trouble, "silence", NUMBER(now->silence_ms));
         /* The scheduler runs only after an election, and after the actions that are under way. */
         if (now->ring_ms > 0 && now->ring_ms <= now->at_ms) {
             RECORD_SET(trouble, "at", NUMBER(now->ring_ms), "timed", "1");
         }
+    }
+    if (now->is_input && xml_select(trouble, "self::*[@planned or @fenced]") == NULL) {
+        note_wait(trouble, now);
     }
 }
 
@@ -109,12 +138,16 @@ void
 troubles_add_steps(const struct xml_node *trouble, const struct xml_node *event)
 {
     const char *node = cib_attribute(trouble, "node");
-    uint64_t at_ms = cib_number(trouble, "at");
+    const struct xml_node *wait = xml_find(trouble, "step");
+    uint64_t at_ms = cib_number(trouble, "at") + cib_number(wait, "ms");
     uint64_t fenced_ms = cib_number(trouble, "fenced");
 
     if (cib_number(trouble, "silence") > 0) {
         RECORD_ADD(event, "step", "name", "detect", "node", node, "ms",
                    cib_attribute(trouble, "silence"));
+    }
+    if (wait != NULL) {
+        (void)xml_insert_copy(event, NULL, wait);
     }
     if (cib_is(trouble, "timed", "1") && fenced_ms > at_ms) {
         RECORD_ADD(event, "step", "name", "fence", "node", node, "ms", NUMBER(fenced_ms - at_ms));
@@ -153,8 +186,8 @@ troubles_note_fencing(const struct xml_node *state, const struct fencing *f)
         "from", f->target, "by", f->executor, "began",
         NUMBER(MIN(cib_number(trouble, "at") - cib_number(trouble, "silence"), f->at_ms)), "ended",
         NUMBER(f->at_ms));
-    if (xml_first(trouble) != NULL) {
-        (void)xml_insert_copy(event, NULL, xml_first(trouble));
+    if (xml_find(trouble, "cause") != NULL) {
+        (void)xml_insert_copy(event, NULL, xml_find(trouble, "cause"));
     } else {
         RECORD_ADD(trouble, "cause", "id", "node-fenced", "node", f->target);
     }

@@ -31,6 +31,8 @@ struct scene {
     const char *role;
     uint64_t ring_ms;
     const char *mail; /* the actions of another resource on n1 */
+    const char *mail_on_n2;
+    const char *more; /* further resources */
 };
 
 static struct history h;
@@ -52,7 +54,8 @@ see(struct scene s)
     BUF_CAT(&text, "<cib dc-uuid='", s.n1_state == NULL ? "1" : "2",
             "'><configuration><nodes/><resources><primitive id='web' class='ocf' type='Dummy'>",
             "<meta_attributes><nvpair name='target-role' value='", s.role ?: "Started",
-            "'/></meta_attributes></primitive></resources><constraints>", s.constraints ?: "",
+            "'/><nvpair name='resource-stickiness' value='100'/></meta_attributes></primitive>",
+            s.more ?: "", "</resources><constraints>", s.constraints ?: "",
             "</constraints></configuration><status>");
     for (int i = 1; i <= 2; i++) {
         buf_addf(&text,
@@ -60,7 +63,7 @@ see(struct scene s)
                  "</lrm_resource><lrm_resource id='mail'>%s</lrm_resource></lrm_resources></lrm>"
                  "</node_state>",
                  i, i == 1 && s.n1_state != NULL ? s.n1_state : ONLINE,
-                 (i == 1 ? s.n1 : s.n2) ?: "", (i == 1 ? s.mail : NULL) ?: "");
+                 (i == 1 ? s.n1 : s.n2) ?: "", (i == 1 ? s.mail : s.mail_on_n2) ?: "");
     }
     buf_adds(&text, "</status></cib>");
     assert_int_equal(cib_parse(text.data, text.len, &c, NULL), 0);
@@ -153,6 +156,122 @@ a_constraint_for_a_third_node_is_no_cause(void **state)
     SEE(100000, START(10), .constraints = PREFER("cli-prefer-web", "n3"));
     SEE(105000, STOP(100), START(101));
     assert_told(0, "web switched over from n1 to n2; outage 1.5 s\n    cause: not known\n");
+}
+
+#define SCORE(id, node, score)                                                                     \
+    "<rsc_location id='" id "' rsc='web' node='" node "' score='" score "'/>"
+#define BAN_IF(conditions)                                                                         \
+    "<rsc_location id='rule' rsc='web'><rule score='-INFINITY'>" conditions "</rule></"            \
+    "rsc_location>"
+#define NAME(operation, node)                                                                      \
+    "<expression attribute='#uname' operation='" operation "' value='" node "'/>"
+
+static void
+a_constraint_is_a_cause_only_if_it_moves_the_service(void **state)
+{
+    static const struct {
+        const char *constraints;
+        const char *cause; /* NULL if there is none */
+    } cases[] = {
+        {BAN_IF(NAME("ne", "n1") NAME("ne", "n2")), NULL},
+        {BAN_IF(NAME("eq", "n1") "<expression attribute='ill' operation='defined'/>"), NULL},
+        {BAN_IF(NAME("eq", "n1") "<date_expression operation='gt' start='2099-01-01'/>"), NULL},
+        {SCORE("weak", "n2", "50"), NULL},
+        {SCORE("second", "n2", "500") SCORE("first", "n1", "600"), NULL},
+        {SCORE("strong", "n2", "500") SCORE("weak", "n1", "50"), "strong"},
+        {BAN_IF(NAME("ne", "n2") NAME("ne", "n3")), "rule"},
+        {"<rsc_location id='cli-ban-web' rsc='web'><rule score='-INFINITY'>" NAME(
+             "eq", "n1") "<date_expression operation='lt' end='2099-01-01'/></rule></rsc_location>",
+         "cli-ban-web"},
+    };
+
+    for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+        running_on_n1(state);
+        SEE(100000, START(10), .constraints = cases[i].constraints);
+        SEE(105000, STOP(100), START(101), .constraints = cases[i].constraints);
+        assert_int_equal(h.n, 1);
+        assert_string_equal(cib_attribute(xml_find(h.events[0].element, "cause"), "subject"),
+                            cases[i].cause ?: "");
+    }
+}
+
+#define MAIL(meta)                                                                                 \
+    "<primitive id='mail' class='ocf' type='Dummy'><meta_attributes>" meta                         \
+    "</meta_attributes></primitive>"
+#define DISABLED               "<nvpair name='target-role' value='Stopped'/>"
+#define MAIL_DID(name, second) OP_OF("mail", "last_0", name, second, 0, 0)
+#define ORDER(more)            "<rsc_order id='o' first='mail' then='web' " more "/>"
+
+static void
+a_restart_is_blamed_on_a_dependency_only_if_that_has_restarted(void **state)
+{
+    static const struct {
+        const char *order;
+        const char *mail;
+        bool is_cause;
+    } cases[] = {
+        {ORDER(""), MAIL_DID("start", 101), true},
+        {"<rsc_order id='o'><resource_set><resource_ref id='mail'/><resource_ref id='web'/>"
+         "</resource_set></rsc_order>",
+         MAIL_DID("start", 101), true},
+        {ORDER(""), MAIL_DID("start", 9), false},
+        {ORDER("kind='Optional'"), MAIL_DID("start", 101), false},
+        {ORDER("first-action='promote'"), MAIL_DID("start", 101), false},
+        {"<rsc_order id='o' first='web' then='mail'/>", MAIL_DID("start", 101), false},
+    };
+
+    for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+        running_on_n1(state);
+        SEE(100000, START(10), .constraints = cases[i].order, .more = MAIL(""));
+        SEE(105000, START(102), .constraints = cases[i].order, .more = MAIL(""),
+            .mail_on_n2 = cases[i].mail);
+        assert_told(0, cases[i].is_cause
+                           ? "web was restarted on n1; outage 2.5 s\n"
+                             "    cause: it depends on mail, which had a start on n2 (o)\n"
+                           : "web was restarted on n1; outage not known\n    cause: not known\n");
+    }
+}
+
+#define TOGETHER "<rsc_colocation id='c' rsc='mail' with-rsc='web' score='INFINITY'/>"
+
+static void
+a_new_resource_that_is_disabled_stops_nothing(void **state)
+{
+    (void)state;
+    SEE(100000, START(10), .constraints = TOGETHER, .more = MAIL(DISABLED));
+    SEE(200000, START(10), .constraints = TOGETHER, .more = MAIL(DISABLED));
+    assert_int_equal(h.n, 0);
+    SEE(305000, STOP(300), START(301), .constraints = TOGETHER, .more = MAIL(DISABLED));
+    assert_told(0, "web switched over from n1 to n2");
+}
+
+static void
+a_stop_of_a_follower_is_no_stop_of_the_service(void **state)
+{
+    (void)state;
+    SEE(60000, START(10), .constraints = TOGETHER, .more = MAIL(""), .mail = MAIL_DID("start", 55));
+    SEE(200000, START(10), .constraints = TOGETHER, .more = MAIL(DISABLED),
+        .mail = MAIL_DID("stop", 100));
+    SEE(305000, START(10), .constraints = TOGETHER, .more = MAIL(""),
+        .mail = MAIL_DID("start", 300));
+    assert_told(0, "mail of web was stopped on n1\n");
+    assert_told(1, "mail of web was started on n1\n");
+}
+
+static void
+a_fencing_is_not_blamed_for_the_action_that_it_has_waited_for(void **state)
+{
+    static const char slow[] =
+        "<lrm_rsc_op id='mail_last_0' operation='start' call-id='9' rc-code='0' op-status='0'"
+        " interval='0' last-rc-change='95' exec-time='150000'/>";
+
+    (void)state;
+    SEE(245200, START(10), .n1_state = LOST, .ring_ms = 100000, .mail_on_n2 = slow);
+    troubles_note_fencing(memory(), &(struct fencing){"n1", "n2", "", "n2", 250000});
+    SEE(255000, "", START(250), FENCED);
+    assert_told(1, "web failed over from n1 to n2; outage up to 157.1 s\n"
+                   "    cause: n1 was lost: no heartbeat\n    n1: detection 6.6 s\n"
+                   "    n2: waiting for mail 145.0 s\n    n1: fencing 5.0 s\n");
 }
 
 static void
@@ -427,6 +546,11 @@ main(void)
         TEST(a_move_explains_a_restart_only_if_it_was_cleared_on_the_way),
         TEST(a_reload_is_no_restart),
         TEST(a_constraint_for_a_third_node_is_no_cause),
+        TEST(a_constraint_is_a_cause_only_if_it_moves_the_service),
+        TEST(a_restart_is_blamed_on_a_dependency_only_if_that_has_restarted),
+        TEST(a_new_resource_that_is_disabled_stops_nothing),
+        TEST(a_stop_of_a_follower_is_no_stop_of_the_service),
+        TEST(a_fencing_is_not_blamed_for_the_action_that_it_has_waited_for),
         TEST(a_failed_switchover_is_one_event_and_uses_up_its_announcement),
         TEST(a_lost_node_is_fenced_once_and_fails_over),
         TEST(a_loss_counts_from_the_new_membership_unless_that_is_a_later_one),
