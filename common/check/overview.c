@@ -159,6 +159,7 @@ overview_make(const struct snapshot *s, struct deadline d, struct overview *ret)
     differences_check(ret);
     senders_check(ret->cib, &ret->findings);
     for (size_t i = 0; i < ret->services.n; i++) {
+        recovery_check(ret, &ret->services.items[i]);
         judge_clients(ret, &ret->services.items[i]);
     }
     ret->n_ignored += overview_drop(ret, is_ignored, NULL);

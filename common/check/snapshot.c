@@ -5,12 +5,16 @@
 #include "base/array.h"
 #include "check/faults.h"
 #include "check/senders.h"
+#include "check/services.h"
 #include "cluster/node_attribute.h"
 
 #include <stdio.h>
 
 #define BEGIN "<snapshot "
 #define END   "</snapshot>"
+
+/* In a snapshot, an attribute with this prefix and the id of a service marks its failure. */
+#define FAILED_PREFIX "aws-failed-"
 
 struct report *
 snapshot_report(const struct snapshot *s, const char *node)
@@ -129,6 +133,69 @@ take_senders(struct snapshot *s, struct deadline d)
     }
 }
 
+struct newest_record {
+    struct xml_document *document;
+    const struct xml_node *state;
+};
+
+static void
+keep_newest(void *arg, const char *node, const char *value)
+{
+    struct newest_record *newest = arg;
+    OCF_XML struct xml_document *x = NULL;
+    const struct xml_node *state =
+        xml_parse(value, strlen(value), &x, NULL) < 0 ? NULL : xml_find(xml_root(x, NULL), "state");
+
+    (void)node;
+    if (cib_number(state, "version") > cib_number(newest->state, "version")) {
+        xml_done(&newest->document);
+        *newest = (struct newest_record){OCF_STEAL(x), state};
+    }
+}
+
+static bool
+has_inactive_service(const struct cib *c)
+{
+    OCF_CLEANUP(services_done) struct services list = {0};
+    OCF_FINDINGS struct findings ignored = {0};
+
+    services_find(c, &list, &ignored);
+    for (size_t i = 0; i < list.n; i++) {
+        if (service_active_node(c, &list.items[i])[0] == '\0') {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Pacemaker forgets what a fenced node has run, and forgets failures after failure-timeout. */
+static void
+take_failures(struct snapshot *s, struct deadline d)
+{
+    OCF_FREE const struct xml_node **failed = NULL;
+    struct private_attribute a = {.cib = &s->cib};
+    struct newest_record newest = {0};
+
+    if (!has_inactive_service(&s->cib)) {
+        return;
+    }
+    take_attribute(s, RECORD_ATTRIBUTE, d, keep_newest, &newest);
+    failed =
+        xml_select_all(newest.state, "service[open[trouble or op/cause or cause/@id='no-quorum']]");
+    for (size_t i = 0; failed[i] != NULL; i++) {
+        (void)snprintf(a.name, sizeof(a.name), FAILED_PREFIX "%s", cib_attribute(failed[i], "id"));
+        add_to_cib(&a, cib_attribute(xml_select(s->cib.status, "*[@join='member']"), "uname"), "1");
+    }
+    xml_done(&newest.document);
+}
+
+bool
+snapshot_has_failed(const struct snapshot *s, const char *service_id)
+{
+    return xml_select(s->cib.status, "*/transient_attributes/*/*[@name='" FAILED_PREFIX "%s']",
+                      service_id) != NULL;
+}
+
 int
 snapshot_take(struct deadline d, struct snapshot *ret, struct err *e)
 {
@@ -139,6 +206,7 @@ snapshot_take(struct deadline d, struct snapshot *ret, struct err *e)
     take_senders(ret, d);
     take_remote_copies(ret, d);
     take_awaited_errors(ret, d);
+    take_failures(ret, d);
     ret->at_s = (uint64_t)deadline_wall_s(d);
     return 0;
 }

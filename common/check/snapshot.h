@@ -5,6 +5,9 @@
 #include "check/report.h"
 #include "cluster/quorum.h"
 
+/* The history of the cluster; history/record.h describes its form. */
+#define RECORD_ATTRIBUTE "aws-history"
+
 /*
  * Each of these resources has a private attribute, whose name is the prefix and its id. The CIB of
  * a snapshot has it among the transient attributes.
@@ -40,6 +43,9 @@ struct report *snapshot_report(const struct snapshot *s, const char *node);
 /*! \brief Return why an attribute of a node could not be read; NULL if it was read or is absent. */
 const struct finding *snapshot_unread(const struct snapshot *s, const char *attribute,
                                       const char *node);
+
+/*! \brief Whether the history has a failure in the event of a service that is under way. */
+bool snapshot_has_failed(const struct snapshot *s, const char *service_id);
 
 /*! \brief Take over \p r as the report of a node, and empty \p r. */
 void snapshot_set_report(struct snapshot *s, const char *node, struct report *r);

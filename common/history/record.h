@@ -3,6 +3,7 @@
 #define OCF_AWS_HISTORY_RECORD_H
 
 #include "check/finding.h"
+#include "check/snapshot.h"
 #include "history/history.h"
 
 #include <time.h>
@@ -20,10 +21,9 @@
  *     <state version>...</state>                what the next recorder needs; see observe.h
  *   </history>
  *
- * It is a private attribute, so it stays out of the CIB and starts no transition.
+ * It is the private attribute RECORD_ATTRIBUTE, so it stays out of the CIB and starts no
+ * transition.
  */
-
-#define RECORD_ATTRIBUTE "aws-history"
 
 /* Each fencer notes its own time for a fencing, and lists it once for each client that asked. */
 #define RECORD_SAME_FENCING_MS 5000

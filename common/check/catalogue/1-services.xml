@@ -21,6 +21,12 @@
     <remedy>if another finding says that a node cannot be fenced or cannot start it, mend that, because waiting does not help; otherwise the recovery needs no action</remedy>
     <remedy-ja>フェンシングできない、または起動できないという検出項目が他にあれば、待っても復旧しないため、その原因を取り除く。なければ対処は不要</remedy-ja>
   </finding>
+  <finding id="outage-after-failure" scope="resource" severity="error" clients="lost">
+    <cause>{service} is down because of a failure, and has not started again yet</cause>
+    <cause-ja>{service} は障害で停止し、まだ起動が完了していません</cause-ja>
+    <remedy>wait for the start; crm_mon -1rj shows the running action, and afterwards ocf-aws history {service} shows the cause</remedy>
+    <remedy-ja>起動の完了を待つ。実行中の操作は crm_mon -1rj で、原因は完了後に ocf-aws history {service} で確認する</remedy-ja>
+  </finding>
   <finding id="service-moving" scope="resource" severity="warning">
     <cause>{service} is moving to {destination}, or starting there</cause>
     <cause-ja>{service} は {destination} へ移動中、またはそこで起動中です</cause-ja>

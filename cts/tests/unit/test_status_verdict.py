@@ -7,9 +7,12 @@ cluster/test_status_service.py shows that real nodes give such reports.
 import json
 import re
 import xml.etree.ElementTree as ET
+from pathlib import Path
+from xml.sax.saxutils import quoteattr
 
 import pytest
 from harness.status import CRITICAL, OK, WARNING
+from tests.unit.test_report_secrets import cluster
 from tests.unit.test_status_output import (
     ANSWERS,
     CONSTRAINTS,
@@ -23,6 +26,7 @@ from tests.unit.test_status_output import (
     put,
     recorded,
     remove,
+    run,
     snapshot,
     status,
 )
@@ -427,6 +431,49 @@ def test_plan_that_ends_halfway_is_a_move() -> None:
     ):
         add(CONSTRAINTS, constraint)(root)
     assert "service-moving" in problems(judged(ET.tostring(root, encoding="unicode")))
+
+
+@pytest.mark.parametrize(
+    ("before_s", "code"), [(5, CRITICAL), (3600, WARNING)], ids=["its cause", "long ago"]
+)
+def test_slow_start_after_a_failure_is_critical(before_s: int, code: int) -> None:
+    root = snapshot("service-moving")
+    start = root.find(".//lrm_rsc_op[@op-status='-1'][@operation='start']")
+    history = root.find("*/status/node_state[@uname='n1']//lrm_resource[@id='vip']")
+    history.insert(0, failure := ET.Element("lrm_rsc_op", history.find("*[@interval='0']").attrib))
+    failure.attrib.update(
+        {"id": "vip_last_failure_0", "operation": "monitor", "operation_key": "vip_monitor_10000"}
+        | {"interval": "10000", "rc-code": "7", "call-id": "1", "exec-time": "0"}
+        | {"last-rc-change": str(int(start.attrib["last-rc-change"]) - before_s)}
+    )
+    later(100)(root)
+    answer = judged(ET.tostring(root, encoding="unicode"))
+    assert (answer["code"], answer["services"][0]["state"]) == (code, "moving")
+
+
+@pytest.mark.parametrize(
+    ("event", "code"),
+    [
+        ('<trouble node="n1" fenced="1"><cause id="node-lost"/></trouble>', CRITICAL),
+        ('<op name="monitor"><cause id="action-failed"/></op>', CRITICAL),
+        ('<cause id="standby"/><op name="stop"/>', WARNING),
+    ],
+    ids=["a lost node", "a failure that Pacemaker has forgotten", "a planned move"],
+)
+def test_history_tells_why_a_service_starts(event: str, code: int, tmp_path: Path) -> None:
+    path = cluster(snapshot("service-moving"), tmp_path)
+    record = f'<history><state version="2"><service id="web"><open>{event}</open></service></state></history>'
+    older = '<history><state version="1"><service id="web"><open><trouble/></open></service></state></history>'
+    copies = "".join(
+        f'<attribute name="aws-history" host="{node}" value={quoteattr(text)}/>'
+        for node, text in (("n1", older), ("n2", record))
+    )
+    (tmp_path / "history").write_text(f"<pacemaker-result>{copies}</pacemaker-result>")
+    # The snapshot of a report can be judged at the time of the record.
+    report = run("report", PATH=path).stdout
+    saved = ET.fromstring(report[report.index("<snapshot ") :])
+    saved.attrib = snapshot("service-moving").attrib
+    assert judged(ET.tostring(saved, encoding="unicode"))["code"] == code
 
 
 def failed_start(node: str, finding_id: str = "start-failed"):
