@@ -9,7 +9,7 @@
   <option name="service" kind="choice" argument="SERVICE" en="What to protect." ja="保護するサービス。"/>
   <option name="data" kind="choice" argument="DATA" en="How the data gets to the other nodes." ja="データを他のノードに引き継ぐ方法。"/>
   <option name="fencing" kind="choice" argument="FENCING" en="How a lost node is stopped." ja="応答しないノードを停止する方法。"/>
-  <option name="clients" kind="network" argument="NETWORK,..." en="The networks of the clients. Default: the VPC." ja="クライアントのネットワーク。既定値は VPC。"/>
+  <option name="clients" kind="network" argument="NETWORK,..." en="The networks of the clients. Default: the VPC, except for NFS." ja="クライアントのネットワーク。既定値は VPC (NFS を除く)。"/>
   <option name="port" kind="ports" argument="PORT" en="The port for clients, if it is not the usual or the checked one." ja="クライアントが接続するポート。既定値は標準のポートまたは監視するポート。"/>
   <option name="more_ports" kind="ports" argument="PORT,..." en="Further ports to open for clients, such as 443,7000-7010,udp/514." ja="クライアントに開放する追加のポート (例: 443,7000-7010,udp/514)。"/>
   <option name="without" kind="word" once="yes" argument="OPTION,..." en="Clear options of an earlier run, such as more-ports,dns-name." ja="以前に指定したオプションを解除する (例: more-ports,dns-name)。"/>
@@ -40,7 +40,8 @@
   <set name="present_fencing" value="watchdog" if="has_watchdog"/>
   <set name="present_fencing" value="ec2+watchdog" if="has_watchdog has_device"/>
   <set name="fencing" value="{present_fencing}"/>
-  <set name="clients" value="{vpc_networks}"/>
+  <!-- NFS asks for no password, so the VPC is no safe default for it. -->
+  <set name="clients" value="{vpc_networks}" if="!service=nfs"/>
   <add name="ports" value="{port}"/>
   <add name="ports" each="p in more_ports" value="{p}"/>
   <!-- The resources that lead clients here are in this group. Without one they follow `promoted`. -->

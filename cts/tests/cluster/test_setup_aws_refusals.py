@@ -189,6 +189,17 @@ def test_udp_group_keeps_its_connections_and_a_foreign_role_gets_a_warning(accou
         assert "not other regions" in said
 
 
+def test_group_without_a_load_balancer_opens_nothing_beyond_the_clients(account):
+    group = {"Name": "new", "Protocol": "TCP", "Port": 8080, "VpcId": node_vpc(account)}
+    (made,) = account.call("elasticloadbalancing", "CreateTargetGroup", **group)["TargetGroups"]
+    account.write(
+        f"--probe-port 3990 --target-group {made['TargetGroupArn']} --clients 10.0.0.0/21"
+    )
+    said = account.run("--dry-run")
+    assert set(re.findall(r"inbound (\S+) from (\S+)", said)) == {("tcp/8080", "10.0.0.0/21")}
+    assert "Run this again when one does" in said
+
+
 def test_nat_keeps_the_ports_of_the_cluster_closed(account, undo):
     table = account.call("ec2", "CreateRouteTable", VpcId=node_vpc(account))["RouteTable"]
     undo(account.call, "ec2", "DeleteRouteTable", RouteTableId=table["RouteTableId"])

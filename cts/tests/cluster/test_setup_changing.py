@@ -23,6 +23,7 @@ def server(port):
 
 
 WEB = ["--service=scripts", "--stop=true", *server(8080), f"--ip={VIP}", "--more-ports=443"]
+GROUP = "arn:aws:elasticloadbalancing:ap-northeast-1:123456789012:targetgroup/web/0123456789abcdef"
 
 
 @pytest.fixture(scope="module")
@@ -61,6 +62,15 @@ def remove(operator, node, directory):
     assert "nothing to change" in operator.run(node, *script)
 
 
+def test_nfs_is_not_exported_to_the_vpc_unasked(operator):
+    nfs = ["--name=files", "--service=nfs", "--disk=n1=vol-1,n2=vol-2", f"--ip={VIP}"]
+    refused = operator.attempt("n1", "ocf-aws", "setup", *nfs)
+    assert refused.returncode != 0
+    assert "--clients NETWORK,... is missing" in refused.stdout
+    operator.run("n1", "ocf-aws", "setup", *nfs, "--clients=10.0.2.0/24")
+    assert "10.0.0.0/16" not in operator.run("n1", "cat", "files/cluster.xml")
+
+
 @pytest.mark.parametrize("form", ["crm", "pcs"])
 def test_service_is_changed_on_another_node_and_removed(operator, form):
     defaults = ET.fromstring(configuration(operator)).findall("rsc_defaults//nvpair")
@@ -79,7 +89,9 @@ def test_service_is_changed_on_another_node_and_removed(operator, form):
     before = configuration(operator, "resources")
     write(operator, "n2", form, "--ip=10.1.0.20")
     assert "run aws.sh" in operator.attempt("n2", "sh", f"{form}/cluster.sh").stdout
-    said = write(operator, "n2", form, *server(8081), "--probe-port=3998")
+    said = write(
+        operator, "n2", form, *server(8081), "--probe-port=3998", f"--target-group={GROUP}"
+    )
     assert "--more-ports 443" in said and "~ --check-port 8080 -> 8081" in said
     assert "~ restart web-service" in operator.run("n2", "sh", f"{form}/cluster.sh", "--dry-run")
     assert configuration(operator, "resources") == before

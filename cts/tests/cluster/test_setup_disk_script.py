@@ -201,7 +201,7 @@ def test_copy_that_the_cluster_could_not_start_has_not_served(node):
 
 
 def test_new_export_is_not_open_to_all_users(node):
-    node.setup("--service nfs")
+    node.setup("--service nfs --clients 10.0.2.0/24")
     node.sh("sh shop/node.sh; sed -i 's/^    release_disk$/    exit 7/' shop/cluster.sh")
     node.sh("sh shop/cluster.sh xml", code=7)
     assert node.sh("stat -c %u:%a /srv/shop/data") == "65534:755\n"

@@ -130,7 +130,7 @@ def test_nfs(tmp_path):
     with two_machines("setupnfs", drawn, machine_clients=[nfs_client.CLIENT]) as (operator, disk):
         lab, operator.desk = operator.lab, "client-c"
         machines.as_installed(lab, "nfs-server")
-        operator.write_files("nfs", "--service", "nfs", "--ip", VIP, disk)
+        operator.write_files("nfs", "--service", "nfs", "--ip", VIP, "--clients=10.0.0.0/16", disk)
         check_unit_is_spared(operator, "nfs", "nfs-server", "exportfs 10.0.0.0/16:/opt", "exportfs")
         operator.run_files("nfs", "xml")
         active = operator.active("nfs-address")

@@ -30,6 +30,7 @@ IN_TWO_REGIONS = [
     f"{REMOTE} {FAR}",
     f"{REMOTE} {FAR} --replica",
 ]
+GROUP = "--target-group arn:aws:elasticloadbalancing:eu-central-1:111111111111:targetgroup/web/0a1b"
 REFUSED = 3
 
 
@@ -72,7 +73,7 @@ WAYS = {
     "--dns-name": "shop.corp.example",
     "--elastic-ip": "52.9.0.12",
     "--secondary-ip": "10.0.2.50",
-    "--probe-port": "3998",
+    "--probe-port": f"3998 {GROUP}",
     "--transit-gateway-ip": "10.1.0.11 --transit-gateways eu-central-1=tgw-1",
 }
 FENCING = ["ec2", "ec2+watchdog", "watchdog", "fence_aws"]
@@ -294,7 +295,7 @@ def test_ready_configurations_mean_what_they_meant():
         (f"{NGINX} --port 65536", "a port from 1 to 65535"),
         (f"{NGINX} --more-ports 90-80", "7000-7010 or udp/514"),
         (f"{NGINX} --more-ports 90,tcp/90", "twice"),
-        (f"{NGINX} --more-ports 3000-4000 --probe-port 3998", "is a port of the service"),
+        (f"{NGINX} --more-ports 3000-4000 --probe-port 3998 {GROUP}", "is a port of the service"),
         (f"{POSTGRESQL} --ip 10.1.0.1 --disk a=vol-1,b=vol-2 --port udp/1", "one TCP port"),
         (f"{NGINX} --dns-name a.xcorp.example --dns-zone corp.example", "outside --dns-zone"),
         (f"{NGINX} --without ip", "an option that is not also given"),
@@ -305,7 +306,8 @@ def test_ready_configurations_mean_what_they_meant():
         ("--check-url http://:80/", "with a host"),
         ("--check pg_isready -h x", "put the whole command of --check in quotes"),
         (f"{NGINX} --port", '--port "" is not valid'),
-        (f"{NGINX} --probe-port 80", "is a port of the service"),
+        (f"{NGINX} --probe-port 80 {GROUP}", "is a port of the service"),
+        (f"{NGINX} --probe-port 3998", "--target-group ARN is missing"),
         (f"{NGINX} --prot 80", '"--prot" is no option'),
         (f"{NGINX} --nginx-config /etc/../x", "an absolute path"),
         (f"{NGINX} --nodes a=10.0.2.10", "only one node"),

@@ -131,7 +131,7 @@ networks_of() {
     for peer in $(words "$1"); do
         case $peer in
         vpc) pick 2 blocks "$2" | sed /:/d ;;
-        load-balancer) if has balancer_addresses; then rows balancer_addresses; else networks_of vpc "$2"; fi ;;
+        load-balancer) rows balancer_addresses ;;
         *) with_length "$peer" ;;
         esac
     done

@@ -99,7 +99,11 @@ want_target_group() (
     fetch "NetworkInterfaces[].[['balancer_addresses', join('/', [PrivateIpAddress, '32'])],
         Ipv6Addresses[].['balancer_addresses', join('/', [Ipv6Address, '128'])]]" \
         ec2 describe-network-interfaces --filters "Name=description,Values=ELB ${balancer#*:loadbalancer/}"
-    has balancer_addresses || note "No load balancer uses $place yet, so the ports are open to the VPC. Run this with --revoke when one does."
+    if [ "$balancer" = None ]; then
+        note "No load balancer uses $place yet, so no rule admits one. Run this again when one does."
+    elif ! has balancer_addresses; then
+        refuse "EC2 lists no interface of ${balancer#*:loadbalancer/} yet; run this again when that load balancer is active"
+    fi
     [ "$(attribute preserve_client_ip.enabled true)" = true ] ||
         note "$place hides the addresses of clients, so only the load balancer's own security group can limit them to --clients."
 )
