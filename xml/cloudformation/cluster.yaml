@@ -431,6 +431,13 @@ Resources:
             Resource:
               - !Sub arn:${AWS::Partition}:ec2:${AWS::Region}:${AWS::AccountId}:instance/${Node1}
               - !Sub arn:${AWS::Partition}:ec2:${AWS::Region}:${AWS::AccountId}:instance/${Node2}
+          # A start always needs the permission on its instance, too.
+          - Sid: StartNodesWithLicenses
+            Effect: Allow
+            Action: ec2:StartInstances
+            Resource:
+              - !Sub arn:${AWS::Partition}:license-manager:${AWS::Region}:*:license-configuration:*
+              - !Sub arn:${AWS::Partition}:resource-groups:${AWS::Region}:*:group/*
           - !If
             - OwnVolumeKey
             - Sid: StartNodesWithEncryptedVolumes

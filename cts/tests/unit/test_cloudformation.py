@@ -68,6 +68,10 @@ def test_actions_are_those_of_the_agents_policies():
 def test_only_reads_are_allowed_on_all_resources():
     statements = agent_policy(VolumeKeyArn=KEY)["Statement"]
     statements += properties()["Role"]["NodeRole"]["Policies"][0]["PolicyDocument"]["Statement"]
+    (licenses,) = (s for s in statements if s["Sid"] == "StartNodesWithLicenses")
+    services = [arn.split(":")[2] for arn in licenses["Resource"]]
+    assert services == ["license-manager", "resource-groups"]
+    statements.remove(licenses)
     unlimited = actions_of({"Statement": [s for s in statements if "*" in str(s["Resource"])]})
     assert unlimited != []
     assert [action for action in unlimited if not action.startswith("ec2:Describe")] == []

@@ -9,6 +9,7 @@ want_elastic_ip() (
         refuse "$elastic_ip is in use by $(with_owner "$holder"), which is no node; allocate another address. Taking this one would cut its clients off"
     allow 'ec2:DescribeAddresses ec2:DescribeNetworkInterfaces ec2:DescribeRouteTables' '*'
     allow 'ec2:AssociateAddress ec2:DisassociateAddress' "$(arn "elastic-ip/$(pick 1 elastic)") $(interface_arns)"
+    allow ec2:AssociateAddress "$(instance_arns)"
     fetch "VpcEndpoints[?PrivateDnsEnabled && ends_with(ServiceName, '.ec2')].['endpoints', VpcId]" ec2 describe-vpc-endpoints
     for network in $(pick 1 homes); do
         has endpoints "$network" ||

@@ -148,3 +148,6 @@ nodes_for() {
 arn() { echo "arn:$partition:ec2:$at:${2:-$account}:$1"; }
 
 interface_arns() { rows nodes | while read -r _ at _ _ eni _; do arn "network-interface/$eni"; done; }
+
+# For some calls that name an interface, EC2 may also ask for a permission on its instance.
+instance_arns() { rows nodes | while read -r _ at instance _; do arn "instance/$instance"; done; }

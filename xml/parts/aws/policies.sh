@@ -122,6 +122,8 @@ want_fencing() (
     done
     rows nodes | while read -r node at instance _; do
         allow_in fence 'ec2:StopInstances ec2:StartInstances' "$(arn "instance/$instance")"
+        # A start may also be checked against an instance's licence and its group of hosts, which other accounts can share.
+        allow_in fence ec2:StartInstances "arn:$partition:license-manager:$at:*:license-configuration:* arn:$partition:resource-groups:$at:*:group/*"
         ! has stores "$(pick 6 instances "$instance")" || note "$node has an instance store, which fencing erases. Keep all data on EBS."
     done
     # An instance with encrypted volumes starts only with a grant for their key.

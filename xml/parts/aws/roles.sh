@@ -130,7 +130,8 @@ check_boundary() (
         if error_is NoSuchEntity; then refuse "--permissions-boundary $boundary: IAM has no such policy"; else note "$unknown"; fi
         exit 0
     fi
-    own_needs | as_statements | while read -r actions resources _; do
+    # Few instances have a licence or a group of hosts, so a boundary need not allow those.
+    own_needs | sed '/:license-manager:/d; /:resource-groups:/d' | as_statements | while read -r actions resources _; do
         # shellcheck disable=SC2046 # lists
         try_fetch "EvaluationResults[?EvalDecision!='allowed'].['denied', '$1',
             MissingContextValues[0] || (ResourceSpecificResults[].MissingContextValues[] | [0]), EvalActionName]" \

@@ -267,7 +267,7 @@ want_routes() (
     done
     allow ec2:DescribeNetworkInterfaces '*'
     # Only the resources of addresses turn the check off themselves.
-    [ "$routed$transit_gateway_ip" = "$routes" ] || allow ec2:ModifyNetworkInterfaceAttribute "$(interface_arns)"
+    [ "$routed$transit_gateway_ip" = "$routes" ] || allow ec2:ModifyNetworkInterfaceAttribute "$(interface_arns) $(instance_arns)"
 )
 
 check_route_quotas() (

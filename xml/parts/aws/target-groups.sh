@@ -79,7 +79,8 @@ want_target_group() (
     users=$(other_users _ "check:$place")
     [ -z "$users" ] || { refuse "--target-group $place belongs to $users; create another one" && exit 0; }
     [ -z "$ports" ] || check_target_ports
-    [ -z "$checks_targets" ] || allow 'elasticloadbalancing:DescribeTargetHealth elasticloadbalancing:DescribeTargetGroupAttributes' '*'
+    [ -z "$checks_targets" ] || allow 'elasticloadbalancing:DescribeTargetHealth elasticloadbalancing:DescribeTargetGroups
+        elasticloadbalancing:DescribeTargetGroupAttributes' '*'
     before=$(pick 5 present check _ "$place")
     codes=$(pick 8 checks "$place" | grep '^200' || echo 200-399)
     check="HTTP|$probe_port|5|2|2|2|$codes|/|true|true"
