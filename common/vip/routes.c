@@ -14,6 +14,7 @@
 #include <stdio.h>
 
 #define DENIED_SHOWN_MAX 10 /* tables whose ARN the validation names */
+#define OFF_BUT_DENIED   "source/dest check is off, but could not be turned off again"
 
 const struct param route_create_rows[] = {
     {.name = "create_routes",
@@ -214,6 +215,13 @@ route_disable_source_dest_check(struct ocf_ctx *ctx, struct route_params *params
 
     if (params->disable_source_dest_check && !params->check_turned_off) {
         rc = source_dest_turn_off(ctx, eni_id, false, e);
+        /* The write is only a precaution against a stale read, so the start can do without it. */
+        if (rc == -ERR_DENIED &&
+            source_dest_ask(ctx, eni_id, &(struct err){0}) == SOURCE_DEST_OFF) {
+            ocf_warn(ctx, OFF_BUT_DENIED, e);
+            *e = (struct err){0};
+            rc = 0;
+        }
         params->check_turned_off = rc == 0;
     }
     /*
@@ -311,9 +319,13 @@ route_preflight_eni(struct ocf_ctx *ctx, const struct route_params *params, cons
         report_check_on(ctx, eni_id, &e);
         ocf_finding_error(ctx, &e);
     }
-    if (may_turn_off) {
-        e = (struct err){0};
-        (void)!source_dest_turn_off(ctx, eni_id, true, &e);
+    if (!may_turn_off) {
+        return;
+    }
+    e = (struct err){0};
+    if (source_dest_turn_off(ctx, eni_id, true, &e) == -ERR_DENIED && check == SOURCE_DEST_OFF) {
+        ocf_warn(ctx, OFF_BUT_DENIED, &e);
+    } else {
         ocf_finding_of(ctx, "ec2:ModifyNetworkInterfaceAttribute", &e);
     }
 }

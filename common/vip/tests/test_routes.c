@@ -122,7 +122,6 @@ route_disable_source_dest_check_results(void **state)
           .answer = "<R/>"},
          true,
          OCF_ACQUIRE_ACCEPTED},
-        {DENIED, true, OCF_ACQUIRE_FAILED},
         {LOST, true, OCF_ACQUIRE_REPEAT},
         {LOST, false, OCF_ACQUIRE_UNCONFIRMED},
     };
@@ -139,6 +138,33 @@ route_disable_source_dest_check_results(void **state)
         assert_int_equal(
             route_disable_source_dest_check(&ctx, &params, FAKE_ENI, cases[i].rewrite, &e),
             cases[i].result);
+    }
+}
+
+static void
+route_disable_source_dest_check_denied_fails_unless_it_is_off(void **state)
+{
+    static const struct {
+        struct fake_rule read;
+        enum ocf_acquired result;
+        int code;
+    } cases[] = {
+        {CHECK_IS("false"), OCF_ACQUIRE_ACCEPTED, 0},
+        {CHECK_IS("true"), OCF_ACQUIRE_FAILED, -ERR_DENIED},
+        {DENIED, OCF_ACQUIRE_FAILED, -ERR_DENIED},
+    };
+
+    for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+        struct route_params params = disables;
+        struct err e = {0};
+        FAKE_INSTANCE ctx;
+
+        fake_instance_init(*state, &ctx, NULL);
+        FAKE_SCRIPT(*state, DENIED, cases[i].read);
+        assert_int_equal(route_disable_source_dest_check(&ctx, &params, FAKE_ENI, true, &e),
+                         cases[i].result);
+        assert_int_equal(e.code, cases[i].code);
+        assert_string_equal(e.action, e.code == 0 ? "" : "ec2:ModifyNetworkInterfaceAttribute");
     }
 }
 
@@ -238,9 +264,13 @@ route_preflight_eni_writes_nothing(void **state)
         bool is_here;
         int exit_code;
     } cases[] = {
-        {CHECK_IS("false"), MAY_TURN_OFF, true, 0}, {CHECK_IS("true"), MAY_TURN_OFF, false, 0},
-        {CHECK_IS("true"), MAY_TURN_OFF, true, 2},  {DENIED, MAY_TURN_OFF, true, 0},
-        {CHECK_IS("false"), DENIED, false, 4},
+        {CHECK_IS("false"), MAY_TURN_OFF, true, 0},
+        {CHECK_IS("true"), MAY_TURN_OFF, false, 0},
+        {CHECK_IS("true"), MAY_TURN_OFF, true, 2},
+        {DENIED, MAY_TURN_OFF, true, 0},
+        {CHECK_IS("false"), DENIED, false, 0},
+        {CHECK_IS("true"), DENIED, false, 4},
+        {DENIED, DENIED, false, 4},
     };
 
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
@@ -269,6 +299,7 @@ main(void)
         cmocka_unit_test(route_call_names_table_destination_and_target),
         FAKE_TEST(route_settle_tells_missing_objects_from_refusals),
         FAKE_TEST(route_disable_source_dest_check_results),
+        FAKE_TEST(route_disable_source_dest_check_denied_fails_unless_it_is_off),
         FAKE_TEST(route_check_traffic_reads_the_check_once_a_minute),
         FAKE_TEST(route_check_traffic_failed_read_raises_no_alarm),
         FAKE_TEST(route_check_traffic_turns_the_check_off_if_it_may),
