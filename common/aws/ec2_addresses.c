@@ -2,6 +2,7 @@
 /* Find the network interface that has a given Elastic IP or a given private address. */
 #include "aws/ec2_addresses.h"
 
+#include "aws/ec2_managed.h"
 /* --- Elastic IPs --------------------------------------------------------------------------- */
 
 static bool
@@ -143,7 +144,7 @@ ec2_find_address_owners(struct aws_session *s, const char *vpc_id, const struct 
             aws_call_done(c);
         }
     }
-    rc = n_calls == 0 ? 0 : aws_call_all(s, calls, n_calls, d);
+    rc = n_calls == 0 ? 0 : ec2_list_with_managed(s, calls, n_calls, d);
     for (size_t i = 0; i < n_calls; i++) {
         if (rc == 0) {
             rc = read_owners(&calls[i], of[i], addrs, n, found, e);

@@ -2,6 +2,7 @@
 /* List the machines of a VPC by their network interfaces. */
 #include "aws/ec2_hosts.h"
 
+#include "aws/ec2_managed.h"
 #include "aws/errors.h"
 #include "base/array.h"
 
@@ -71,7 +72,7 @@ ec2_describe_hosts(struct aws_session *s, const char *vpc_id, struct ec2_hosts *
         aws_call_init(&c, &ec2_service, "DescribeNetworkInterfaces");
         ec2_add_filter(&c, 1, "vpc-id", vpc_id);
         ec2_pages_ask(&pages, &c);
-        if (aws_call_all(s, &c, 1, d) == 0) {
+        if (ec2_list_with_managed(s, &c, 1, d) == 0) {
             TRY(read_page(&c, &all, e));
             TRY(ec2_pages_next(&pages, &c, e));
         } else if (ec2_pages_begin_again(&pages, &c.error)) {

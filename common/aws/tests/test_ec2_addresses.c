@@ -292,6 +292,24 @@ find(struct fake *f, struct list *list, struct err *e)
                    e);
 }
 
+#define MANAGED "&IncludeManagedResources=true"
+
+static void
+ec2_find_holders_does_without_managed_resources_if_refused(void **state)
+{
+    struct fake *f = *state;
+    struct list list = LIST({"10.0.1.100", BEFORE});
+    struct err e = {0};
+
+    FAKE_SCRIPT(
+        f, {.body = MANAGED, .status = 400, .answer = FAKE_EC2_ERROR("UnknownParameter", "m")},
+        {.status = 200, .answer = INTERFACES(INTERFACE(OTHER, V4("10.0.1.100", "false"), ""))});
+    assert_int_equal(find(f, &list, &e), 0);
+    assert_string_equal(list.holders[0].eni_id, OTHER);
+    assert_int_equal(f->n_requests, 2);
+    assert_string_equal(strrchr(f->requests[1].body, '&'), "&Filter.2.Value.1=10.0.1.100");
+}
+
 static void
 ec2_find_holders_asks_for_each_family_at_once(void **state)
 {
@@ -317,11 +335,11 @@ ec2_find_holders_asks_for_each_family_at_once(void **state)
                         "Action=DescribeNetworkInterfaces&Version=2016-11-15"
                         "&Filter.1.Name=vpc-id&Filter.1.Value.1=" VPC
                         "&Filter.2.Name=addresses.private-ip-address"
-                        "&Filter.2.Value.1=10.0.1.100&Filter.2.Value.2=10.0.1.101");
+                        "&Filter.2.Value.1=10.0.1.100&Filter.2.Value.2=10.0.1.101" MANAGED);
     assert_string_equal(f->requests[1].body, "Action=DescribeNetworkInterfaces&Version=2016-11-15"
                                              "&Filter.1.Name=vpc-id&Filter.1.Value.1=" VPC
                                              "&Filter.2.Name=ipv6-addresses.ipv6-address"
-                                             "&Filter.2.Value.1=2001%3Adb8%3A%3A100");
+                                             "&Filter.2.Value.1=2001%3Adb8%3A%3A100" MANAGED);
     assert_string_equal(list.holders[0].eni_id, OTHER);
     assert_string_equal(list.holders[1].eni_id, THIRD); /* another spelling of the same */
     assert_string_equal(list.holders[2].eni_id, OURS);
@@ -492,6 +510,7 @@ main(void)
         FAKE_TEST(ec2_describe_elastic_ip_by_address_without_id_refused),
         FAKE_TEST(ec2_describe_elastic_ip_errors_by_class),
         FAKE_TEST(ec2_describe_elastic_ip_lost_answer_asked_again),
+        FAKE_TEST(ec2_find_holders_does_without_managed_resources_if_refused),
         FAKE_TEST(ec2_find_holders_asks_for_each_family_at_once),
         FAKE_TEST(ec2_find_holders_exact_address_only),
         FAKE_TEST(ec2_find_holders_none_has_them),

@@ -113,3 +113,16 @@ def test_interfaces_that_cannot_be_listed_give_notes(cloud: Ec2, fault: str) -> 
     cloud.lab.fault("ec2", fault, action="DescribeNetworkInterfaces", match={"MaxResults": "250"})
     assert list(findings(cloud, subnet.id, clients=VPC)) == ["subnets-lack-route"]
     assert "subnets-not-checked" in findings(cloud, cloud.vpc(), clients=VPC)
+
+
+def test_machines_of_managed_workloads_are_asked_for(cloud: Ec2) -> None:
+    subnet = Subnet(cloud)
+    table = subnet.add_table()
+    subnet.add_machine()
+    cloud.lab.control.clear_requests()
+    assert "clients-lack-route" in findings(cloud, table, clients=subnet.network)
+    assert {
+        one["parameters"].get("IncludeManagedResources")
+        for one in cloud.lab.requests()
+        if one["action"] == "DescribeNetworkInterfaces" and "MaxResults" in one["parameters"]
+    } == {"true"}
