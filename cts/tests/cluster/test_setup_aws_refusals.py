@@ -6,7 +6,7 @@ import json
 import re
 
 import pytest
-from harness import neighbours
+from harness import aws_cli, neighbours
 from harness.aws_script import WAYS, offered, opened, plan_of
 from harness.ec2 import Ec2
 from lab.neighbourhood import BILLING_PUBLIC_IP, BILLING_VIP
@@ -198,6 +198,79 @@ def test_group_without_a_load_balancer_opens_nothing_beyond_the_clients(account)
     said = account.run("--dry-run")
     assert set(re.findall(r"inbound (\S+) from (\S+)", said)) == {("tcp/8080", "10.0.0.0/21")}
     assert "Run this again when one does" in said
+
+
+def test_table_without_a_subnet_gets_no_route_unless_it_is_named(account, undo):
+    """A regional NAT gateway has such a table."""
+    made = account.call("ec2", "CreateRouteTable", VpcId=node_vpc(account))["RouteTable"]
+    table = made["RouteTableId"]
+    undo(account.call, "ec2", "DeleteRouteTable", RouteTableId=table)
+    of_vpc = [{"Name": "vpc-id", "Values": [node_vpc(account)]}]
+    tables = account.call("ec2", "DescribeRouteTables", Filters=of_vpc)["RouteTables"]
+    account.write(f"--ip {VIP}")
+    routed = re.findall(r"^\+ route (\S+)", account.run("--dry-run"), re.MULTILINE)
+    assert set(routed) == {one["RouteTableId"] for one in tables} - {table}
+    assert f"+ route {table}" in account.run("--dry-run", "--adopt", table)
+
+
+def test_table_has_room_for_500_routes(account, undo):
+    undo(account.lab.control.settings, more_routes=0)
+    account.write(f"--ip {VIP} --route-tables {account.table('private-a')}")
+    account.lab.control.settings(more_routes=60)
+    assert "L-93826ACB" not in account.run("--dry-run")
+    account.lab.control.settings(more_routes=500)
+    assert "L-93826ACB" in account.operator.try_aws("web", "--dry-run").stdout
+
+
+def dry_run_with_cli(account, wrapper):
+    """Run aws.sh with an `aws` that is this script, in which `real` is the CLI of the lab."""
+    real = f'real() {{ {aws_cli.DIRECTORY}/aws "$@"; }}'
+    install = 'mkdir -p /run/wrapped; printf %s "$1" >/run/wrapped/aws; chmod +x /run/wrapped/aws'
+    script = f"#!/bin/bash\n{real}\n{wrapper}"
+    account.lab.exec(account.operator.desk, "sh", "-ec", install, "sh", script)
+    return account.operator.try_aws("web", "--dry-run", env=["PATH=/run/wrapped:/usr/bin:/bin"])
+
+
+def test_error_format_of_the_user_does_not_hide_codes(account):
+    """The CLI is newer than the lab's, and has cli_error_format=json in its configuration."""
+    as_json = r"""
+        [ "${AWS_CLI_ERROR_FORMAT-}" != legacy ] || { real "$@"; exit; }
+        set -o pipefail
+        { real "$@" 2>&1 >&3 | sed -E 's/^An error occurred \((\S+)\).*/{"Code": "\1"}/' >&2; } 3>&1"""
+    account.write(f"--ip {VIP}")
+    done = dry_run_with_cli(account, as_json)
+    assert done.returncode == 0, done.stdout
+
+
+@pytest.mark.parametrize("error", ["", "RequestLimitExceeded"])
+def test_interface_of_a_managed_workload_is_seen(account, error):
+    """The CLI is newer than the lab's, and EC2 hides the interface of billing from a plain list."""
+    subnets = account.region["vpcs"]["main"]["subnets"]
+    plain = ",".join(one["id"] for name, one in subnets.items() if name != "billing")
+    hiding = f"""
+        plain=() managed=
+        for word; do
+            case $word in
+            --include-managed-resources) managed=yes ;;
+            Name=vpc-id,*) plain+=("$word" FILTER) ;;
+            *) plain+=("$word") ;;
+            esac
+        done
+        [ -z "$managed" ] || [ -z "{error}" ] || {{ echo "An error occurred ({error})" >&2; exit 254; }}
+        filter=
+        [ "$2$managed" != describe-network-interfaces ] || filter=Name=subnet-id,Values={plain}
+        set --
+        for word in "${{plain[@]}}"; do
+            if [ "$word" = FILTER ]; then set -- "$@" $filter; else set -- "$@" "$word"; fi
+        done
+        real "$@" """
+    (group,) = account.call(
+        "ec2", "DescribeSecurityGroups", Filters=[{"Name": "group-name", "Values": ["billing"]}]
+    )["SecurityGroups"]
+    account.write(f"--ip {VIP} --security-group {group['GroupId']}")
+    done = dry_run_with_cli(account, hiding)
+    assert done.returncode == bool(error)
+    assert (error or f"also apply to {Ec2(account.lab).eni('billing')}") in done.stdout
 
 
 def test_nat_keeps_the_ports_of_the_cluster_closed(account, undo):

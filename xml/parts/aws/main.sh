@@ -129,7 +129,7 @@ show_plan() {
 main() {
     set -f
     export LC_ALL=C PYTHONIOENCODING=utf-8 AWS_PAGER='' AWS_DEFAULT_OUTPUT=text AWS_CLI_AUTO_PROMPT=off AWS_RETRY_MODE=standard
-    export AWS_MAX_ATTEMPTS="${AWS_MAX_ATTEMPTS:-6}"
+    export AWS_MAX_ATTEMPTS="${AWS_MAX_ATTEMPTS:-6}" AWS_CLI_ERROR_FORMAT=legacy
     work=$(mktemp -d "${TMPDIR:-/tmp}/ocf-aws.XXXXXX")
     trap 'rm -rf "$work"' EXIT
     trap 'fail "interrupted; run this again to finish"' HUP INT TERM

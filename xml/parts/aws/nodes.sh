@@ -9,7 +9,7 @@
 
 read_instances() {
     once instances "$at" || return 0
-    fetch "Reservations[].Instances[].[['instances', InstanceId, '$at', VpcId, State.Name, IamInstanceProfile.Arn, InstanceType,
+    fetch_with_managed "Reservations[].Instances[].[['instances', InstanceId, '$at', VpcId, State.Name, IamInstanceProfile.Arn, InstanceType,
         Tags[?Key=='Name'] | [0].Value],
         NetworkInterfaces[].PrivateIpAddresses[].['hosts', '^', '$at', PrivateIpAddress],
         NetworkInterfaces[].Ipv6Addresses[].['hosts', '^', '$at', Ipv6Address]]" \
@@ -19,7 +19,7 @@ read_instances() {
 read_interfaces() {
     once interfaces "$1" || return 0
     put homes "$1" "$at"
-    fetch "NetworkInterfaces[].[
+    fetch_with_managed "NetworkInterfaces[].[
         ['interfaces', NetworkInterfaceId, Attachment.InstanceId, Attachment.DeviceIndex, SubnetId, SourceDestCheck, Description, '$at'],
         PrivateIpAddresses[].['addresses', '^', PrivateIpAddress], Ipv6Addresses[].['addresses', '^', Ipv6Address],
         Groups[].['attached', '^', GroupId]]" ec2 describe-network-interfaces --page-size 1000 --filters "Name=vpc-id,Values=$1"

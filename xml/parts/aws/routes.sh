@@ -4,7 +4,7 @@
 #   blocks   VPC NETWORK
 #   subnets  ID VPC NETWORK
 #   tables   ID VPC|GATEWAY OWNER REGION TAGS
-#   uses     TABLE SUBNET|main|GATEWAY
+#   uses     TABLE SUBNET|main|gateway
 #   routes   TABLE DESTINATION TARGET STATE ORIGIN INSTANCE
 # The mark of a route has the target that it may have beside a node, or "any".
 # shellcheck disable=SC2030,SC2031 # subshells keep variables local
@@ -14,7 +14,7 @@ read_network() {
     fetch "Vpcs[].[['vpcs', VpcId, OwnerId, '$at'], CidrBlockAssociationSet[?CidrBlockState.State=='associated'].['blocks', '^', CidrBlock],
         Ipv6CidrBlockAssociationSet[?Ipv6CidrBlockState.State=='associated'].['blocks', '^', Ipv6CidrBlock]]" ec2 describe-vpcs
     fetch "RouteTables[].[['tables', RouteTableId, VpcId, OwnerId, '$at', length(Tags || '')],
-        Associations[].['uses', '^', SubnetId || GatewayId || 'main'],
+        Associations[].['uses', '^', SubnetId || (Main && 'main') || 'gateway'],
         Routes[].['routes', '^', DestinationCidrBlock || DestinationIpv6CidrBlock || DestinationPrefixListId,
             NetworkInterfaceId || TransitGatewayId || NatGatewayId || VpcPeeringConnectionId || GatewayId || CoreNetworkArn ||
             LocalGatewayId || CarrierGatewayId || EgressOnlyInternetGatewayId, State, Origin, InstanceId]]" ec2 describe-route-tables
@@ -174,8 +174,10 @@ choose_home_tables() {
     chosen=$(for table in $route_tables; do pick 1 tables "$table" "$1"; done)
     [ -z "$chosen" ] || return 0
     if [ "$(networks_of vpc "$1" | matching inside 1 "$2" | count)" = "$(networks_of vpc "$1" | count)" ]; then
-        # A table of an internet or virtual private gateway accepts only destinations inside the VPC.
-        chosen=$(for table in $(pick 1 tables _ "$1"); do pick 2 uses "$table" | grep -q gw- || echo "$table"; done)
+        # Any other table has no clients, and may belong to a gateway, such as a regional NAT gateway.
+        chosen=$(for table in $(pick 1 tables _ "$1"); do
+            if is_adopted "$table" || pick 2 uses "$table" | grep -Eq '^(main|subnet-)'; then echo "$table"; fi
+        done)
         return 0
     fi
     read_subnets
@@ -274,7 +276,7 @@ check_route_quotas() (
     for table in $(pick 3 additions route | sed /^tgw/d); do
         at=$(pick 4 tables "$table")
         for family in 0.0.0.0/0 ::/0; do
-            check_quota L-93826ACB 50 "$(rows routes "$table" | sed /Propagation/d | matching inside 2 $family | count)" \
+            check_quota L-93826ACB 500 "$(rows routes "$table" | sed /Propagation/d | matching inside 2 $family | count)" \
                 "$(rows additions route _ "$table" | matching inside 6 $family | count)" "routes in $table" "leave it out of --route-tables"
         done
         [ $(($(pick 5 tables "$table") + $(rows difference additions mark _ _ "$table" | count))) -le 50 ] ||

@@ -73,11 +73,20 @@ try_fetch() (
     }' "$work/answer"
 )
 
-fetch() { try_fetch "$@" || fail "$2 $3 failed in $at, and nothing was changed: $(last_error)"; }
+fail_to_fetch() { fail "$2 $3 failed in $at, and nothing was changed: $(last_error)"; }
+fetch() { try_fetch "$@" || fail_to_fetch "$@"; }
+
+# fetch_with_managed QUERY ec2 COMMAND...: EC2 can hide the instances and interfaces of workloads that EKS, ECS and Lambda
+# manage. An older CLI, or an endpoint, may refuse the option that shows them.
+fetch_with_managed() {
+    try_fetch "$@" --include-managed-resources && return 0
+    grep -Eiq 'include-?managed-?resources|\(UnknownParameter\)' "$work/error" || fail_to_fetch "$@"
+    fetch "$@"
+}
 
 # fetch_unless ERROR QUERY SERVICE COMMAND...: this error means that the object does not exist.
 fetch_unless() {
     absent=$1
     shift
-    try_fetch "$@" || error_is "$absent" || fail "$2 $3 failed in $at, and nothing was changed: $(last_error)"
+    try_fetch "$@" || error_is "$absent" || fail_to_fetch "$@"
 }
