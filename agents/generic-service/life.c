@@ -15,7 +15,14 @@
 #define N_NUMBERS 4
 
 /* FLAGS also has the bits of enum life_trial. */
-enum { HAD_OWN = 1, HAD_OUTSIDE = 2, IS_DELEGATED = 4, WAS_OPEN = 8, IS_DOUBTFUL = 64 };
+enum {
+    HAD_OWN = 1,
+    HAD_OUTSIDE = 2,
+    IS_DELEGATED = 4,
+    WAS_OPEN = 8,
+    IS_DOUBTFUL = 64,
+    HAD_CLIENT = 128,
+};
 
 /* --- the record ------------------------------------------------------------------------------- */
 
@@ -61,6 +68,7 @@ life_load(const struct ocf_ctx *ctx, struct life *ret)
         *ret = (struct life){.phase = n[0] == LIFE_STARTING ? LIFE_STARTING : LIFE_RUNNING,
                              .had_own = (n[1] & HAD_OWN) != 0,
                              .had_outside = (n[1] & HAD_OUTSIDE) != 0,
+                             .had_client = (n[1] & HAD_CLIENT) != 0,
                              .is_delegated = (n[1] & IS_DELEGATED) != 0,
                              .is_doubtful = (n[1] & IS_DOUBTFUL) != 0,
                              .trial = (enum life_trial)(n[1] & (TRIAL_FAILED | TRIAL_PASSED)),
@@ -91,7 +99,8 @@ life_save(const struct ocf_ctx *ctx, const struct life *l)
     OCF_BUF struct buf text = BUF_INIT(CACHE_ENTRY_MAX);
     int flags = (l->had_own ? HAD_OWN : 0) | (l->had_outside ? HAD_OUTSIDE : 0) |
                 (l->is_delegated ? IS_DELEGATED : 0) | (l->was_open ? WAS_OPEN : 0) |
-                (l->is_doubtful ? IS_DOUBTFUL : 0) | (int)l->trial;
+                (l->is_doubtful ? IS_DOUBTFUL : 0) | (l->had_client ? HAD_CLIENT : 0) |
+                (int)l->trial;
 
     write_line(&text, (const uint64_t[]){l->phase, (uint64_t)flags, l->start_ticks, l->sockets});
     for (size_t i = 0; i < l->n_known; i++) {
@@ -155,7 +164,7 @@ life_has_only_others(const struct life *l)
 bool
 life_is_own(const struct life *l)
 {
-    return l->had_own && !l->had_outside;
+    return l->had_own && !l->had_outside && !l->had_client;
 }
 
 void

@@ -13,6 +13,9 @@
  *   get a signal.
  * - Holders have been seen listening on the port of a check. A stop waits for their end.
  *
+ * If an own process is a client of a container engine, the service runs in that engine, and the end
+ * of the own processes says nothing about it.
+ *
  * A listener that is older than the start is another program, such as a proxy or systemd. So are
  * its successors on that port, until the service stops, and a listener that is found beside own
  * processes on a port that nobody has watched before. But if the port was open before the start,
@@ -52,6 +55,7 @@ struct life {
     uint64_t sockets;     /* the sum of the listeners' inodes, which shows a change */
     bool had_own;         /* own processes existed when the service last worked */
     bool had_outside;     /* a holder that is no own process has been seen since then */
+    bool had_client;      /* an own process has been a client of a container engine */
     bool is_delegated;    /* a start by the cluster does not give the agent the processes either */
     bool was_open;        /* a port of the checks may have been open before the start */
     bool is_doubtful;     /* a listener that counts as another program is younger than the start */

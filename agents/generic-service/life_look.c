@@ -69,16 +69,33 @@ forget_ended(struct life *l, const struct ports *ports)
     return l->n_known < n_before;
 }
 
+static bool
+is_container_client(const struct process *p)
+{
+    static const char *const names[] = {"docker", "docker-compose", "nerdctl",
+                                        "podman", "podman-compose", "podman-remote"};
+
+    for (size_t i = 0; i < ARRAY_LEN(names); i++) {
+        if (strcmp(p->name, names[i]) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void
-remember_oldest_own(struct life *l, const struct process_list *all, uint64_t from_ticks)
+remember_own(struct life *l, const struct process_list *all, uint64_t from_ticks)
 {
     const struct process *oldest = NULL;
 
     for (size_t i = 0; i < all->n; i++) {
         const struct process *p = &all->items[i];
 
-        if (p->is_member && p->start_ticks >= from_ticks && strcmp(p->name, KEEPER_NAME) != 0 &&
-            (oldest == NULL || p->start_ticks < oldest->start_ticks)) {
+        if (!p->is_member || p->start_ticks < from_ticks || strcmp(p->name, KEEPER_NAME) == 0) {
+            continue;
+        }
+        l->had_client = l->had_client || is_container_client(p);
+        if (oldest == NULL || p->start_ticks < oldest->start_ticks) {
             oldest = p;
         }
     }
@@ -167,7 +184,7 @@ life_look(const struct ocf_ctx *ctx, const char *cgroup, struct life *l, struct 
     }
     TRY(processes_list(mark, cgroup, &all, e));
     /* A shared daemon of an earlier start says nothing about a failed one. */
-    remember_oldest_own(l, &all, has_failed_start ? l->start_ticks : 0);
+    remember_own(l, &all, has_failed_start ? l->start_ticks : 0);
     for (const struct listeners *s = ports.of; s < ports.of + ARRAY_LEN(ports.of); s++) {
         if (ctx->operation == OCF_OP_STOP && l->was_open && !l->had_own) {
             adopt_if_port_is_given_up(l, s);

@@ -35,6 +35,7 @@ struct stop {
     struct err fault;   /* of the stop command or the unit; code 0 if it has succeeded */
     bool skips_checks;
     bool had_own_holder;
+    bool has_main_exited; /* see struct unit */
 };
 
 static void
@@ -45,7 +46,8 @@ stop_done(struct stop *s)
 
 /* The processes of an interrupted check are ended even without kill_leftovers. */
 static int
-end_processes(const struct ocf_ctx *ctx, struct stop_times until, uint64_t linger_ms, struct err *e)
+end_processes(const struct ocf_ctx *ctx, struct stop *s, struct stop_times until,
+              uint64_t linger_ms, struct err *e)
 {
     const struct params *p = ctx->params;
     OCF_FREE char *mark = p->kill_leftovers ? processes_mark(ctx->instance, NULL)
@@ -54,6 +56,11 @@ end_processes(const struct ocf_ctx *ctx, struct stop_times until, uint64_t linge
     if (processes_end(mark, 0, deadline_cap(until.orderly, linger_ms), e) == 0 ||
         processes_end(mark, SIGTERM, until.term, e) == 0) {
         return 0;
+    }
+    /* A client passes SIGTERM on, and ends with its container. SIGKILL ends only the client. */
+    if (s->life.had_client && params_stop_does_nothing(p)) {
+        (void)err_set(&s->fault, ERR_SERVICE, "SIGTERM has not ended the container");
+        (void)err_advise(&s->fault, "set a stop command");
     }
     return processes_end(mark, SIGKILL, ctx->deadline, e);
 }
@@ -98,15 +105,20 @@ look_before(const struct ocf_ctx *ctx, struct stop *s, struct err *e)
     return 0;
 }
 
-/* Rule 2. A unit fails with its own processes, as `docker run` does with its container. */
+/*
+ * Rule 2. A unit also fails if its main process exits with an error, as `docker run` does when its
+ * container is stopped. A client that was killed leaves its container running.
+ */
 static bool
-relies_on_command(const struct params *p, const struct life *l)
+relies_on_command(const struct params *p, const struct stop *s)
 {
+    const struct life *l = &s->life;
+
     if (l->phase != LIFE_STOPPED && life_find(l, ROLE_OLDEST_OWN) != NULL) {
         return true;
     }
     if (p->unit != NULL) {
-        return l->phase == LIFE_RUNNING && !l->had_own;
+        return l->phase == LIFE_RUNNING && (!l->had_own || (l->had_client && !s->has_main_exited));
     }
     return l->phase == LIFE_RUNNING && (!life_is_own(l) || l->is_doubtful) &&
            !text_begins_with(p->stop, OLD_NAT_STOP);
@@ -158,7 +170,7 @@ verify_stopped(const struct ocf_ctx *ctx, struct stop *s, struct err *e)
 
     do {
         TRY(life_look(ctx, s->cgroup, &s->life, e));
-        if (s->fault.code < 0 && relies_on_command(ctx->params, &s->life)) {
+        if (s->fault.code < 0 && relies_on_command(ctx->params, s)) {
             *e = s->fault;
             return e->code;
         }
@@ -191,7 +203,7 @@ stop_by_command(const struct ocf_ctx *ctx, struct stop *s, struct err *e)
     if (rc == -ERR_DEADLINE && !p->kill_leftovers) {
         command_kill(&stop, until.term);
     }
-    TRY(end_processes(ctx, until, rc == 0 && !params_stop_does_nothing(p) ? LINGER_MS : 0, e));
+    TRY(end_processes(ctx, s, until, rc == 0 && !params_stop_does_nothing(p) ? LINGER_MS : 0, e));
     TRY(verify_stopped(ctx, s, e));
     if (rc < 0) {
         ocf_warn(ctx, "stopped all the same", &s->fault);
@@ -250,6 +262,7 @@ stop_unit(const struct ocf_ctx *ctx, struct unit *u, struct stop *s, struct err 
         life_confirm(&s->life);
     }
     TRY(unit_stop(u, ctx->deadline, &s->fault, e));
+    s->has_main_exited = u->has_main_exited;
     if (u->kill_leftovers) {
         end_own_holders(&s->life, SIGTERM, until.term);
         end_own_holders(&s->life, SIGKILL, ctx->deadline);
@@ -271,7 +284,7 @@ stop_service(struct ocf_ctx *ctx, struct err *e)
         s.fault = (struct err){0};
     }
     TRY(p->stop != NULL ? stop_by_command(ctx, &s, e)
-                        : end_processes(ctx, stop_times_within(ctx->deadline), 0, e));
+                        : end_processes(ctx, &s, stop_times_within(ctx->deadline), 0, e));
     life_end(ctx, &s.life);
     return 0;
 }

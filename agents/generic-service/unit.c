@@ -4,6 +4,7 @@
 
 #include "base/config_file.h"
 #include "base/log.h"
+#include "base/parse.h"
 #include "base/program.h"
 #include "base/text.h"
 #include "stop_times.h"
@@ -11,6 +12,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
+#include <signal.h>
 #include <stdio.h>
 #include <sys/stat.h>
 
@@ -30,6 +32,7 @@ struct properties {
     char cgroup[UNIT_CGROUP_MAX];
     char id[UNIT_NAME_MAX + 1];
     char main_pid[WORD_MAX];
+    char main_code[WORD_MAX]; /* how the main process has ended, as si_code of waitid(2) */
     bool has_drop_in;
 };
 
@@ -79,7 +82,7 @@ read_properties(const char *unit, struct deadline d, struct properties *ret, str
 {
     const char *const show[] = {
         "show", unit,
-        "--property=LoadState,ActiveState,Result,ControlGroup,Id,MainPID,DropInPaths"};
+        "--property=LoadState,ActiveState,Result,ControlGroup,Id,MainPID,ExecMainCode,DropInPaths"};
     OCF_BUF struct buf output = BUF_INIT(OUTPUT_MAX);
     int rc = 0;
 
@@ -98,6 +101,7 @@ read_properties(const char *unit, struct deadline d, struct properties *ret, str
     copy_property(&output, "ControlGroup", ret->cgroup, sizeof(ret->cgroup));
     copy_property(&output, "Id", ret->id, sizeof(ret->id));
     copy_property(&output, "MainPID", ret->main_pid, sizeof(ret->main_pid));
+    copy_property(&output, "ExecMainCode", ret->main_code, sizeof(ret->main_code));
     ret->has_drop_in = strstr(buf_str(&output), DROP_IN_NAME) != NULL;
     return 0;
 }
@@ -139,6 +143,7 @@ enum unit_state
 unit_state(struct unit *u, struct deadline d, struct err *why)
 {
     struct properties p;
+    uint64_t code = 0;
     bool is_down = false;
 
     if (read_properties(u->name, d, &p, why) < 0) {
@@ -148,6 +153,7 @@ unit_state(struct unit *u, struct deadline d, struct err *why)
     memcpy(u->cgroup, p.cgroup, sizeof(u->cgroup));
     u->has_failed = strcmp(p.active, "failed") == 0;
     u->has_main_process = p.main_pid[0] != '\0' && strcmp(p.main_pid, "0") != 0;
+    u->has_main_exited = parse_number(p.main_code, &code) && code == CLD_EXITED;
     u->is_ordered = p.has_drop_in;
     if (strcmp(p.active, "active") == 0 || strcmp(p.active, "reloading") == 0 ||
         strcmp(p.active, "refreshing") == 0) {

@@ -26,7 +26,8 @@ struct unit {
     char cgroup[UNIT_CGROUP_MAX];
     bool has_failed;
     bool has_main_process;
-    bool is_ordered; /* systemd stops the unit only after Pacemaker */
+    bool has_main_exited; /* the main process has ended by itself, not by a signal */
+    bool is_ordered;      /* systemd stops the unit only after Pacemaker */
 };
 
 /*! \brief Check that systemctl takes the name neither for an option nor for a pattern. */

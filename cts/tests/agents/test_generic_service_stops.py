@@ -216,6 +216,49 @@ def test_end_of_a_managers_client_is_not_the_end_of_a_hanging_service(jobs: Runn
     stop(jobs, FAILED)
 
 
+def use_container(jobs: Runner, start: str) -> None:
+    """The engine runs the service, and only a command checks it."""
+    sh(jobs, f"cp -f /bin/sleep {HOME}/docker; cp -f /bin/sleep {HOME}/podman; {MANAGER}")
+    jobs.parameters |= {"start": f"{ASK_MANAGER}; {start}", "check_url": None, "check": f"{ASK} -f"}
+
+
+@pytest.mark.parametrize(
+    ("client", "command", "code"),
+    [
+        (f"{HOME}/docker 600 &", "fails", FAILED),
+        (f"({HOME}/podman 600; true) &", "fails", FAILED),
+        (f"{HOME}/docker 600 &", "works", OK),
+    ],
+    ids=["docker", "podman-in-a-script", "stopped"],
+)
+def test_client_of_a_container_engine_is_not_the_service(
+    jobs: Runner, client: str, command: str, code: int
+) -> None:
+    use_container(jobs, client)
+    jobs.parameters["stop"] = STOPS[command]
+    bring_up(jobs, "agent")
+    enter(jobs, "503")
+    stop(jobs, code)
+    assert runs_jobs(jobs) == (code == FAILED)
+
+
+def test_container_that_outlives_its_client_is_not_forgotten(jobs: Runner) -> None:
+    use_container(jobs, f"sleep 600 & {HOME}/docker 600 & echo $! >{HOME}/client")
+    bring_up(jobs, "agent")
+    sh(jobs, f"kill $(cat {HOME}/client)")
+    assert jobs.monitor("n1").code == OK
+    enter(jobs, "503")
+    stop(jobs, FAILED)
+
+
+def test_killing_the_client_does_not_stop_its_container(jobs: Runner) -> None:
+    use_container(jobs, f"(trap '' TERM; exec {HOME}/docker 600) &")
+    jobs.parameters["stop"] = "true"
+    bring_up(jobs, "agent")
+    enter(jobs, "503")
+    assert "SIGTERM has not ended the container" in stop(jobs, FAILED).reason
+
+
 def test_service_that_was_warming_up_before_the_start(jobs: Runner) -> None:
     sh(jobs, START)
     enter(jobs, "503")

@@ -239,6 +239,19 @@ class TestUnit:
         run(machine, "n1", "systemctl stop outside; systemctl reset-failed shop")
         assert act(machine, "stop", check=check).code == OK
 
+    @pytest.mark.parametrize(("on_term", "code"), [("exit 143", OK), ("", FAILED)])
+    def test_unit_of_a_container_fails_its_stop_if_the_client_was_killed(
+        self, machine: Lab, on_term: str, code: int
+    ) -> None:
+        run(machine, "n1", "cp -f /bin/sh /usr/local/bin/docker")
+        script = f"trap '{on_term}' TERM; sleep 6001 & wait"
+        client = ["ExecStart=", f'ExecStart=/usr/local/bin/docker -c "{script}"']
+        install_unit(machine, *client, "TimeoutStopSec=5")
+        assert act(machine, "start").code == OK
+        assert act(machine, "stop").code == code
+        run(machine, "n1", "systemctl reset-failed shop")
+        assert act(machine, "stop").code == OK
+
     @pytest.mark.parametrize("setting", ["KillMode=process", "ExecStop=/bin/sleep 6002"])
     def test_stop_leaves_no_process(self, machine: Lab, setting: str) -> None:
         install_unit(machine, setting, "Restart=always")
