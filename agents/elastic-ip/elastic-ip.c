@@ -128,6 +128,7 @@ preflight(struct ocf_ctx *ctx)
     struct addr displaced = {0};
     struct err e = {0};
 
+    active_marker_preflight(ctx);
     if (link_read(ctx, &e) < 0) {
         ocf_finding_of(ctx, "ec2:DescribeAddresses", &e);
         if (e.code == -ERR_CONNECT || e.code == -ERR_TIMEOUT || e.code == -ERR_DEADLINE) {

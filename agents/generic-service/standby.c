@@ -58,6 +58,7 @@ standby_check(struct ocf_ctx *ctx)
     struct err e = {0};
     bool runs = false;
 
+    active_marker_preflight(ctx);
     if (is_started_by_cluster(ctx)) {
         return;
     }

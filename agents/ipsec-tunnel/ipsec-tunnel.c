@@ -398,6 +398,7 @@ preflight(struct ocf_ctx *ctx)
     struct connection c;
     bool answers = find_child(ctx, &c, &e) == 0 && check_tunnel(ctx, &c, &e) > 0;
 
+    active_marker_preflight(ctx);
     ocf_finding_of(ctx, p->connection, &e);
     if (answers) {
         check_large_packets(ctx);

@@ -3,6 +3,7 @@
  * Check that clients can find the records, and that the next start could write them. Monitors and
  * validate-all run these checks.
  */
+#include "ocf/active_marker.h"
 #include "record.h"
 
 #define NO_CHANGE "C00000000000000" /* id of a change that does not exist */
@@ -185,6 +186,7 @@ checks_preflight(struct ocf_ctx *ctx)
     struct route53_change_info info;
     struct err e = {0};
 
+    active_marker_preflight(ctx);
     if (preflight_read(ctx, &e) < 0) {
         return;
     }

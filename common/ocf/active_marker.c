@@ -7,7 +7,8 @@
 
 #include "base/state.h"
 
-#define KEY "active" /* do not rename, as this entry must survive upgrades */
+#define KEY       "active" /* do not rename, as this entry must survive upgrades */
+#define TRIAL_KEY "active-trial"
 
 enum ocf_state
 active_marker_state(const struct ocf_ctx *ctx, struct err *why)
@@ -44,6 +45,21 @@ active_marker_set(const struct ocf_ctx *ctx, struct err *e)
     OCF_FREE char *key = ocf_key(ctx, KEY);
 
     return state_touch(&ctx->cache, key, e);
+}
+
+void
+active_marker_preflight(struct ocf_ctx *ctx)
+{
+    OCF_FREE char *trial = ocf_key(ctx, TRIAL_KEY);
+    struct err e = {0};
+
+    if (active_marker_state(ctx, &(struct err){0}) == OCF_ACTIVE) {
+        return;
+    }
+    if (state_touch(&ctx->cache, trial, &e) < 0) {
+        OCF_FINDING(ctx, "state-unwritable", "error", e.text, "directory", ctx->cache.dir);
+    }
+    cache_drop(&ctx->cache, trial);
 }
 
 void

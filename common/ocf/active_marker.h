@@ -28,6 +28,9 @@ int64_t active_marker_time_s(const struct ocf_ctx *ctx);
 /*! \brief Create the marker file. Returns 0 or -ERR_SYSTEM. */
 int active_marker_set(const struct ocf_ctx *ctx, struct err *e) OCF_MUST_CHECK;
 
+/*! \brief For validate-all: report a node where active_marker_set() would fail a start. */
+void active_marker_preflight(struct ocf_ctx *ctx);
+
 /*! \brief Remove the marker file, if it exists. Prints a warning if that fails. */
 void active_marker_remove(const struct ocf_ctx *ctx);
 

@@ -6,6 +6,7 @@
 #include "vip/vip.h"
 
 #include "ocf/actions.h"
+#include "ocf/active_marker.h"
 #include "vip/network_managers.h"
 #include "vip/not_checked.h"
 
@@ -74,6 +75,8 @@ vip_preflight(struct ocf_ctx *ctx, const struct vip_params *v, const struct inst
 
         network_managers_check("", &nic->link, &list);
         ocf_take_findings(ctx, &list);
+    } else {
+        active_marker_preflight(ctx);
     }
 }
 

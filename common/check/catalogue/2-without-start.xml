@@ -63,6 +63,13 @@
     <remedy-ja>容量または inode を空ける (df、df -i)。またはボリュームを拡張する</remedy-ja>
     <page>operate/monitoring.md#what-a-standby-checks</page>
   </finding>
+  <finding id="state-unwritable" scope="resource" severity="error" exit="1">
+    <cause>a start would fail: {error}</cause>
+    <cause-ja>起動は失敗します: {error}</cause-ja>
+    <remedy>free inodes in {directory} (df -i), or make it writable for root alone; then run ocf-aws check</remedy>
+    <remedy-ja>{directory} の inode を空ける (df -i)。または root だけが書き込める状態にする。その後 ocf-aws check を実行する</remedy-ja>
+    <page>operate/monitoring.md#what-a-standby-checks</page>
+  </finding>
   <finding id="port-taken" scope="resource" severity="warning" failover="impossible" presumed="yes">
     <cause>a program on the standby {node} listens on TCP {port}, so the service could not start there, and clients would get that program</cause>
     <cause-ja>待機系 {node} でプログラムが TCP {port} を使用しています。サービスは起動できず、クライアントはそのプログラムに接続してしまいます</cause-ja>

@@ -272,6 +272,20 @@ def test_actions_leave_no_process_and_no_file(machines: Lab, runner: Runner, age
     assert private == "", "only root may read what is kept"
 
 
+@pytest.mark.parametrize("options", ["ro", "nr_inodes=2"])
+def test_validation_foretells_a_start_that_cannot_write_its_state(
+    runner: Runner, agent: str, options: str
+) -> None:
+    if agent == "instance-health":
+        pytest.skip("it runs on all nodes, so no node is its standby")
+    with runner.state_mounted("n1", f"mode=755,{options}"):
+        checked = runner("n1", "validate-all", depth=10)
+        started = runner.start("n1")
+        runner.stop("n1")
+    assert ("a start would fail: cannot" in checked.stderr) == (started.code != OK)
+    assert checked.code != OK or started.code == OK
+
+
 def test_stop_with_a_wrong_value_changes_nothing(machines: Lab, runner: Runner, agent: str) -> None:
     def state() -> tuple[str, str]:
         return machines.exec("n1", "ip", "address").stdout, str(machines.state())
