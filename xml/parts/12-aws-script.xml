@@ -59,6 +59,7 @@
   <step of="aws" file="plan.sh" rank="3" uses="region"/>
   <step of="aws" file="marks.sh" rank="4"/>
   <step of="aws" file="nodes.sh" rank="5" uses="name cluster_name nodes all_instances regions vpc vpc_networks gateways"/>
+  <step of="aws" file="instances.sh" rank="6"/>
   <step of="aws" file="policies.sh" rank="10" uses="stops_instances"/>
   <step of="aws" file="roles.sh" rank="11" uses="node_role permissions_boundary"/>
   <step of="aws" file="groups.sh" rank="20" uses="ports security_group service_rules node_rules gateway_rules asked_port asked_addresses opens_outbound"/>

@@ -19,6 +19,7 @@ SERVICES = {
     "route53": "route53",
     "iam": "iam",
     "sns": "sns",
+    "autoscaling": "autoscaling",
 }
 # The first addresses of the API network belong to routers.
 _FIRST_HOST = 10

@@ -10,6 +10,7 @@ _NAMESPACES = {
     "iam": "https://iam.amazonaws.com/doc/2010-05-08/",
     "elasticloadbalancing": "http://elasticloadbalancing.amazonaws.com/doc/2015-12-01/",
     "sns": "http://sns.amazonaws.com/doc/2010-03-31/",
+    "autoscaling": "http://autoscaling.amazonaws.com/doc/2011-01-01/",
     "route53": "https://route53.amazonaws.com/doc/2013-04-01/",
 }
 

@@ -31,8 +31,13 @@ EXISTING = {
     "RouteTable1Id": "rtb-00000001",
     "RouteTable2Id": "rtb-00000002",
 }
-# The template itself creates the routes and turns the source/destination check off.
-NOT_NEEDED = {"ec2:CreateRoute", "ec2:ModifyNetworkInterfaceAttribute"}
+# The template itself creates the routes and turns the source/destination check off. Its nodes are
+# in no Auto Scaling group.
+NOT_NEEDED = {
+    "ec2:CreateRoute",
+    "ec2:ModifyNetworkInterfaceAttribute",
+    "autoscaling:DescribeAutoScalingGroups",
+}
 
 
 def template(parameters):

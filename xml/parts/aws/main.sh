@@ -79,6 +79,9 @@ list_wanted() {
     [ -z "$target_group" ] || [ -z "$probe_port" ] || want_target_group
     [ -z "$notify_topic" ] || want_topic
     [ -z "$stops_instances" ] || want_fencing
+    # With this, a start can tell a restored copy of the cluster from the original.
+    [ -n "$stops_instances" ] || [ -z "$routed$transit_gateway_ip$elastic_ip$secondary_ip$dns_name" ] || allow ec2:DescribeInstances '*'
+    check_instances
     want_groups
     [ -n "$calls_aws" ] || return 0
     want_roles

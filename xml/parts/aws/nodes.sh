@@ -10,7 +10,8 @@
 read_instances() {
     once instances "$at" || return 0
     fetch_with_managed "Reservations[].Instances[].[['instances', InstanceId, '$at', VpcId, State.Name, IamInstanceProfile.Arn, InstanceType,
-        Tags[?Key=='Name'] | [0].Value],
+        Tags[?Key=='Name'] | [0].Value], ['hibernating', InstanceId, HibernationOptions.Configured],
+        ['scaled', InstanceId, Tags[?Key=='aws:autoscaling:groupName'] | [0].Value],
         NetworkInterfaces[].PrivateIpAddresses[].['hosts', '^', '$at', PrivateIpAddress],
         NetworkInterfaces[].Ipv6Addresses[].['hosts', '^', '$at', Ipv6Address]]" \
         ec2 describe-instances --page-size 1000 --filters Name=instance-state-name,Values=pending,running,stopping,stopped

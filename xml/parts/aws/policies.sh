@@ -112,6 +112,7 @@ find_grants() (
 
 want_fencing() (
     allow_in fence 'ec2:DescribeInstances ec2:DescribeInstanceAttribute ec2:DescribeSpotInstanceRequests' '*'
+    allow_in fence autoscaling:DescribeAutoScalingGroups '*'
     for at in $(pick 2 nodes); do
         types=$(for instance in $(pick 3 nodes _ "$at"); do pick 6 instances "$instance"; done | sort -u)
         # shellcheck disable=SC2086 # a list
