@@ -6,6 +6,7 @@
 #include "base/log.h"
 #include "base/message.h"
 #include "cluster/cib.h"
+#include "cluster/cluster_copy.h"
 #include "cluster/node_search.h"
 #include "options.h"
 

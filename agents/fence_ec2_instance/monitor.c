@@ -64,6 +64,7 @@ look_at_nodes(struct fence *f, const struct cib *c, struct err *e)
     const char *plug = f->options->plug_id;
     OCF_FREE struct node_query *queries = NEW(struct node_query, f->nodes.n + 1);
     OCF_NODE_SEARCH struct node_search s = {.tag = f->options->tag, .own = &f->own};
+    struct err copy = {0};
     size_t n = 0;
 
     for (size_t i = 0; i < f->nodes.n; i++) {
@@ -79,7 +80,9 @@ look_at_nodes(struct fence *f, const struct cib *c, struct err *e)
         return e->code;
     }
     /* Without the addresses of Corosync, a record would say that the node has none. */
-    if (f->options->by_pacemaker && f->nodes.is_complete) {
+    if (f->options->by_pacemaker && f->nodes.is_complete &&
+        cluster_copy_check(&f->client, &f->nodes, &f->own, f->deadline, &copy) ==
+            CLUSTER_IS_ORIGINAL) {
         node_record_own(&f->nodes, &f->own, f->deadline);
         for (size_t i = 0; i < n; i++) {
             (void)node_record_member(&f->nodes, &f->own, &queries[i], f->deadline);
@@ -123,7 +126,7 @@ fence_monitor(struct fence *f, struct err *e)
     operator_tidy(f->deadline);
     if (no_cib.code < 0) {
         log_info("fencing is not tried: %s", no_cib.text);
-    } else {
+    } else if (!f->nodes.keeps_records) { /* the bans of a copy name instances of its original */
         late_stop_check_all(f, &c);
         fencing_trial_if_due(&f->client, &c, f->deadline);
     }

@@ -111,6 +111,7 @@ search_target(struct fence *f, struct err *ret_own_error, struct err *e)
                                             .tag = o->tag,
                                             .own = &f->own,
                                             .page_ms = f->options->aws.client.api_timeout_ms};
+    struct err copy = {0};
     int rc = 0;
 
     node_query_init(&q, &f->target.node, o->plug_id);
@@ -120,6 +121,11 @@ search_target(struct fence *f, struct err *ret_own_error, struct err *e)
         (void)err_prefix(ret_own_error, NO_OWN_STATE);
     }
     TRY(rc);
+    if (cluster_copy_check(&f->client, &f->nodes, &f->own, f->deadline, &copy) == CLUSTER_IS_COPY) {
+        *e = copy;
+        e->code = -ERR_PARAM; /* as for every other refusal, which only an operator can settle */
+        return e->code;
+    }
     if (q.instance == NULL) {
         return node_search_explain(&s, &q, e);
     }

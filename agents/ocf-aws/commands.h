@@ -22,6 +22,7 @@
     X(place)                                                                                       \
     X(instances)                                                                                   \
     X(repair)                                                                                      \
+    X(adopt)                                                                                       \
     X(notify)                                                                                      \
     X(notify_job)                                                                                  \
     X(history)                                                                                     \

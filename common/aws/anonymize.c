@@ -26,7 +26,8 @@ static const char kept_fields[] =
     "State state Status status Type type NextRecordType TTL Port Protocol HealthCheckProtocol "
     "HealthCheckIntervalSeconds UnhealthyThresholdCount TargetHealth/Reason instanceState/name "
     "currentState/name previousState/name instanceType instanceLifecycle rootDeviceType "
-    "deviceIndex interfaceType resourceType domain origin region VPCRegion availabilityZone";
+    "deviceIndex interfaceType resourceType domain origin region VPCRegion availabilityZone "
+    "ProcessName";
 
 /* Values that are the same in all accounts. */
 static const char kept_values[] =

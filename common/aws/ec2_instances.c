@@ -122,7 +122,7 @@ read_reason(const struct xml_node *item, struct ec2_listed_instance *to)
     if (strcmp(to->reason, "Client.UserInitiatedHibernate") == 0) {
         to->hibernates = is_stopped || to->state == EC2_INSTANCE_STOPPING;
     } else if (is_stopped && !to->is_shut_down) {
-        to->hibernates = xml_is(item, "hibernationOptions/configured", "true");
+        to->hibernates = to->can_hibernate;
     }
 }
 
@@ -141,6 +141,9 @@ add_instance(const struct xml_node *item, const struct ec2_instance_query *query
     if (query->tag != NULL) {
         xml_copy(find_tag(item, query->tag), "value", new.tag, sizeof(new.tag));
     }
+    xml_copy(find_tag(item, "aws:autoscaling:groupName"), "value", new.scaling_group,
+             sizeof(new.scaling_group));
+    new.can_hibernate = xml_is(item, "hibernationOptions/configured", "true");
     read_reason(item, &new);
     TRY(ARRAY_ADD(&all->items, &all->n, EC2_INSTANCES_MAX, &new));
     add_addresses(xml_find(item, "networkInterfaceSet"), &all->items[all->n - 1]);

@@ -54,6 +54,8 @@ struct ec2_listed_instance {
     bool is_shut_down;
     /* The instance is, or may be, hibernating or hibernated: a start would resume its processes. */
     bool hibernates;
+    bool can_hibernate;                        /* it was launched with hibernation enabled */
+    char scaling_group[EC2_INSTANCE_NAME_MAX]; /* its Auto Scaling group, or "" */
     struct addr *addresses; /* the private addresses of all its network interfaces */
     size_t n_addresses;
 };

@@ -31,7 +31,7 @@ struct endpoint {
  * The function does not know which dual-stack and FIPS endpoints exist. If an endpoint does not
  * exist, the DNS lookup of the returned host name fails later.
  *
- * \param[in]  service  endpoint prefix: "ec2", "sns", "sts", "route53" or "elasticloadbalancing"
+ * \param[in]  service  endpoint prefix, such as "ec2", "route53" or "elasticloadbalancing"
  * \param[in]  region   region name, e.g. "ap-northeast-1"
  * \param[out] ret      untouched on failure
  *

@@ -34,6 +34,7 @@
  *   first-monitor AGENT RESOURCE   monotonic time in ms of such a start, until the next monitor
  *   lost-routes AGENT RESOURCE     see vip/known_routes.h
  *   parameters AGENT RESOURCE      see OCF_PARAMS_KEY in ocf/agent.h
+ *   copy-of                        see cluster/cluster_copy.c
  *   claim THING                    see ocf/claims.c
  *   last-stop AGENT RESOURCE       see checks.c of generic-service
  *   last-parameters AGENT RESOURCE see checks.c of generic-service

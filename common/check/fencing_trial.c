@@ -2,6 +2,7 @@
 /* Try the fencing of each node without stopping an instance. */
 #include "check/fencing_trial.h"
 
+#include "aws/auto_scaling.h"
 #include "base/array.h"
 #include "base/fields.h"
 #include "base/log.h"
@@ -9,9 +10,11 @@
 #include "base/sha256.h"
 #include "check/device_client.h"
 #include "check/finding_text.h"
+#include "cluster/cluster_copy.h"
 #include "cluster/fence_devices.h"
 #include "cluster/node_attribute.h"
 #include "cluster/node_record.h"
+#include "cluster/resources.h"
 
 #include <stdio.h>
 
@@ -19,6 +22,9 @@
 
 /* EC2 throttles starts early, and a failover does not need them. */
 #define START_LIMIT_MS 2000
+
+/* A private subnet may have no endpoint for Auto Scaling, and the other nodes need their time. */
+#define SCALING_LIMIT_MS 2000
 
 /* The entry is "EXPIRY_TIME DIGEST". */
 #define CACHE_KEY "fencing tried"
@@ -32,6 +38,7 @@ struct trial {
     struct device_client **clients;
     size_t n_clients;
     char (*instances)[AWS_ID_MAX]; /* for each node, the best guess of its instance, or "" */
+    struct err copy;               /* why this cluster is a copy, or code 0 */
     bool is_unanswered;            /* a later trial may get further */
     struct findings *findings;
 };
@@ -324,9 +331,41 @@ check_device(struct trial *t, const struct cluster_node *node, const struct look
     }
 }
 
-/* Append the problem of a node, if it has one. */
 static void
-check_node(struct trial *t, const struct cluster_node *node)
+check_hibernation(const struct cluster_node *node, const struct ec2_listed_instance *i,
+                  struct findings *ret)
+{
+    if (i != NULL && i->can_hibernate) {
+        FINDING(ret, "node-can-hibernate", "node", node->name, "instance", i->id);
+    }
+}
+
+/* Only a stop makes a group replace an instance, so a node with another kind of device is safe. */
+static void
+check_auto_scaling(struct trial *t, const struct lookup *l, const struct ec2_listed_instance *i,
+                   struct findings *ret)
+{
+    const char *node = l->query.node->name;
+    struct err e = {0};
+    int rc = i->scaling_group[0] == '\0'
+                 ? 0
+                 : auto_scaling_replaces(l->search.session, i->scaling_group,
+                                         deadline_cap(t->deadline, SCALING_LIMIT_MS), &e);
+
+    if (rc > 0) {
+        FINDING(ret, "node-in-auto-scaling", "node", node, "group", i->scaling_group, "region",
+                l->search.session->region);
+    } else if (rc < 0) {
+        finding_set_error(
+            FINDING(ret, "auto-scaling-not-checked", "node", node, "group", i->scaling_group), NULL,
+            &e);
+        t->is_unanswered = t->is_unanswered || err_class(e.code) != ERR_CLASS_DENIED;
+    }
+}
+
+/* Append the problem of a node, if it has one. Risks that do not hinder fencing go to `risks`. */
+static void
+check_node(struct trial *t, const struct cluster_node *node, struct findings *risks)
 {
     struct lookup l = {0};
     bool has_other_kind = find_device(t, node, &l);
@@ -344,6 +383,10 @@ check_node(struct trial *t, const struct cluster_node *node)
         check_device(t, node, &l);
     } else if (l.device != NULL && (!has_other_kind || l.query.verdict != IDENTITY_UNKNOWN)) {
         add_refusal(t, &l);
+    }
+    if (l.is_decided && found != NULL) {
+        check_hibernation(node, found, risks);
+        check_auto_scaling(t, &l, found, risks);
     }
     node_search_done(&l.search);
 }
@@ -369,6 +412,68 @@ read_nodes(struct trial *t, struct err *e)
     return 0;
 }
 
+/* Whether a resource changes something at AWS that a copy of the cluster could take away. */
+static bool
+has_address_at_aws(const struct cib *c)
+{
+    OCF_FREE const struct xml_node **all = resource_primitives(c->resources);
+
+    for (size_t i = 0; all[i] != NULL; i++) {
+        if (resource_is_address(c, all[i]) && !resource_has_type(c, all[i], "nlb-health-probe")) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Set t->own and t->copy. The result is that of own_instance_identify(). */
+static int
+identify_own(struct trial *t, struct aws_client *client, bool is_outside_ec2, struct err *e)
+{
+    struct err why = {0};
+    int rc = 0;
+
+    if (is_outside_ec2) {
+        own_instance_guess(client, &t->nodes, t->deadline, &t->own);
+    } else {
+        rc = own_instance_identify(client, &t->nodes, t->deadline, &t->own, e);
+    }
+    if (cluster_copy_check(client, &t->nodes, &t->own, t->deadline, &why) == CLUSTER_IS_COPY) {
+        t->copy = why;
+    } else if (why.code < 0) {
+        t->is_unanswered = true;
+    }
+    return rc;
+}
+
+/* Without a device for EC2, each node records and checks its own instance. */
+static void
+check_own_instance(struct trial *t)
+{
+    const char *ids[2];
+    struct ec2_instance_read r = {0};
+    struct findings *to = t->findings;
+    struct err e = {0};
+    int rc = identify_own(t, t->caller, false, &e);
+    const struct cluster_node *node = t->own.node;
+
+    if (node == NULL || t->copy.code < 0) {
+        return;
+    }
+    if (rc == 0) {
+        r = own_instance_ask(&t->own, ids);
+        ec2_describe_instances_together(&r, 1, 0, t->deadline);
+        check_hibernation(node, ec2_find_instance(&r.found, t->own.id), to);
+        rc = own_instance_settle(&t->own, &r, t->deadline, &e);
+    }
+    if (rc == 0) {
+        node_record_own(&t->nodes, &t->own, t->deadline);
+    } else {
+        finding_set_error(FINDING(to, "instance-not-checked", "node", node->name), NULL, &e);
+        t->is_unanswered = t->is_unanswered || err_class(e.code) != ERR_CLASS_DENIED;
+    }
+}
+
 /*
  * Find the instances of all nodes in this node's region, so that a remedy can name them. A node
  * that is not found keeps the instance that was recorded for it.
@@ -388,16 +493,19 @@ find_instances(struct trial *t, struct err *e)
         (void)snprintf(t->instances[i], AWS_ID_MAX, "%s", t->nodes.items[i].instance);
     }
     if (first == NULL) {
+        if (has_address_at_aws(t->cib)) {
+            check_own_instance(t);
+        }
         return 0;
     }
-    if (first->is_outside_ec2) {
-        own_instance_guess(&first->client, &t->nodes, t->deadline, &t->own);
+    TRY(identify_own(t, &first->client, first->is_outside_ec2, e));
+    if (first->is_outside_ec2 || t->copy.code < 0) {
         return 0;
     }
-    TRY(own_instance_identify(&first->client, &t->nodes, t->deadline, &t->own, e));
     search.session = t->own.session;
     TRY(node_search_run(&search, queries, t->nodes.n, t->deadline, e));
-    if (xml_select(t->cib->resources, ".//*[@type='fence_ec2_instance']") != NULL) {
+    if (xml_select(t->cib->resources, ".//*[@type='fence_ec2_instance']") != NULL ||
+        has_address_at_aws(t->cib)) {
         node_record_own(&t->nodes, &t->own, t->deadline);
     }
     for (size_t i = 0; i < t->nodes.n; i++) {
@@ -440,9 +548,10 @@ static void
 try_node(struct trial *t, const struct cluster_node *node, struct deadline d)
 {
     size_t n_before = t->findings->n;
+    OCF_FINDINGS struct findings risks = {0};
     struct finding *f = NULL;
 
-    check_node(t, node);
+    check_node(t, node, &risks);
     f = t->findings->n > n_before ? &t->findings->items[n_before] : NULL;
     if (f != NULL && node == cluster_nodes_find_own(&t->nodes)) {
         finding_set(f, "own", "1");
@@ -452,6 +561,7 @@ try_node(struct trial *t, const struct cluster_node *node, struct deadline d)
         !show_problem(t, node->name, f, d)) {
         t->is_unanswered = true;
     }
+    findings_merge(t->findings, &risks);
 }
 
 void
@@ -497,10 +607,11 @@ fencing_trial(struct aws_client *caller, const struct cib *c, struct deadline d,
 {
     struct trial t = {
         .caller = caller, .cib = c, .deadline = deadline_cap(d, LIMIT_MS), .findings = ret};
+    /* cluster_settings_check() reports a cluster without any device. */
+    bool has_devices = xml_select(c->resources, FENCE_DEVICES_THAT_ACT) != NULL;
     struct err e = {0};
 
-    /* cluster_settings_check() reports a cluster without any device. */
-    if (xml_select(c->resources, FENCE_DEVICES_THAT_ACT) == NULL) {
+    if (!has_devices && !has_address_at_aws(c)) {
         return;
     }
     if (read_nodes(&t, &e) < 0) {
@@ -510,7 +621,10 @@ fencing_trial(struct aws_client *caller, const struct cib *c, struct deadline d,
     if (find_instances(&t, &e) < 0) {
         log_info("the instances of the nodes are not compared: %s", e.text);
     }
-    for (size_t i = 0; i < t.nodes.n; i++) {
+    if (t.copy.code < 0) {
+        FINDING(ret, "cluster-is-copy", "error", t.copy.text);
+    }
+    for (size_t i = 0; has_devices && t.copy.code == 0 && i < t.nodes.n; i++) {
         try_node(&t, &t.nodes.items[i], d);
     }
     note_trial(&t);

@@ -177,6 +177,7 @@ read_configured(const struct cluster_nodes *members, struct deadline d, struct c
     TRY(cib_ask_xml(argv, d, &x, e));
     for (const struct xml_node *n = xml_first(xml_root(x, "nodes")); n != NULL; n = xml_next(n)) {
         const char *instance = cib_parameter(n, CLUSTER_NODE_INSTANCE);
+        const char *region = cib_parameter(n, CLUSTER_NODE_REGION);
         struct cluster_node new = {0};
         uint64_t id = 0;
 
@@ -189,6 +190,7 @@ read_configured(const struct cluster_nodes *members, struct deadline d, struct c
         if (instance != NULL && resource_id_is(instance, "i")) {
             (void)snprintf(new.instance, sizeof(new.instance), "%s", instance);
         }
+        (void)snprintf(new.region, sizeof(new.region), "%s", region == NULL ? "" : region);
         cluster_node_set_place(&new, cib_parameter(n, CLUSTER_NODE_VPC));
         /* A host name that cannot be resolved must not make the address vanish as a witness. */
         if (new.corosync_id != 0 && new.n_addresses == 0 && new.recorded_address.family != 0) {

@@ -2,6 +2,7 @@
 #ifndef OCF_AWS_CLUSTER_NODES_H
 #define OCF_AWS_CLUSTER_NODES_H
 
+#include "aws/endpoint.h"
 #include "aws/resource_id.h"
 #include "base/address.h"
 #include "base/deadline.h"
@@ -20,7 +21,8 @@
 #define CLUSTER_NODE_INSTANCE "ec2-instance"
 /* The value is "VPC ADDRESS", or "VPC" if the instance has none of the node's Corosync addresses.
  */
-#define CLUSTER_NODE_VPC "ec2-vpc"
+#define CLUSTER_NODE_VPC    "ec2-vpc"
+#define CLUSTER_NODE_REGION "ec2-region"
 
 struct cluster_node {
     char name[CLUSTER_NODE_NAME_MAX];
@@ -28,10 +30,11 @@ struct cluster_node {
     /* The known addresses of the Corosync links. A Pacemaker Remote node has none. */
     struct addr addresses[CLUSTER_LINKS_MAX];
     size_t n_addresses;
-    char vpc_id[AWS_ID_MAX];      /* the recorded VPC, or "" */
-    struct addr recorded_address; /* the family is 0 if no address is recorded */
-    uint64_t corosync_id;         /* 0 if unknown */
-    bool is_member;               /* of Corosync */
+    char vpc_id[AWS_ID_MAX];          /* the recorded VPC, or "" */
+    struct addr recorded_address;     /* the family is 0 if no address is recorded */
+    uint64_t corosync_id;             /* 0 if unknown */
+    bool is_member;                   /* of Corosync */
+    char region[ENDPOINT_REGION_MAX]; /* of the recorded instance, or "" */
 };
 
 struct cluster_nodes {
@@ -39,6 +42,7 @@ struct cluster_nodes {
     size_t n;
     bool is_complete;   /* both Corosync and Pacemaker have answered */
     bool lacks_records; /* Pacemaker has not answered, so the recorded instances are unknown */
+    bool keeps_records; /* they may be those of an original; see cluster_copy_check() */
 };
 
 /*!

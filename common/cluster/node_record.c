@@ -2,8 +2,8 @@
 /*
  * Record which instance a node is, at a time when there is no doubt about it.
  *
- * A copy of a cluster never changes the attribute with the VPC. That attribute tells each of its
- * nodes that it is a copy, until the operator deletes it.
+ * A copy of a cluster changes no record while its original runs. In another VPC it never changes
+ * the attribute with the VPC, which tells each of its nodes that it is a copy until it is adopted.
  */
 #include "cluster/node_record.h"
 
@@ -19,6 +19,7 @@ struct record {
     const char *instance;
     const char *vpc_id;
     struct addr address; /* the family is 0 if the instance has no Corosync address */
+    const char *region;  /* NULL if it is not known */
 };
 
 static bool
@@ -27,6 +28,12 @@ has_place(const struct cluster_node *node, const struct record *r)
     return strcmp(node->vpc_id, r->vpc_id) == 0 &&
            (r->address.family == 0 ? node->recorded_address.family == 0
                                    : addr_equal(&node->recorded_address, &r->address));
+}
+
+static bool
+has_region(const struct cluster_node *node, const struct record *r)
+{
+    return r->region == NULL || strcmp(node->region, r->region) == 0;
 }
 
 static int
@@ -45,6 +52,10 @@ write_record(struct cluster_node *node, const struct record *r, struct deadline 
         TRY(node_attribute_set_permanent(node->name, CLUSTER_NODE_INSTANCE, r->instance, d, e));
         (void)snprintf(node->instance, sizeof(node->instance), "%s", r->instance);
     }
+    if (!has_region(node, r)) {
+        TRY(node_attribute_set_permanent(node->name, CLUSTER_NODE_REGION, r->region, d, e));
+        (void)snprintf(node->region, sizeof(node->region), "%s", r->region);
+    }
     return 0;
 }
 
@@ -55,7 +66,7 @@ try_record(struct cluster_nodes *nodes, const struct cluster_node *node, const s
     struct err e = {0};
 
     /* A record that could not be read must not be overwritten as if it were missing. */
-    if (nodes->lacks_records) {
+    if (nodes->lacks_records || nodes->keeps_records) {
         return false;
     }
     if (write_record(&nodes->items[node - nodes->items], r, d, &e) < 0) {
@@ -67,7 +78,8 @@ try_record(struct cluster_nodes *nodes, const struct cluster_node *node, const s
 void
 node_record_own(struct cluster_nodes *nodes, struct own_instance *own, struct deadline d)
 {
-    struct record r = {own->id, own->vpc_id, own->address};
+    struct record r = {own->id, own->vpc_id, own->address,
+                       own->session == NULL ? NULL : own->session->region};
 
     if (own->node == NULL || own->id[0] == '\0' || own->vpc_id[0] == '\0') {
         return;
@@ -113,12 +125,13 @@ node_record_member(struct cluster_nodes *nodes, const struct own_instance *own,
         return false;
     }
     r = (struct record){holder->id, holder->vpc_id,
-                        cluster_node_address_among(node, holder->addresses, holder->n_addresses)};
+                        cluster_node_address_among(node, holder->addresses, holder->n_addresses),
+                        q->region};
     if (identity_is_copy(own->vpc_id, own->recorded_vpc)) {
         r.vpc_id = node->vpc_id[0] != '\0' ? node->vpc_id : own->recorded_vpc;
         r.address = node->recorded_address;
     }
-    if (has_place(node, &r) && strcmp(node->instance, r.instance) == 0) {
+    if (has_place(node, &r) && strcmp(node->instance, r.instance) == 0 && has_region(node, &r)) {
         return false;
     }
     return answers(node, d) && try_record(nodes, node, &r, d);

@@ -102,6 +102,7 @@ decide(const struct node_search *s, struct node_query *q, enum identity_search s
     q->instance = result.instance == NULL ? NULL : &s->found.items[result.instance - all];
     q->holder = result.holder == NULL ? NULL : &s->found.items[result.holder - all];
     q->may_record = result.may_record;
+    q->region = s->session->region;
 }
 
 /* --- requests ------------------------------------------------------------------------------- */

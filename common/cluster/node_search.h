@@ -16,6 +16,7 @@ struct node_query {
     const struct ec2_listed_instance *instance; /* see struct identity */
     const struct ec2_listed_instance *holder;
     bool may_record;
+    const char *region; /* that was searched */
 };
 
 /*! \brief Set up a query. \p plug may be NULL, and is ignored unless it is an instance id. */

@@ -20,6 +20,7 @@
 #include "base/log.h"
 #include "cluster/lease.h"
 #include "ocf/actions.h"
+#include "ocf/copy_guard.h"
 #include "ocf/region_guard.h"
 
 #include <crm/common/results.h>
@@ -135,6 +136,7 @@ acquire_if_due(struct ocf_ctx *ctx, struct start *s, enum ocf_state local, struc
     if (s->last == OCF_ACQUIRE_ACCEPTED && now_ms - s->acquired_ms < OCF_READ_LAG_MS) {
         return 0;
     }
+    TRY(s->n_acquires == 0 ? ocf_refuse_in_copy(ctx, why) : 0);
     TRY(ocf_ask_guard(ctx, why));
     now_ms = deadline_now_ms(ctx->deadline);
     if (s->n_acquires == 0) {

@@ -32,7 +32,12 @@ START_TIMEOUT_S, ENDS_S = 120.0, 30.0
 ENVIRONMENT = {"PATH": os.environ["PATH"], "PYTHONPATH": str(REPOSITORY / "cts")}
 # The status, the headers and the body.
 Answer = tuple[int, dict[str, str], bytes]
-_API_VERSIONS = {"ec2": "2016-11-15", "sts": "2011-06-15", "elasticloadbalancing": "2015-12-01"}
+_API_VERSIONS = {
+    "ec2": "2016-11-15",
+    "sts": "2011-06-15",
+    "elasticloadbalancing": "2015-12-01",
+    "autoscaling": "2011-01-01",
+}
 
 
 def machine(subnet: str, ip: str, **more: Any) -> dict[str, Any]:

@@ -30,6 +30,7 @@ NOT_CONFIGURED = {
     "dc-version",
     # written by the fence device
     "ec2-instance",
+    "ec2-region",
     "ec2-vpc",
     "fencing-problem",
     "have-watchdog",

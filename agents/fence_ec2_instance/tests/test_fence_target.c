@@ -31,7 +31,7 @@
     }
 #define N1_IN(vpc)                                                                                 \
     {                                                                                              \
-        "n1", OWN, {IPV4(127, 0, 0, 1)}, 1, vpc, IPV4(127, 0, 0, 1), 1, true                       \
+        "n1", OWN, {IPV4(127, 0, 0, 1)}, 1, vpc, IPV4(127, 0, 0, 1), 1, true, FAKE_REGION          \
     }
 #define NODE_N2(id)                                                                                \
     .name = "n2", .instance = id, .addresses = {IPV4(10, 0, 4, 10)}, .n_addresses = 1
@@ -39,16 +39,20 @@
 
 static struct cluster_node unknown[] = {N1_IN(FAKE_VPC), {NODE_N2("")}};
 static struct cluster_node joined[] = {N1_IN(FAKE_VPC), {NODE_N2(""), .is_member = true}};
-static struct cluster_node recorded[] = {N1_IN(FAKE_VPC),
-                                         {NODE_N2(TARGET), WAS_IN(FAKE_VPC), .is_member = true}};
+static struct cluster_node recorded[] = {
+    N1_IN(FAKE_VPC), {NODE_N2(TARGET), WAS_IN(FAKE_VPC), .is_member = true, .region = FAKE_REGION}};
 static struct cluster_node replaced[] = {N1_IN(FAKE_VPC),
                                          {NODE_N2(OLD), WAS_IN(FAKE_VPC), .is_member = true}};
 static struct cluster_node upgraded[] = {N1_IN(FAKE_VPC), {NODE_N2(OLD), .is_member = true}};
 static struct cluster_node far[] = {N1_IN(FAKE_VPC), {NODE_N2(OLD), WAS_IN(OTHER_VPC)}};
 static struct cluster_node copied[] = {N1_IN(OTHER_VPC),
                                        {NODE_N2(OLD), WAS_IN(OTHER_VPC), .is_member = true}};
+/* A restored n1 in the VPC of its original OLD, with the original's address for n2. */
+static struct cluster_node restored[] = {
+    {"n1", OLD, {IPV4(127, 0, 0, 1)}, 1, FAKE_VPC, IPV4(10, 0, 2, 10), 1, true, FAKE_REGION},
+    {NODE_N2(TARGET), WAS_IN(FAKE_VPC)}};
 static struct cluster_node tunnelled[] = {
-    {"n1", OWN, {IPV4(127, 0, 0, 1)}, 1, FAKE_VPC, {0}, 1, true},
+    {"n1", OWN, {IPV4(127, 0, 0, 1)}, 1, FAKE_VPC, {0}, 1, true, FAKE_REGION},
     {NODE_N2(OLD), .vpc_id = FAKE_VPC, .is_member = true}};
 static struct cluster_node remote[] = {N1_IN(FAKE_VPC), {.name = "n2"}};
 
@@ -170,6 +174,26 @@ no_other_instance_is_stopped(void **state)
          .script = {OWN_ID,
                     {SHOWS(BY_ID TARGET "&", N1 N2 COPY_OF_N2("stopped"))},
                     {IS(TARGET, "running")}}},
+    };
+
+    (void)state;
+    fence_cases_run(cases, ARRAY_LEN(cases));
+}
+
+static void
+copy_in_the_vpc_of_its_original_neither_fences_nor_records(void **state)
+{
+#define SHOWS_ALL(old)                                                                             \
+    SHOWS("Action=DescribeInstances", N1 N2 INSTANCE(OLD, old, HAS(FAKE_VPC, "10.0.2.10", "")))
+    static const struct fence_case cases[] = {
+        {"off", OFF("n2"), IN(restored), .script = {OWN_ID, {SHOWS_ALL("running"), ALWAYS}}, FAILED,
+         .says = {"this cluster is a copy, and the original n1 runs on " OLD, "ocf-aws adopt"}},
+        {"on", "action=on\nnodename=n2\nplug=n2", IN(restored),
+         .script = {OWN_ID, {SHOWS_ALL("running"), ALWAYS}}, FAILED, .says = {"is a copy"}},
+        {"monitor", "action=monitor", IN(restored),
+         .script = {OWN_ID, {SHOWS_ALL("running"), ALWAYS}}, .changes = ""},
+        {"the node has replaced a stopped instance", OFF("n2"), IN(restored),
+         .script = {OWN_ID, {SHOWS_ALL("stopped"), .times = 2}, IS_STOPPED(TARGET)}},
     };
 
     (void)state;
@@ -307,21 +331,22 @@ monitor_records_members_and_shows_stops_that_nobody_wanted(void **state)
 #define FINDS(instances)                                                                           \
     "action=monitor", .script = {OWN_ID, {SHOWS(BY_ID OWN, N1)}, {SHOWS(BY_ADDRESS, N1 instances)}}
 #define SET(name, value) "--node=n2 --lifetime=forever --name=" name " --update=" value "\n"
+#define REGION           SET("ec2-region", FAKE_REGION)
 #define PLACE            SET("ec2-vpc", FAKE_VPC " 10.0.4.10")
 #define SHOWN(reason, first)                                                                       \
     "--name=restart-n2 --update=n2 does not start (" reason "): " first                            \
     "aws ec2 start-instances --instance-ids " TARGET "\n"
     static const struct fence_case cases[] = {
         {"a new node", FINDS(STRANGER N2), IN(joined),
-         .changes = PLACE SET("ec2-instance", TARGET)},
-        {"a new instance", FINDS(N2), IN(replaced), .changes = SET("ec2-instance", TARGET)},
+         .changes = PLACE SET("ec2-instance", TARGET) REGION},
+        {"a new instance", FINDS(N2), IN(replaced), .changes = SET("ec2-instance", TARGET) REGION},
         {"a record of 0.2.0", FINDS(N2), IN(upgraded),
-         .changes = PLACE SET("ec2-instance", TARGET)},
+         .changes = PLACE SET("ec2-instance", TARGET) REGION},
         {"the records cannot be read", FINDS(N2), .by_pacemaker = true, .nodes = {joined, 2, false},
          .changes = ""},
         {"no member", FINDS(N2), IN(unknown), .changes = ""},
         {"a copy stays a copy", FINDS(STRANGER N2), IN(copied),
-         .changes = SET("ec2-instance", TARGET)},
+         .changes = SET("ec2-instance", TARGET) REGION},
         {"a known instance", SEES(STRANGER N2), IN(recorded), .changes = ""},
         {"no key", SEES(N2_IS("stopped", "Client.InternalError")), IN(recorded),
          .changes = SHOWN("Client.InternalError",
@@ -380,6 +405,7 @@ main(void)
         cmocka_unit_test(node_in_the_same_vpc_is_found_by_its_address),
         cmocka_unit_test(node_in_another_region_is_found_by_its_address),
         cmocka_unit_test(no_other_instance_is_stopped),
+        cmocka_unit_test(copy_in_the_vpc_of_its_original_neither_fences_nor_records),
         cmocka_unit_test(node_with_a_detached_interface_is_found_by_its_record),
         cmocka_unit_test(holder_of_a_tunnel_address_is_neither_stopped_nor_recorded),
         cmocka_unit_test(recorded_instance_is_read_by_id_when_lists_fail),

@@ -145,10 +145,54 @@
   <finding id="node-is-copy" scope="fencing" severity="warning">
     <cause>{node} is a copy from {vpc} and fences only in its own VPC</cause>
     <cause-ja>{node} は {vpc} からのコピーのため、自分の VPC 内だけでフェンシングします</cause-ja>
-    <remedy>correct the fence devices, and remove the nodes that were not restored; then delete the records of the instances, which works only while all nodes are online</remedy>
-    <remedy-ja>フェンスデバイスを修正し、リストアしなかったノードをクラスターから削除してから、インスタンスの記録を削除する (全ノードがオンラインの場合にだけ削除される)</remedy-ja>
-    <command>cibadmin --delete-all --force --xpath "//nodes[count(node[not(@type='remote')])=count(//node_state[@join='member'])]//nvpair[@name='ec2-instance' or @name='ec2-vpc']"</command>
+    <remedy>correct the fence devices, remove the nodes that were not restored, and adopt the copy</remedy>
+    <remedy-ja>フェンスデバイスを修正し、リストアしなかったノードをクラスターから削除してから、コピーを正式なクラスターにする</remedy-ja>
+    <command>ocf-aws adopt</command>
     <page>reference/fence_ec2_instance.md#a-copy-of-a-cluster</page>
+  </finding>
+  <finding id="cluster-is-copy" scope="fencing" severity="error" exit="1">
+    <cause>{error}, so it starts no address and fences no node</cause>
+    <cause-ja>アドレスの起動もフェンシングも行いません: {error}</cause-ja>
+    <short>this cluster is a copy, and its original runs; see ocf-aws check</short>
+    <remedy>in a drill, do nothing; if the copy is to take the addresses of the original, stop the original and adopt the copy</remedy>
+    <remedy-ja>訓練であれば対処は不要。コピー元のアドレスを引き継ぐ場合は、コピー元を停止してから、コピーを正式なクラスターにする</remedy-ja>
+    <command>ocf-aws adopt</command>
+    <page>reference/fence_ec2_instance.md#a-copy-of-a-cluster</page>
+  </finding>
+  <finding id="instance-not-checked" scope="node" severity="warning">
+    <cause>{node} cannot read its instance, so neither a restored copy nor hibernation is noticed: {error}</cause>
+    <cause-ja>{node} が自分のインスタンスを参照できないため、リストアしたコピーも休止の設定も検出できません: {error}</cause-ja>
+    <remedy>{advice}</remedy>
+    <remedy-ja>{advice}</remedy-ja>
+    <command>{command}</command>
+    <details>A failover is not affected. The nodes need ec2:DescribeInstances; for a service from ocf-aws setup, run setup and aws.sh again.</details>
+    <details-ja>フェイルオーバーには影響しません。ノードには ec2:DescribeInstances が必要です。ocf-aws setup で構築したサービスでは、setup と aws.sh を再実行してください。</details-ja>
+    <page>reference/fence_ec2_instance.md#a-copy-of-a-cluster</page>
+  </finding>
+  <finding id="node-can-hibernate" scope="node" severity="warning">
+    <cause>{node} can hibernate, and would then resume its services beside the new active node</cause>
+    <cause-ja>{node} は休止できるため、再開すると新しい稼働系と同時にサービスが動くおそれがあります</cause-ja>
+    <remedy>replace {instance} by an instance without hibernation, because EC2 cannot turn that off</remedy>
+    <remedy-ja>休止の設定は変更できないため、{instance} を休止が無効なインスタンスに置き換える</remedy-ja>
+    <page>reference/fence_ec2_instance.md#hibernation-and-auto-scaling</page>
+  </finding>
+  <finding id="node-in-auto-scaling" scope="node" severity="warning">
+    <cause>the Auto Scaling group {group} would replace {node} by an empty instance after fencing</cause>
+    <cause-ja>フェンシングの後、Auto Scaling グループ {group} が {node} を空のインスタンスに置き換えます</cause-ja>
+    <remedy>detach the instance, or suspend these processes, with your own credentials</remedy>
+    <remedy-ja>管理者の認証情報で、インスタンスをデタッチするか、次のプロセスを中断する</remedy-ja>
+    <command>aws autoscaling suspend-processes --region {region} --auto-scaling-group-name {group} --scaling-processes ReplaceUnhealthy AZRebalance</command>
+    <page>reference/fence_ec2_instance.md#hibernation-and-auto-scaling</page>
+  </finding>
+  <finding id="auto-scaling-not-checked" scope="node" severity="warning">
+    <cause>the Auto Scaling group {group} may replace {node} after fencing; its processes were not read: {error}</cause>
+    <cause-ja>フェンシングの後、Auto Scaling グループ {group} が {node} を置き換えるおそれがあります。プロセスの状態を確認できませんでした: {error}</cause-ja>
+    <remedy>{advice}</remedy>
+    <remedy-ja>{advice}</remedy-ja>
+    <command>{command}</command>
+    <details>The group is harmless if its process ReplaceUnhealthy is suspended. To see that, the nodes need autoscaling:DescribeAutoScalingGroups and a way to that service.</details>
+    <details-ja>ReplaceUnhealthy プロセスを中断していれば問題ありません。その確認には、autoscaling:DescribeAutoScalingGroups の権限と、Auto Scaling への通信経路が必要です。</details-ja>
+    <page>reference/fence_ec2_instance.md#hibernation-and-auto-scaling</page>
   </finding>
   <finding id="stop-denied" scope="fencing" severity="error" exit="1">
     <cause>{node} cannot be fenced, IAM denies it</cause>

@@ -396,6 +396,98 @@ failed_search_is_not_taken_for_a_result(void **state)
     record_of_n2 = "";
 }
 
+#define N2_WITH(more)                                                                              \
+    INSTANCE(I1, "10.0.2.10", "n1")                                                                \
+    "<item><instanceId>" I2 "</instanceId><instanceState><name>running</name></instanceState>"     \
+    "<vpcId>" FAKE_VPC "</vpcId><networkInterfaceSet><item><privateIpAddress>10.0.4.10"            \
+    "</privateIpAddress></item></networkInterfaceSet>" more "</item>"
+#define CAN_HIBERNATE "<hibernationOptions><configured>true</configured></hibernationOptions>"
+
+/* Such a node can be fenced, so the attribute that tells of obstacles stays away. */
+static void
+hibernation_is_reported(void **state)
+{
+    struct fake *f = *state;
+
+    FAKE_SCRIPT(f, VPC_IS_KNOWN, DRY_RUN_SUCCEEDS, MAY_NOT_READ,
+                ANSWERS("Action=DescribeInstances", 200, DESCRIBED(N2_WITH(CAN_HIBERNATE))));
+    assert_string_equal(try_devices(f, DEVICE("fence", "fence_ec2_instance", ""), true),
+                        "WARNING: n2 can hibernate, and would then resume its services beside the "
+                        "new active node; replace " I2 " by an instance without hibernation, "
+                        "because EC2 cannot turn that off\n");
+    assert_null(strstr(fake_program_arguments(), "fencing-problem"));
+}
+
+static void
+group_is_reported_unless_it_is_known_to_replace_nothing(void **state)
+{
+#define IN_GROUP                                                                                   \
+    "<tagSet><item><key>aws:autoscaling:groupName</key><value>web</value></item></tagSet>"
+#define GROUPS(groups)                                                                             \
+    "<DescribeAutoScalingGroupsResponse><DescribeAutoScalingGroupsResult><"                        \
+    "AutoScalingGroups>" groups                                                                    \
+    "</AutoScalingGroups></DescribeAutoScalingGroupsResult></DescribeAutoScalingGroupsResponse>"
+#define PROCESS(name) "<member><ProcessName>" name "</ProcessName></member>"
+#define SUSPENDS(processes)                                                                        \
+    GROUPS("<member><SuspendedProcesses>" processes "</SuspendedProcesses></member>")
+#define WOULD_REPLACE "WARNING: the Auto Scaling group web would replace n2"
+#define MAY_REPLACE   "WARNING: the Auto Scaling group web may replace n2"
+    static const struct {
+        long status;
+        const char *answer;
+        const char *problem; /* its beginning; "" for none */
+    } cases[] = {
+        {200, SUSPENDS(""), WOULD_REPLACE},
+        {200, SUSPENDS(PROCESS("AZRebalance")), WOULD_REPLACE},
+        {200, SUSPENDS(PROCESS("AZRebalance") PROCESS("ReplaceUnhealthy")), ""},
+        {200, SUSPENDS(PROCESS("Terminate")), ""},
+        {200, GROUPS(""), ""},
+        {200, "<DescribeAutoScalingGroupsResponse/>", MAY_REPLACE},
+        {403, "<ErrorResponse><Error><Code>AccessDenied</Code></Error></ErrorResponse>",
+         MAY_REPLACE},
+    };
+    struct fake *f = *state;
+
+    FAKE_SCRIPT(f, VPC_IS_KNOWN, DRY_RUN_SUCCEEDS, MAY_NOT_READ,
+                ANSWERS("Action=DescribeInstances", 200, DESCRIBED(N2_WITH(IN_GROUP))));
+    for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+        const char *said = NULL;
+
+        FAKE_SCRIPT(f, {.body = "AutoScalingGroupNames.member.1=web",
+                        .status = cases[i].status,
+                        .answer = cases[i].answer});
+        said = try_devices(f, DEVICE("fence", "fence_aws", ""), true);
+        if (cases[i].problem[0] == '\0' ? said[0] != '\0'
+                                        : strstr(said, cases[i].problem) != said) {
+            fail_msg("case %zu: %s", i, said);
+        }
+        assert_string_equal(exit_reason, "");
+    }
+}
+
+/* This host is n2, and a watchdog fences it. */
+static void
+node_without_a_device_records_and_checks_itself(void **state)
+{
+    static const char address[] =
+        "<primitive id='a' class='ocf' provider='aws' type='elastic-ip'/>";
+    struct fake *f = *state;
+
+    FAKE_SCRIPT(f, IMDS_GIVES_TOKEN, IMDS_GIVES("/latest/meta-data/instance-id", I2),
+                {.body = "Action=DescribeInstances",
+                 .status = 403,
+                 .answer = FAKE_EC2_ERROR("UnauthorizedOperation", "m")},
+                ANSWERS("Action=DescribeInstances", 200, DESCRIBED(N2_WITH(CAN_HIBERNATE))));
+    cmap = "printf '%s\\n' 'nodelist.node.0.nodeid (u32) = 2' "
+           "'nodelist.node.0.ring0_addr (str) = 127.0.0.1'";
+    assert_string_equal(try_devices(f, "", true), "");
+    assert_non_null(strstr(try_devices(f, address, true), "WARNING: n2 cannot read its instance"));
+    assert_string_equal(exit_reason, "");
+    assert_non_null(strstr(try_devices(f, address, true), "WARNING: n2 can hibernate"));
+    assert_non_null(strstr(fake_program_arguments(), "--name=ec2-instance\n--update=" I2));
+    cmap = CMAP;
+}
+
 int
 main(void)
 {
@@ -410,6 +502,9 @@ main(void)
         FAKE_TEST(member_that_would_count_as_fenced_is_reported),
         FAKE_TEST(result_is_kept_for_a_day),
         FAKE_TEST(failed_search_is_not_taken_for_a_result),
+        FAKE_TEST(hibernation_is_reported),
+        FAKE_TEST(group_is_reported_unless_it_is_known_to_replace_nothing),
+        FAKE_TEST(node_without_a_device_records_and_checks_itself),
     };
 
     return cmocka_run_group_tests(tests, fake_program_setup, fake_program_teardown);

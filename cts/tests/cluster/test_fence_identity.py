@@ -156,19 +156,20 @@ def test_copy_in_another_vpc_does_not_fence_production(agents: Path) -> None:
         lab.clear_requests()
         until(lambda: "Node List" in crm_mon(lab, copy), SETTLE_S, "the copy to run Pacemaker")
         lab.exec(copy, "corosync-cmapctl", "-s", "quorum.cancel_wait_for_all", "u8", "1")
-        told = "this node is a copy from vpc-"
+        told = "this cluster is a copy"
         until(lambda: told in crm_mon(lab, copy) or power_requests(lab), SETTLE_S, "an attempt")
         assert power_requests(lab) == set()
         assert lab.online() == {"n1", "n2"}
         lab.exec(copy, "pcs", "property", "set", "stonith-enabled=false")
-        (accept,) = commands("docs/reference/fence_ec2_instance.md", "A copy of a cluster")
-        lab.exec(copy, "sh", "-ec", accept)
+        (adopt,) = commands("docs/reference/fence_ec2_instance.md", "A copy of a cluster")
+        assert lab.exec(copy, "sh", "-ec", adopt, check=False).returncode == 1
         assert record(lab, "n2", on=copy) != "", "a stranger could become the only witness"
         vpc = ["crm_attribute", "--node", "n1", "--name", "ec2-vpc", "--quiet", "--default", ""]
         original = lab.exec(copy, *vpc).stdout
         lab.exec(copy, "crm_node", "--remove", "n2", "--force")
-        lab.exec(copy, "sh", "-ec", accept)
+        lab.exec(copy, "sh", "-ec", adopt)
         assert lab.exec(copy, *vpc).stdout != original
+        assert power_requests(lab) == set()
 
 
 @pytest.mark.long

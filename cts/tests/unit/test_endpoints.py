@@ -21,6 +21,7 @@ SERVICES = {
     "route53": "route53",
     "elasticloadbalancing": "elbv2",
     "sns": "sns",
+    "autoscaling": "autoscaling",
 }
 VARIANTS = list(product([False, True], repeat=2))
 

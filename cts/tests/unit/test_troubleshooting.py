@@ -39,7 +39,7 @@ NEEDS_NO_ROW = re.compile(
     r"\bERR_BUG\b|\berr_text\(|"
     r"\bby_id\b|^damage,|more problem|"
     "crm_resource returned|a monitor does not take over|nothing was written|finds no cluster|"
-    "<snapshot>"
+    "<snapshot>|or the members are not known"
 )
 
 

@@ -77,6 +77,13 @@ ACTIONS = {
         ),
         after="AssociateAddress",
     ),
+    "DescribeAutoScalingGroups": Action(
+        "AutoScalingGroupNames.member.1=none",
+        (
+            "DescribeAutoScalingGroupsResult/AutoScalingGroups/member/SuspendedProcesses/member/ProcessName",
+        ),
+        "autoscaling",
+    ),
     "DescribeInstanceAttribute": Action(
         "InstanceId={instance}&Attribute=disableApiStop", ("disableApiStop/value",)
     ),

@@ -1,0 +1,45 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#ifndef OCF_AWS_CLUSTER_COPY_H
+#define OCF_AWS_CLUSTER_COPY_H
+
+#include "cluster/own_instance.h"
+
+/*
+ * A cluster that was restored from a backup has the configuration of its original, and with it the
+ * addresses and the recorded instances. It is a copy if both of these hold:
+ *
+ *   - No member runs on its recorded instance.
+ *   - EC2 shows a recorded instance running outside of this cluster.
+ *
+ * An instance is outside if it is the predecessor of this node, or lacks the Corosync address of
+ * its node. All are outside if this node has taken its recorded address to another VPC, because
+ * two VPCs with the same addresses cannot reach each other.
+ *
+ * The words "outside of this cluster" matter to a new node whose peer hangs. That peer is no
+ * member and its instance runs, but the new node must fence it.
+ */
+
+enum cluster_origin {
+    CLUSTER_IS_ORIGINAL,
+    CLUSTER_IS_COPY,
+    CLUSTER_MAY_BE_COPY, /* there is no answer, so starts and fencing go on */
+};
+
+/*!
+ * \brief Find out whether this cluster is a copy
+ *
+ * A node on its recorded instance sends no request. Any other node asks EC2, for a few seconds at
+ * most. Without an answer, a node that has found itself a copy since its boot remains one. Unless
+ * the cluster is the original, the function sets `keeps_records` in \p nodes.
+ *
+ * \param[in]  own  after own_instance_identify() or own_instance_guess(), even if that has failed
+ * \param[out] e    for a copy, -ERR_CONFLICT with the remedy; else why there is no answer
+ */
+enum cluster_origin cluster_copy_check(struct aws_client *client, struct cluster_nodes *nodes,
+                                       const struct own_instance *own, struct deadline d,
+                                       struct err *e);
+
+/*! \brief Whether any node has a recorded instance. Otherwise a copy cannot be recognized. */
+bool cluster_copy_has_records(const struct cluster_nodes *nodes);
+
+#endif

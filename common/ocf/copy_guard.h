@@ -1,0 +1,14 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#ifndef OCF_AWS_COPY_GUARD_H
+#define OCF_AWS_COPY_GUARD_H
+
+#include "ocf/agent.h"
+
+/*!
+ * \brief Keep a restored copy of a cluster from taking what leads clients to its original
+ *
+ * \return -ERR_CONFLICT in a copy; otherwise 0, also if that cannot be found out
+ */
+int ocf_refuse_in_copy(struct ocf_ctx *ctx, struct err *e) OCF_MUST_CHECK;
+
+#endif

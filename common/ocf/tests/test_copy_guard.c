@@ -1,0 +1,209 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Test in which clusters a start is refused. This node is n1, on the instance OWN in FAKE_VPC. */
+#include "tests/fake_instance.h"
+#include "tests/fake_program.h"
+
+#include "ocf/copy_guard.h"
+
+#define OWN       "i-0123456789abcdef0"
+#define I1        "i-0123456789abcdef1"
+#define I2        "i-0123456789abcdef2"
+#define OTHER_VPC "vpc-0fedcba9876543210"
+#define THIRD_VPC "vpc-0fedcba9876543213"
+#define A1        "127.0.0.1"
+#define A2        "10.0.4.10"
+
+#define PAIR(name, value) "<nvpair id='x' name='" name "' value='" value "'/>"
+#define RECORD(id, place) PAIR("ec2-instance", id) PAIR("ec2-vpc", place)
+#define WERE_IN(vpc)      .of_n1 = RECORD(I1, vpc " " A1), .of_n2 = RECORD(I2, vpc " " A2)
+#define HAD_OTHER_ADDRESSES                                                                        \
+    .of_n1 = RECORD(I1, FAKE_VPC " 10.0.2.77"), .of_n2 = RECORD(I2, FAKE_VPC " 10.0.4.77")
+
+#define INSTANCE(id, state, vpc, address)                                                          \
+    "<item><instanceId>" id "</instanceId><instanceState><name>" state "</name></instanceState>"   \
+    "<vpcId>" vpc "</vpcId><networkInterfaceSet><item><privateIpAddress>" address                  \
+    "</privateIpAddress></item></networkInterfaceSet></item>"
+#define RUNS(id, vpc, address) INSTANCE(id, "running", vpc, address)
+#define SHOWS(instances)                                                                           \
+    .ec2 = {.body = "Action=DescribeInstances",                                                    \
+            .status = 200,                                                                         \
+            .answer = "<DescribeInstancesResponse><reservationSet><item><instancesSet>" instances  \
+                      "</instancesSet></item></reservationSet></DescribeInstancesResponse>"}
+#define FAILS(status_, code)                                                                       \
+    .ec2 = {.body = "Action=DescribeInstances",                                                    \
+            .times = FAKE_ALWAYS,                                                                  \
+            .status = (status_),                                                                   \
+            .answer = FAKE_EC2_ERROR(code, "m")}
+
+struct copy_case {
+    const char *name;
+    const char *of_n1; /* the attributes of the nodes */
+    const char *of_n2;
+    bool is_alone;        /* n2 is no member */
+    struct fake_rule ec2; /* not set if EC2 must not be asked */
+    const char *original; /* the instance that the refusal names; NULL if the start goes on */
+};
+
+static void
+set_cluster(const struct copy_case *c)
+{
+    char script[2048];
+
+    (void)snprintf(script, sizeof(script),
+                   "printf '%%s\\n' 'nodelist.node.0.nodeid (u32) = 1' "
+                   "'nodelist.node.0.ring0_addr (str) = " A1 "' 'nodelist.node.1.nodeid (u32) = 2' "
+                   "'nodelist.node.1.ring0_addr (str) = " A2 "' "
+                   "'runtime.members.1.status (str) = joined' "
+                   "'runtime.members.2.status (str) = %s'",
+                   c->is_alone ? "left" : "joined");
+    fake_program("corosync-cmapctl", script);
+    (void)snprintf(script, sizeof(script),
+                   "echo \"<nodes><node id='1' uname='n1'><instance_attributes>%s"
+                   "</instance_attributes></node><node id='2' uname='n2'><instance_attributes>%s"
+                   "</instance_attributes></node></nodes>\"",
+                   c->of_n1, c->of_n2);
+    fake_program("cibadmin", script);
+}
+
+static void
+run_case(struct fake *f, const struct copy_case *c)
+{
+    static const struct link_ops links = {0};
+    static const struct ocf_agent agent = {.metadata.name = "test", .links = &links};
+    struct fake_rule imds[] = {IMDS_GIVES_TOKEN, IMDS_GIVES("/latest/meta-data/instance-id", OWN),
+                               IMDS_GIVES("/latest/meta-data/mac", FAKE_MAC), IMDS_GIVES_IDS};
+    size_t n_before = fake_count(f, "DescribeInstances");
+    FAKE_INSTANCE ctx;
+    struct err e = {0};
+    int rc = 0;
+
+    set_cluster(c);
+    for (size_t i = 0; i < ARRAY_LEN(imds); i++) {
+        imds[i].times = FAKE_ALWAYS;
+    }
+    fake_script(f, imds, ARRAY_LEN(imds));
+    fake_env("AWS_ACCESS_KEY_ID", FAKE_KEY_ID);
+    fake_env("AWS_SECRET_ACCESS_KEY", FAKE_SECRET);
+    if (c->ec2.body != NULL) {
+        FAKE_SCRIPT(f, c->ec2);
+    }
+    fake_instance_init(f, &ctx, &agent);
+    rc = ocf_refuse_in_copy(&ctx, &e);
+    if (rc != (c->original == NULL ? 0 : -ERR_CONFLICT) ||
+        (c->original != NULL && strstr(e.text, c->original) == NULL) ||
+        (fake_count(f, "DescribeInstances") > n_before) != (c->ec2.body != NULL)) {
+        fail_msg("%s: result %d, \"%s\"", c->name, rc, e.text);
+    }
+}
+
+static void
+run_cases(const struct copy_case *cases, size_t n)
+{
+    for (size_t i = 0; i < n; i++) {
+        void *f = NULL;
+
+        assert_int_equal(fake_setup(&f), 0);
+        run_case(f, &cases[i]);
+        assert_int_equal(fake_teardown(&f), 0);
+    }
+}
+
+static void
+copy_is_refused(void **state)
+{
+    static const struct copy_case cases[] = {
+        {"another VPC with the same addresses", WERE_IN(OTHER_VPC),
+         SHOWS(RUNS(I1, OTHER_VPC, A1) RUNS(I2, OTHER_VPC, A2)), .original = I1},
+        {"one node, whose own original is stopped", WERE_IN(OTHER_VPC), .is_alone = true,
+         SHOWS(INSTANCE(I1, "stopped", OTHER_VPC, A1) RUNS(I2, OTHER_VPC, A2)), .original = I2},
+        {"the same VPC with new addresses", HAD_OTHER_ADDRESSES,
+         SHOWS(RUNS(I1, FAKE_VPC, "10.0.2.77") RUNS(I2, FAKE_VPC, "10.0.4.77")), .original = I1},
+        {"a node of the original was replaced after the backup", HAD_OTHER_ADDRESSES,
+         SHOWS(RUNS(I1, FAKE_VPC, "10.0.2.77")), .original = I1},
+        {"one node in the same VPC, with the address of the original's n2",
+         RECORD(I1, FAKE_VPC " 10.0.2.77"), RECORD(I2, FAKE_VPC " " A2), .is_alone = true,
+         SHOWS(RUNS(I1, FAKE_VPC, "10.0.2.77") RUNS(I2, FAKE_VPC, A2)), .original = I1},
+        {"a cluster of two regions", RECORD(I1, OTHER_VPC " " A1), RECORD(I2, THIRD_VPC " " A2),
+         SHOWS(RUNS(I1, OTHER_VPC, A1)), .original = I1},
+        {"a tunnel", RECORD(I1, OTHER_VPC), RECORD(I2, OTHER_VPC),
+         SHOWS(RUNS(I1, OTHER_VPC, "10.9.0.1") RUNS(I2, OTHER_VPC, "10.9.0.2")), .original = I1},
+    };
+
+    (void)state;
+    run_cases(cases, ARRAY_LEN(cases));
+}
+
+static void
+original_and_its_successors_go_on(void **state)
+{
+    static const struct copy_case cases[] = {
+        {"no records", "", "", .original = NULL},
+        {"the recorded instance", RECORD(OWN, FAKE_VPC " " A1), RECORD(I2, FAKE_VPC " " A2),
+         .original = NULL},
+        {"a replaced node whose predecessor still runs", WERE_IN(FAKE_VPC),
+         SHOWS(RUNS(I1, FAKE_VPC, "10.0.2.77") RUNS(I2, FAKE_VPC, A2))},
+        {"the same, with a peer in another region", RECORD(I1, FAKE_VPC " " A1),
+         RECORD(I2, OTHER_VPC " " A2), SHOWS(RUNS(I1, FAKE_VPC, "10.0.2.77"))},
+        {"the same, in a tunnel", RECORD(I1, FAKE_VPC), RECORD(I2, FAKE_VPC),
+         SHOWS(RUNS(I1, FAKE_VPC, "10.9.0.1") RUNS(I2, FAKE_VPC, "10.9.0.2"))},
+        {"a node that has moved to a peered VPC", RECORD(I1, OTHER_VPC " 10.0.2.77"),
+         RECORD(I2, OTHER_VPC " " A2),
+         SHOWS(RUNS(I1, OTHER_VPC, "10.0.2.77") RUNS(I2, OTHER_VPC, A2))},
+        {"a replaced node whose peer hangs", WERE_IN(FAKE_VPC), .is_alone = true,
+         SHOWS(INSTANCE(I1, "terminated", "", "") RUNS(I2, FAKE_VPC, A2))},
+        {"an added node whose peer hangs", "", RECORD(I2, FAKE_VPC " " A2), .is_alone = true,
+         SHOWS(RUNS(I2, FAKE_VPC, A2))},
+        {"all nodes were replaced", WERE_IN(FAKE_VPC), SHOWS("")},
+        {"a restore after the original was stopped", WERE_IN(OTHER_VPC),
+         SHOWS(INSTANCE(I1, "stopped", OTHER_VPC, A1) INSTANCE(I2, "stopped", OTHER_VPC, A2))},
+        {"IAM denies the read", WERE_IN(OTHER_VPC), FAILS(403, "UnauthorizedOperation")},
+        {"EC2 fails", WERE_IN(OTHER_VPC), FAILS(503, "Unavailable")},
+    };
+
+    (void)state;
+    run_cases(cases, ARRAY_LEN(cases));
+}
+
+static void
+copy_in_another_region_asks_the_region_of_its_original(void **state)
+{
+    struct copy_case c = {
+        "another region", RECORD(I1, OTHER_VPC " " A1) PAIR("ec2-region", "eu-west-3"),
+        RECORD(I2, OTHER_VPC " " A2), SHOWS(RUNS(I1, OTHER_VPC, A1)), .original = I1};
+
+    run_case(*state, &c);
+    assert_int_equal(fake_count(*state, "ec2.eu-west-3."), 1);
+}
+
+/* Pacemaker repeats a failed start, so one of the attempts would meet an error of EC2. */
+static void
+known_copy_stays_one_until_ec2_shows_its_original_gone(void **state)
+{
+    static const struct copy_case steps[] = {
+        {"the original runs", WERE_IN(OTHER_VPC), SHOWS(RUNS(I1, OTHER_VPC, A1)), .original = I1},
+        {"no answer", WERE_IN(OTHER_VPC),
+         .ec2 = {.body = "Action=DescribeInstances",
+                 .status = 403,
+                 .answer = FAKE_EC2_ERROR("UnauthorizedOperation", "m")},
+         .original = I1},
+        {"the original is gone", WERE_IN(OTHER_VPC), SHOWS("")},
+        {"no answer again", WERE_IN(OTHER_VPC), FAILS(503, "Unavailable")},
+    };
+
+    for (size_t i = 0; i < ARRAY_LEN(steps); i++) {
+        run_case(*state, &steps[i]);
+    }
+}
+
+int
+main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(copy_is_refused),
+        cmocka_unit_test(original_and_its_successors_go_on),
+        FAKE_TEST(copy_in_another_region_asks_the_region_of_its_original),
+        FAKE_TEST(known_copy_stays_one_until_ec2_shows_its_original_gone),
+    };
+
+    return cmocka_run_group_tests(tests, fake_program_setup, fake_program_teardown);
+}

@@ -1,0 +1,107 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""A restored copy of a cluster leaves its original alone until it is adopted."""
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+
+import pytest
+from harness import owners
+from harness.clusters import logged_lab
+from harness.lab_names import lab_name
+from harness.service_watch import SETTLE_S
+from lab.handle import Lab
+from lab.state import until
+from lab.topology import PUBLIC_IP, VIP, ZONE
+
+pytestmark = [pytest.mark.long, pytest.mark.own_lab]
+
+RESOURCES = {
+    "public": ["ocf:aws:elastic-ip", f"public_ip={PUBLIC_IP}"],
+    "name": ["ocf:aws:route53-record", f"name={owners.RECORD}", f"zone={ZONE}"],
+    "vip": ["ocf:aws:route-table-vip", f"ip={VIP}"],
+}
+REFUSAL = "this cluster is a copy"
+
+
+def crm_mon(lab: Lab, node: str) -> str:
+    return lab.exec(node, "crm_mon", "-1A", check=False).stdout
+
+
+def records(lab: Lab, on: str) -> dict[str, str]:
+    query = ["crm_attribute", "--name", "ec2-instance", "--query", "--quiet", "--node"]
+    return {n: lab.exec(on, *query, n, check=False).stdout.strip() for n in lab.topology.nodes}
+
+
+def writes(lab: Lab) -> list[str]:
+    """Return what the copies have asked AWS to change."""
+    return [
+        r["action"]
+        for r in lab.requests()
+        if str(r["node"]).endswith("-copy")
+        and r["service"] in ("ec2", "route53")
+        and not r["action"].startswith(("Describe", "List", "Get"))
+        and "DryRun" not in r["parameters"]
+        # Route 53 has no dry run, so `check` sends a change that cannot succeed.
+        and (r["service"] == "ec2" or r["status"] == 200)
+    ]
+
+
+@contextmanager
+def production(name: str, agents: Path, *resources: str, **options) -> Iterator[Lab]:
+    options |= {"agents": agents, "scenario": "complete", "nodes": 2, "with_copies": True}
+    with logged_lab(lab_name(name), **options) as lab:
+        lab.control.settings(insync_delay_s=1)
+        for resource in resources:
+            lab.exec("n1", "pcs", "resource", "create", resource, *RESOURCES[resource])
+        until(lambda: are_started(lab, "n1", *resources), SETTLE_S, "the resources")
+        for node in lab.topology.nodes:
+            lab.exec(node, "ocf-aws", "check", check=False)
+        assert records(lab, "n1") == {n.name: n.instance for n in lab.topology.nodes.values()}
+        yield lab
+
+
+def are_started(lab: Lab, on: str, *resources: str) -> bool:
+    lines = crm_mon(lab, on).splitlines()
+    return all(any(f"* {r}\t" in x and "Started" in x for x in lines) for r in resources)
+
+
+def wait_for_refusals(lab: Lab, copy: str, n: int) -> None:
+    """Wait until `n` starts have failed, or until the copy has done harm."""
+    until(lambda: crm_mon(lab, copy).count(REFUSAL) >= n or writes(lab), SETTLE_S, "the starts")
+    assert writes(lab) == []
+
+
+def test_copy_takes_nothing_until_it_is_adopted(agents: Path) -> None:
+    with production("copies", agents, *RESOURCES) as lab:
+        original = records(lab, "n1")
+        assert "no copy" in lab.exec("n1", "ocf-aws", "adopt").stdout
+        lab.clear_requests()
+        copy, other = lab.start_copy("n1"), lab.start_copy("n2")
+        wait_for_refusals(lab, copy, 2 * len(RESOURCES))
+        checked = lab.exec(copy, "ocf-aws", "check", check=False)
+        assert (checked.returncode, "[cluster-is-copy]" in checked.stdout) == (2, True)
+        fenced = lab.exec(copy, "fence_ec2_instance", "-o", "off", "-n", "n2", check=False)
+        assert (fenced.returncode, REFUSAL in fenced.stderr) == (1, True)
+        lab.exec(copy, "ocf-aws", "adopt", "--dry-run")
+        assert (writes(lab), records(lab, copy)) == ([], original)
+
+        lab.exec(other, "systemctl", "stop", "pacemaker")
+        refused = lab.exec(copy, "ocf-aws", "adopt", check=False)
+        assert (refused.returncode, "n2 is not online" in refused.stderr) == (1, True)
+        assert records(lab, copy) == original
+
+        lab.exec(other, "systemctl", "start", "pacemaker")
+        until(lambda: "Online: [ n1 n2 ]" in crm_mon(lab, copy), SETTLE_S, "both nodes")
+        lab.exec(copy, "ocf-aws", "adopt")
+        assert records(lab, copy) == {
+            n: lab.topology.member(f"{n}-copy").instance for n in lab.topology.nodes
+        }
+        until(lambda: are_started(lab, copy, "name", "vip"), SETTLE_S, "the copy to serve")
+
+
+def test_copy_without_a_fence_device_takes_nothing(agents: Path) -> None:
+    with production("copiesnf", agents, "name", fence_agent="none") as lab:
+        lab.clear_requests()
+        copy, _other = lab.start_copy("n1"), lab.start_copy("n2")
+        wait_for_refusals(lab, copy, 2)
