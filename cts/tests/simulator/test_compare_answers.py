@@ -48,8 +48,10 @@ def test_actions_and_elements_are_those_of_the_agents() -> None:
     verbs = "Assign|Associate|Assume|Change|Create|Describe|Disassociate|Get|List|Modify|Replace"
     called = set(re.findall(rf'"((?:{verbs}|Search|Start|Stop|Unassign)[A-Z]\w+)"', SOURCE))
     elements = {name for name in called if name.endswith(("Response", "Result", "Info"))}
-    # CreateRouteTable is the origin of a route.
-    assert called - elements - {"CreateRouteTable"} == ACTIONS.keys() - {"ListHostedZones"}
+    # CreateRouteTable is the origin of a route, and ReplaceUnhealthy a process of Auto Scaling.
+    assert called - elements - {"CreateRouteTable", "ReplaceUnhealthy"} == ACTIONS.keys() - {
+        "ListHostedZones"
+    }
     read = {name for item in ACTIONS.values() for path in item.read for name in path.split("/")}
     # The agents take the items of these lists whatever their name is.
     items = {"ResourceRecord", "ResourceRecordSet", "VPC"}
