@@ -213,7 +213,7 @@ wait_for_checks(const struct ocf_ctx *ctx, struct unit *u, const struct command 
     if (rc == -ERR_CANCELLED) {
         return err_of(e, rc);
     }
-    return err_set(e, ERR_SERVICE, "%s", why.text);
+    return err_set(e, rc == -ERR_DEADLINE ? ERR_DEADLINE : ERR_SERVICE, "%s", why.text);
 }
 
 static int
@@ -232,7 +232,7 @@ start_by_command(const struct ocf_ctx *ctx, struct err *e)
     }
     TRY(rc);
     rc = wait_for_checks(ctx, NULL, &start, e);
-    if (rc == -ERR_SERVICE) {
+    if (rc == -ERR_SERVICE || rc == -ERR_DEADLINE) {
         command_add_last_line(&start, e); /* a daemon may have said why it gave up */
     }
     return rc;

@@ -21,6 +21,8 @@
 
 #include <stdio.h>
 
+#define SETTING_MAX 64 /* buffer size for the name of the setting that has an endpoint */
+
 /* The calls made by one invocation of aws_call_all(). */
 struct batch {
     struct aws_call *calls;
@@ -92,20 +94,23 @@ env_is_true(const char *name)
  * Source: AWS SDKs and Tools Reference Guide, "Service-specific endpoints".
  */
 static const char *
-configured_url(const struct aws_session *s, const struct aws_service *service)
+configured_url(const struct aws_session *s, const struct aws_service *service,
+               char ret_setting[SETTING_MAX])
 {
-    const char *url = s->endpoint_url;
-    char name[64];
-
-    if (url != NULL || env_is_true("AWS_IGNORE_CONFIGURED_ENDPOINT_URLS")) {
-        return url;
+    (void)snprintf(ret_setting, SETTING_MAX, "endpoint_url");
+    if (s->endpoint_url != NULL || env_is_true("AWS_IGNORE_CONFIGURED_ENDPOINT_URLS")) {
+        return s->endpoint_url;
     }
-    (void)snprintf(name, sizeof(name), "AWS_ENDPOINT_URL_%s", service->env_name);
-    url = aws_getenv(name) != NULL ? aws_getenv(name) : aws_getenv("AWS_ENDPOINT_URL");
-    if (url == NULL && s->config != NULL) {
-        url = profile_endpoint_url(s->config, s->profile, service->env_name);
+    (void)snprintf(ret_setting, SETTING_MAX, "AWS_ENDPOINT_URL_%s", service->env_name);
+    if (aws_getenv(ret_setting) == NULL) {
+        (void)snprintf(ret_setting, SETTING_MAX, "AWS_ENDPOINT_URL");
     }
-    return url;
+    if (aws_getenv(ret_setting) != NULL) {
+        return aws_getenv(ret_setting);
+    }
+    (void)snprintf(ret_setting, SETTING_MAX, "endpoint_url of the profile");
+    return s->config == NULL ? NULL
+                             : profile_endpoint_url(s->config, s->profile, service->env_name);
 }
 
 /* Find the base URL of a service and the region name that is used to sign its requests. */
@@ -115,7 +120,7 @@ find_destination(const struct aws_session *s, const struct aws_service *service,
 {
     unsigned variant = (env_is_true("AWS_USE_DUALSTACK_ENDPOINT") ? ENDPOINT_DUALSTACK : 0) |
                        (env_is_true("AWS_USE_FIPS_ENDPOINT") ? ENDPOINT_FIPS : 0);
-    const char *configured = configured_url(s, service);
+    const char *configured = configured_url(s, service, (char[SETTING_MAX]){""});
     OCF_BUF struct buf url = BUF_INIT(HTTP_URL_MAX);
     struct endpoint standard;
 
@@ -259,6 +264,32 @@ explain_credentials(struct aws_session *s, struct http_job *job)
     }
 }
 
+/*
+ * An endpoint of AWS refuses the requests for another service or region, with an error that does
+ * not say so. Returns true if a setting names such an endpoint, and then explains that.
+ */
+static bool
+explain_endpoint(const struct aws_call *c, struct err *e)
+{
+    char setting[SETTING_MAX];
+    char other[ENDPOINT_REGION_MAX];
+    const char *url = configured_url(c->session, c->service, setting);
+    const char *wanted =
+        url == NULL ? NULL : endpoint_mismatch(url, c->service->prefix, c->session->region, other);
+
+    if (wanted == NULL) {
+        return false;
+    }
+    (void)snprintf(e->text, sizeof(e->text), "%s sends the requests for %s to %s (%s)", setting,
+                   wanted, other, e->aws_code);
+    if (wanted == c->service->prefix) {
+        (void)err_advise(e, "set one for each service");
+    } else {
+        (void)err_advise(e, "write {region} in it");
+    }
+    return true;
+}
+
 /* Set the job's error from an answer that has an HTTP status other than 200. */
 static void
 classify_refusal(struct http_job *job)
@@ -270,6 +301,9 @@ classify_refusal(struct http_job *job)
     if (rc == -ERR_SERVICE && e->aws_code[0] == '\0' && c->write) {
         /* A proxy or gateway sent this answer. AWS may still have received the request. */
         e->code = -ERR_UNCERTAIN;
+    } else if ((rc == -ERR_CREDENTIALS || rc == -ERR_REJECTED || rc == -ERR_MALFORMED) &&
+               explain_endpoint(c, e)) {
+        return;
     } else if (rc == -ERR_CREDENTIALS) {
         explain_credentials(c->session, job);
     }
@@ -288,7 +322,8 @@ has_impossible_region(const struct aws_call *c, const char *url)
 
     (void)snprintf(label, sizeof(label), ".%s.", s->region);
     return !region_name_is_valid(s->region) && strstr(url, label) != NULL &&
-           (configured_url(s, c->service) == NULL || strstr(url, ".amazonaws.") != NULL);
+           (configured_url(s, c->service, (char[SETTING_MAX]){""}) == NULL ||
+            strstr(url, ".amazonaws.") != NULL);
 }
 
 /* Classify the error of a call whose answer is missing or cannot be read. */
@@ -296,6 +331,7 @@ static void
 classify_lost_answer(const struct aws_call *c, const char *url, bool sent, struct err *e)
 {
     enum err_class class = err_class(e->code);
+    char setting[SETTING_MAX];
 
     (void)err_add_detail(e, "%s", c->action);
     if ((e->code == -ERR_RESOLVE || e->code == -ERR_PROXY) && has_impossible_region(c, url)) {
@@ -305,6 +341,8 @@ classify_lost_answer(const struct aws_call *c, const char *url, bool sent, struc
         (void)err_advise(e, "correct parameter region");
     } else if (e->code == -ERR_RESOLVE && c->session->endpoint_url != NULL) {
         (void)err_advise(e, "check parameter endpoint_url");
+    } else if (e->code == -ERR_RESOLVE && configured_url(c->session, c->service, setting) != NULL) {
+        (void)err_advise(e, "check %s, then DNS", setting);
     }
     if (c->write && sent && e->code != -ERR_CONNECT &&
         (class == ERR_CLASS_TRANSIENT || class == ERR_CLASS_PROTOCOL)) {

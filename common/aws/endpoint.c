@@ -5,6 +5,8 @@
  */
 #include "aws/endpoint.h"
 
+#include "aws/resource_id.h"
+
 #include <stdio.h>
 
 /*
@@ -159,4 +161,43 @@ endpoint_expand(const char *template, const char *service, const char *region, s
     }
     return buf_addf(ret, "%.*s%s%s", (int)(host - url.data), url.data, global,
                     host + strcspn(host, ":/"));
+}
+
+static bool
+is_service(const char *label)
+{
+    static const char *const services[] = {"ec2", "elasticloadbalancing", "route53", "sns", "sts"};
+
+    for (size_t i = 0; i < ARRAY_LEN(services); i++) {
+        if (strcmp(label, services[i]) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+const char *
+endpoint_mismatch(const char *url, const char *service, const char *region,
+                  char ret_other[ENDPOINT_REGION_MAX])
+{
+    const struct partition *p = partition_of(region);
+    const char *host = strstr(url, "://") == NULL ? url : strstr(url, "://") + strlen("://");
+    OCF_FREE char *labels = must_have(strndup(host, strcspn(host, ":/")));
+
+    if (strstr(labels, p->suffix) == NULL && strstr(labels, p->dualstack_suffix) == NULL) {
+        return NULL;
+    }
+    for (char *rest = labels; rest != NULL;) {
+        const char *label = strsep(&rest, ".");
+
+        (void)snprintf(ret_other, ENDPOINT_REGION_MAX, "%s", label);
+        if (is_service(label) && strcmp(label, service) != 0) {
+            return service;
+        }
+        if (region_name_is_valid(label) && strcmp(label, region) != 0 &&
+            !is_global(service, region, 0)) {
+            return region;
+        }
+    }
+    return NULL;
 }

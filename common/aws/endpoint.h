@@ -55,4 +55,14 @@ int endpoint_resolve(const char *service, const char *region, unsigned variant,
 int endpoint_expand(const char *template, const char *service, const char *region,
                     struct buf *ret) OCF_MUST_CHECK;
 
+/*!
+ * \brief Check whether a URL names an endpoint of AWS for another service or region
+ *
+ * \param[out] ret_other  that other service or region
+ *
+ * \return \p service or \p region, whichever the URL does not fit; else NULL
+ */
+const char *endpoint_mismatch(const char *url, const char *service, const char *region,
+                              char ret_other[ENDPOINT_REGION_MAX]);
+
 #endif

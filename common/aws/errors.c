@@ -85,11 +85,21 @@ advise_on_denial(const char *message, struct err *e)
     static const char *const policies[] = {"endpoint policy", "service control policy",
                                            "resource control policy", "permissions boundary",
                                            "session policy"};
+    bool is_explicit = strstr(message, "explicit deny") != NULL; /* no Allow overrides that */
 
-    for (size_t i = 0; i < ARRAY_LEN(policies) && e->advice[0] == '\0'; i++) {
-        if (strstr(message, policies[i]) != NULL) {
+    for (size_t i = 0; i < ARRAY_LEN(policies); i++) {
+        if (strstr(message, policies[i]) == NULL) {
+            continue;
+        }
+        if (is_explicit) {
+            err_advise(e, "lift the Deny in the %s%s", i == 0 ? "VPC " : "", policies[i]);
+        } else {
             err_advise(e, "allow it in the %s%s", i == 0 ? "VPC " : "", policies[i]);
         }
+        return;
+    }
+    if (is_explicit) {
+        err_advise(e, "lift the Deny in the IAM policy");
     }
 }
 

@@ -2,8 +2,23 @@
 /* Write an error and its remedy as one line of a limited length. All functions are pure. */
 #include "base/message.h"
 
+#include "base/text.h"
+
 #include <stdio.h>
 #include <sys/param.h>
+
+/*
+ * IAM ignores a statement that allows such an action only for certain objects.
+ * Source: Service Authorization Reference, the actions without a resource type.
+ */
+static bool
+needs_any_resource(const char *action)
+{
+    return (text_begins_with(action, "ec2:Describe") &&
+            strcmp(action, "ec2:DescribeInstanceAttribute") != 0) ||
+           text_begins_with(action, "elasticloadbalancing:Describe") ||
+           text_begins_with(action, "route53:ListHostedZones");
+}
 
 const char *
 message_advice(const struct err *e)
@@ -19,6 +34,9 @@ message_advice(const struct err *e)
 
     if (e->advice[0] != '\0' || err_class(e->code) == ERR_CLASS_BUG) {
         return e->advice;
+    }
+    if (e->code == -ERR_DENIED && needs_any_resource(e->action)) {
+        return "allow it for Resource \"*\"";
     }
     return by_code[-e->code] == NULL ? "" : by_code[-e->code];
 }

@@ -317,6 +317,22 @@ check_traffic(struct ocf_ctx *ctx)
     }
 }
 
+/* A longer timeout helps only if nothing has failed, and the start was still waiting. */
+static void
+report_failure(const struct ocf_ctx *ctx, bool is_out_of_time, struct err *why)
+{
+    enum err_class class = err_class(why->code);
+    bool is_late = is_out_of_time && (class == ERR_CLASS_NOT_FOUND || class == ERR_CLASS_CONFLICT ||
+                                      class == ERR_CLASS_DEADLINE);
+
+    if (is_late && why->advice[0] == '\0') {
+        (void)err_advise(why, "if slow, raise the start timeout");
+    } else if (is_out_of_time && !is_late) {
+        (void)err_add_detail(why, "until the start timeout");
+    }
+    ocf_report(ctx, LOG_ERR, CLIENTS_NOT_HERE, is_late ? "timed out" : NULL, why);
+}
+
 int
 ocf_start(struct ocf_ctx *ctx)
 {
@@ -329,10 +345,7 @@ ocf_start(struct ocf_ctx *ctx)
     rc = start_until_active(ctx, &w, &why);
     http_retry_watch(NULL, NULL);
     if (rc < 0) {
-        /* Other errors explain a timeout by themselves, for example "HOST does not answer". */
-        bool is_late = rc == -ERR_DEADLINE && err_class(why.code) == ERR_CLASS_NOT_FOUND;
-
-        ocf_report(ctx, LOG_ERR, CLIENTS_NOT_HERE, is_late ? "timed out" : NULL, &why);
+        report_failure(ctx, rc == -ERR_DEADLINE && w.move != LEASE_MOVE_AWAY, &why);
         return result_exit_code_of_error(rc == -ERR_DEADLINE || why.code == 0 ? rc : why.code);
     }
     if (rc != STARTED_WITHOUT_AWS) {

@@ -356,7 +356,7 @@ ROWS = [
         "denied",
         Rule(API, "denied"),
         " {service}:",
-        "allow it in the IAM policy",
+        "; allow it ",
         start=DENIED,
     ),
     _temporary("A2-ahead", "AWS's clock ten minutes ahead", Rule(API, "skew", param=600)),

@@ -2,6 +2,7 @@
 #include "tests/fake_http.h"
 
 #include "aws/clock_skew.h"
+#include "base/message.h"
 #include "base/version.h"
 
 #include <dlfcn.h>
@@ -474,9 +475,9 @@ aws_call_denial_names_the_policy_that_denies(void **state)
         {DENIED("because no VPC endpoint policy allows the ec2:ReplaceRoute action"),
          "allow it in the VPC endpoint policy"},
         {DENIED("with an explicit deny in a service control policy"),
-         "allow it in the service control policy"},
+         "lift the Deny in the service control policy"},
         {DENIED("with an explicit deny in a resource control policy"),
-         "allow it in the resource control policy"},
+         "lift the Deny in the resource control policy"},
         {DENIED("because no permissions boundary allows the ec2:ReplaceRoute action"),
          "allow it in the permissions boundary"},
         {DENIED("because no session policy allows the ec2:ReplaceRoute action"),
@@ -775,6 +776,76 @@ aws_call_faults_name_cause_and_first_step(void **state)
         assert_true(aws_call_all(&f->session, &c, 1, fake_deadline(f, 30000)) < 0);
         assert_begins(c.error.text, cases[i].text);
         assert_string_equal(c.error.advice, cases[i].advice);
+    }
+}
+
+static void
+aws_call_refused_by_a_wrong_endpoint_names_the_setting(void **state)
+{
+    static const struct {
+        const char *parameter;
+        const char *variable;
+        const char *answer;
+        const char *told;
+    } cases[] = {
+        {"https://vpce-1.sts.us-east-1.vpce.amazonaws.com", NULL,
+         QUERY_ERROR("SignatureDoesNotMatch", "m"),
+         "endpoint_url sends the requests for ec2 to sts"},
+        {NULL, "https://route53.amazonaws.com", QUERY_ERROR("InvalidAction", "m"),
+         "AWS_ENDPOINT_URL sends the requests for ec2 to route53"},
+        {"https://ec2.sa-east-1.amazonaws.com", NULL, QUERY_ERROR("AuthFailure", ""),
+         "endpoint_url sends the requests for ap-northeast-1 to sa-east-1"},
+        {"https://{service}.{region}.amazonaws.com", NULL,
+         QUERY_ERROR("SignatureDoesNotMatch", "m"), "AWS rejects the request signature"},
+        {"https://sts.example.com", NULL, QUERY_ERROR("SignatureDoesNotMatch", "m"),
+         "AWS rejects the request signature"},
+    };
+    struct fake *f = *state;
+
+    f->renew_error = -ERR_NO_CREDENTIALS;
+    f->session.region = "ap-northeast-1";
+    for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+        OCF_AWS_CALL struct aws_call c;
+
+        f->session.endpoint_url = cases[i].parameter;
+        assert_int_equal(setenv("AWS_ENDPOINT_URL", cases[i].variable ?: "", 1), 0);
+        FAKE_SCRIPT(f, {.status = 403, .answer = cases[i].answer});
+        aws_call_init(&c, &ec2, "DescribeRouteTables");
+        c.timeout_ms = 1; /* one attempt */
+        assert_true(aws_call_all(&f->session, &c, 1, fake_deadline(f, 30000)) < 0);
+        (void)unsetenv("AWS_ENDPOINT_URL");
+        assert_begins(c.error.text, cases[i].told);
+    }
+}
+
+static void
+aws_call_denied_gets_the_advice_that_helps(void **state)
+{
+    static const struct {
+        const char *action;
+        const char *answer;
+        const char *advice;
+    } cases[] = {
+        {"ReplaceRoute", QUERY_ERROR("AccessDenied", "m"), "allow it in the IAM policy"},
+        {"DescribeRouteTables", QUERY_ERROR("AccessDenied", "m"), "allow it for Resource \"*\""},
+        {"DescribeRouteTables", QUERY_ERROR("AccessDenied", "no service control policy allows"),
+         "allow it in the service control policy"},
+        {"ReplaceRoute",
+         QUERY_ERROR("AccessDenied", "with an explicit deny in an identity-based policy"),
+         "lift the Deny in the IAM policy"},
+        {"ReplaceRoute",
+         QUERY_ERROR("AccessDenied", "with an explicit deny in a permissions boundary"),
+         "lift the Deny in the permissions boundary"},
+    };
+    struct fake *f = *state;
+
+    for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+        OCF_AWS_CALL struct aws_call c;
+
+        FAKE_SCRIPT(f, {.status = 403, .answer = cases[i].answer});
+        aws_call_init(&c, &ec2, cases[i].action);
+        assert_int_equal(aws_call_all(&f->session, &c, 1, fake_deadline(f, 30000)), -ERR_DENIED);
+        assert_string_equal(message_advice(&c.error), cases[i].advice);
     }
 }
 
@@ -1370,6 +1441,8 @@ main(void)
         FAKE_TEST(aws_call_renewal_fails_tells_the_refusal),
         FAKE_TEST(aws_call_renewal_cannot_be_asked_for_tells_that),
         FAKE_TEST(aws_call_faults_name_cause_and_first_step),
+        FAKE_TEST(aws_call_refused_by_a_wrong_endpoint_names_the_setting),
+        FAKE_TEST(aws_call_denied_gets_the_advice_that_helps),
         FAKE_TEST(aws_call_message_ends_before_what_was_sent),
         FAKE_TEST(aws_call_skewed_clock_corrected_once_by_date),
         FAKE_TEST(aws_call_skewed_clock_is_remembered),

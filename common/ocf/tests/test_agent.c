@@ -817,8 +817,8 @@ ocf_start_settling_then_lost_is_acquired_again(void **state)
     the.probes[1] = (struct answer){OCF_ELSEWHERE, -ERR_NOT_FOUND, "another value"};
     assert_int_equal(run(&agent, "start", FEW_PROBES), PCMK_OCF_UNKNOWN_ERROR);
     assert_int_equal(the.n_acquires, 1);
-    assert_string_equal(
-        told, "ocf-exit-reason:clients not served by this node, timed out: another value\n");
+    assert_string_equal(told, "ocf-exit-reason:clients not served by this node, timed out: another "
+                              "value; if slow, raise the start timeout\n");
 }
 
 static void

@@ -150,9 +150,8 @@ result_reason_table_of_errors(void **state)
           .text = "t",
           .action = "ec2:DescribeNetworkInterfaces",
           .request_id = "12345678-1234-1234-1234-123456789012"},
-         "some clients not served: IAM denies ec2:DescribeNetworkInterfaces; allow it in "
-         "the IAM "
-         "policy"},
+         "some clients not served: IAM denies ec2:DescribeNetworkInterfaces; allow it for Resource "
+         "\"*\""},
         {"clients not served",
          {.code = -ERR_DENIED, .text = "t", .action = "ec2:ReplaceRoute"},
          "clients not served: IAM denies ec2:ReplaceRoute; allow it in the IAM policy"},

@@ -130,6 +130,14 @@ def test_program_in_the_foreground_is_explained(shop: Runner) -> None:
     assert shop.stop("n1", stop=BY_SIGNAL).code == OK
 
 
+def test_slow_daemon_is_told_the_timeout(shop: Runner) -> None:
+    failed = shop.start("n1", start=f"{DAEMON} 600 &", check_port="8080", timeout_ms=BRIEF_MS)
+    assert failed.code == FAILED
+    assert ", timed out: check_port: nothing listens" in failed.reason
+    assert failed.reason.endswith("raise the start timeout")
+    assert shop.stop("n1", stop=BY_SIGNAL).code == OK
+
+
 def test_daemon_that_gives_up_is_quoted(shop: Runner) -> None:
     late = "(sleep 0.2; echo no config; exit 1) &"
     running = shop.begin("n1", "start", start=late, check_port="8080", timeout_ms=3600000)

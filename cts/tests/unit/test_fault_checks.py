@@ -24,7 +24,7 @@ from lab.process import Process
 (ROUTE,) = (agent for agent in AGENTS if agent.name == "route-table-vip")
 (DENIED,) = (row for row in ROWS if row.id == "A1")
 SECRET = "x" * 40
-CAUSE = "IAM denies ec2:DescribeRouteTables; allow it in the IAM policy"
+CAUSE = 'IAM denies ec2:DescribeRouteTables; allow it for Resource "*"'
 REASON_LINE = f"{REASON}unknown if clients served, up here: {CAUSE}\n"
 # One request in the format of the lab's log.
 ASKED = {
@@ -166,7 +166,7 @@ def test_monitor_that_cannot_ask_aws_claims_nothing(head: str, problem: str) -> 
 def test_preflight_lists_errors() -> None:
     """Success prints only lines with "ok"; an error is in its own line and in the exit reason."""
     well, denied = wanted_of(ROWS[0].id, VALIDATE), wanted_of("A1", VALIDATE)
-    says = "ec2:DescribeRouteTables: IAM denies ec2:DescribeRouteTables; allow it in the IAM policy"
+    says = 'ec2:DescribeRouteTables: IAM denies ec2:DescribeRouteTables; allow it for Resource "*"'
     traced = dataclasses.replace(denied, traces=())
     for code, stderr, wanted, wrong in (
         (0, "ok: x\nok: y\n", well, ""),
