@@ -11,10 +11,11 @@
 
 /*
  * The decision about an interface. It holds until the end of the action, because a takeover that is
- * half done changes the routes on which rules 3 and 5 rest.
+ * half done changes the routes on which rules 3, 5 and 7 rest.
  */
 struct foreign_verdict {
     char eni_id[EC2_TARGET_MAX];
+    bool is_for_address; /* the rules differ between addresses and networks */
     bool is_foreign;
 };
 
@@ -37,8 +38,8 @@ is_cut_short(int rc)
 }
 
 /*
- * Read the nodes once. With a ticket, nodes of another cluster may own the resource, too. A cluster
- * that answers too late is an error, because without nodes each interface counts as a node's.
+ * Read the nodes once. A cluster that answers too late is an error, because the routes cannot be
+ * told apart without the nodes.
  */
 static int
 read_nodes(const struct survey *s, struct err *e)
@@ -51,7 +52,8 @@ read_nodes(const struct survey *s, struct err *e)
         return 0;
     }
     rc = cib_read(s->in->deadline, &c, &failure);
-    if (rc < 0 ? !is_cut_short(rc) : xml_select(c.root, "constraints/rsc_ticket") == NULL) {
+    s->f->has_ticket = rc == 0 && xml_select(c.root, "constraints/rsc_ticket") != NULL;
+    if (!is_cut_short(rc)) {
         rc = cluster_nodes_read(cib_deadline(s->in->deadline), &s->f->nodes, &failure);
     }
     if (is_cut_short(rc)) {
@@ -72,7 +74,7 @@ find_interfaces(struct survey *s, const char *vpc_id, struct err *e)
 {
     struct err failure = {0};
 
-    if (strcmp(s->vpc_id, vpc_id) == 0 || s->f->nodes.n == 0) {
+    if (strcmp(s->vpc_id, vpc_id) == 0 || s->f->nodes.n == 0 || s->f->is_denied) {
         return 0;
     }
     if (node_interfaces_find(&s->interfaces, s->in->session, vpc_id, s->in->deadline, &failure) ==
@@ -85,9 +87,9 @@ find_interfaces(struct survey *s, const char *vpc_id, struct err *e)
         return e->code;
     }
     if (s->ctx->operation != OCF_OP_MONITOR) {
-        ocf_warn(s->ctx, "routes to other instances may be replaced", &failure);
+        ocf_warn(s->ctx, "nodes may not be recognized", &failure);
     }
-    cluster_nodes_done(&s->f->nodes);
+    s->f->is_denied = true;
     return 0;
 }
 
@@ -164,24 +166,35 @@ rivals_of(const struct survey *s, const struct ec2_route *route)
     return found;
 }
 
-/* Apply rules 3 to 6. Returns 1 if the route's interface is foreign, 0 if not, or an error. */
+/* Rule 7: check whether an interface that is not known as a node's belongs to no node. */
+static bool
+is_surely_foreign(const struct survey *s, const struct ec2_route *r)
+{
+    if (s->f->is_denied || (s->f->has_ticket && !rivals_of(s, r).include_node)) {
+        return false;
+    }
+    return s->interfaces.is_read_by_id || are_all_nodes_known(&s->interfaces);
+}
+
+/* Apply rules 3 to 7. Returns 1 if the route's interface is foreign, 0 if not, or an error. */
 static int
 judge_interface(struct survey *s, const char *vpc_id, const struct ec2_route *r, struct err *e)
 {
     bool sees_rivals = strcmp(vpc_id, s->in->nic->vpc_id) == 0 && !s->in->is_read_by_id;
+    bool needs_proof = !r->blackhole && !is_for_address(s, r);
 
-    if (sees_rivals && (r->blackhole || is_for_address(s, r)) && !rivals_of(s, r).exist) {
+    if (sees_rivals && !needs_proof && !rivals_of(s, r).exist) {
         return 0;
     }
     TRY(read_nodes(s, e));
-    if (leads_to_node(s, r)) {
+    if (leads_to_node(s, r) || (s->f->has_ticket && !needs_proof && !sees_rivals)) {
         return 0;
     }
     TRY(find_interfaces(s, vpc_id, e));
     if (leads_to_node(s, r) || (sees_rivals && r->blackhole && !rivals_of(s, r).include_node)) {
         return 0;
     }
-    if (!s->interfaces.is_read_by_id && !are_all_nodes_known(&s->interfaces)) {
+    if (!needs_proof && !is_surely_foreign(s, r)) {
         log_info("%s may belong to no cluster node, but counts as one", r->target);
         return 0;
     }
@@ -193,7 +206,7 @@ static int
 judge(struct survey *s, const struct ec2_route_table *table, const struct ec2_route *r,
       struct err *e)
 {
-    struct foreign_verdict verdict = {0};
+    struct foreign_verdict verdict = {.is_for_address = is_for_address(s, r)};
     int rc = 0;
 
     if (is_abandoned(r) || strcmp(r->target, s->in->nic->eni_id) == 0) {
@@ -203,7 +216,8 @@ judge(struct survey *s, const struct ec2_route_table *table, const struct ec2_ro
         return s->in->is_own == NULL || !s->in->is_own(table, r, s->in->arg);
     }
     for (size_t i = 0; i < s->f->n_verdicts; i++) {
-        if (strcmp(s->f->verdicts[i].eni_id, r->target) == 0) {
+        if (strcmp(s->f->verdicts[i].eni_id, r->target) == 0 &&
+            s->f->verdicts[i].is_for_address == verdict.is_for_address) {
             return s->f->verdicts[i].is_foreign;
         }
     }

@@ -19,9 +19,10 @@
  *   4. An interface of a cluster node is not foreign.
  *   5. If no route to the destination leads to a node, an interface of a stopped instance is not
  *      foreign, because a node has probably replaced that instance.
- *   6. Any other interface is foreign if it is certain to belong to no node. That is not certain
- *      outside a cluster, if a ticket lets another cluster run resources, or if EC2 does not
- *      identify the nodes.
+ *   6. In a route to a network, any other interface of a running instance is foreign.
+ *   7. Any other interface is foreign if it is certain to belong to no node. That is not certain
+ *      outside a cluster, or if EC2 does not identify the nodes. With a ticket, the interface may
+ *      belong to another site, unless another route to the destination leads to a node.
  *
  * Rules 2, 3 and 5 settle the usual failover without a request.
  *
@@ -46,6 +47,8 @@ struct foreign_routes {
     size_t n_verdicts;
     struct cluster_nodes nodes; /* empty if interfaces of other owners cannot be recognized */
     bool has_read_nodes;
+    bool has_ticket;
+    bool is_denied; /* IAM denies the search for the interfaces of the nodes */
 };
 
 struct foreign_routes_input {

@@ -38,6 +38,8 @@ static const struct {
     "case $2 in *nodes) echo \"" nodes "\";; *) echo \"<configuration>" nodes                      \
     "<resources/><constraints>" constraints "</constraints></configuration>\";; esac"
 #define CLUSTER CIB(NODES(""), "")
+#define TICKET  CIB(NODES(""), "<rsc_ticket/>")
+#define REMOTE  CIB(NODES("<node id='r' uname='r'/>"), "")
 
 #define ITEM(eni, instance, address)                                                               \
     "<item><networkInterfaceId>" eni "</networkInterfaceId><attachment><instanceId>" instance      \
@@ -120,10 +122,18 @@ foreign_routes_are_those_of_gateways_and_strangers(void **state)
         {"a stopped stranger beside a stopped node", NETWORK, "PS", "S", CLUSTER, BOTH},
         {"a stopped predecessor beside a stranger", NETWORK, "Ss", "s", CLUSTER, BOTH},
         {"a stranger beside a terminated node", ADDRESS, "Ds", "s", CLUSTER, INTERFACES(OWN)},
-        {"no cluster", NETWORK, "hsg", "g", NULL, NULL},
-        {"a ticket", NETWORK, "hs", "", CIB(NODES(""), "<rsc_ticket/>"), NULL},
-        {"a remote node", NETWORK, "hs", "", CIB(NODES("<node id='r' uname='r'/>"), ""), BOTH},
-        {"Corosync on an overlay network", NETWORK, "hp", "", CLUSTER, INTERFACES("")},
+        {"a network without a cluster", NETWORK, "hsg", "sg", NULL, NULL},
+        {"an address without a cluster", ADDRESS, "hsg", "g", NULL, NULL},
+        {"a network with a ticket", NETWORK, "ps", "s", TICKET, BOTH},
+        {"a network of a stranger with a ticket", NETWORK, "s", "s", TICKET, BOTH},
+        {"a network of a stopped instance with a ticket", NETWORK, "S", "", TICKET, NULL},
+        {"an address of another site", ADDRESS, "ss", "", TICKET, NULL},
+        {"an address that another site was moving", ADDRESS, "sS", "", TICKET, BOTH},
+        {"a stranger beside a node with a ticket", ADDRESS, "ps", "s", TICKET, BOTH},
+        {"a network with a remote node", NETWORK, "hs", "s", REMOTE, BOTH},
+        {"an address with a remote node", ADDRESS, "hs", "", REMOTE, BOTH},
+        {"a network with Corosync on an overlay", NETWORK, "hp", "p", CLUSTER, INTERFACES("")},
+        {"an address with Corosync on an overlay", ADDRESS, "hp", "", CLUSTER, INTERFACES("")},
     };
     struct fake *f = *state;
 
@@ -154,7 +164,8 @@ foreign_routes_let_a_half_done_takeover_go_on(void **state)
     assert_int_equal(separate(&ctx, &found, ADDRESS, "hsg", "g"), 0);
 }
 
-/* A policy without the permission must not prevent a failover, but an outage decides nothing. */
+/* A policy without the permission must not keep an address from moving. An outage decides nothing.
+ */
 static void
 foreign_routes_need_an_answer_unless_it_is_denied(void **state)
 {
@@ -165,9 +176,25 @@ foreign_routes_need_an_answer_unless_it_is_denied(void **state)
     begin(f, &ctx, CLUSTER);
     FAKE_SCRIPT(f, {ASKED, .status = 403, .answer = FAKE_EC2_ERROR("UnauthorizedOperation", "m")},
                 {ASKED, .times = FAKE_ALWAYS, .status = 503});
-    assert_int_equal(separate(&ctx, &found, NETWORK, "psg", "g"), 0);
+    assert_int_equal(separate(&ctx, &found, ADDRESS, "psg", "g"), 0);
+    assert_int_equal(separate(&ctx, &found, NETWORK, "psg", "psg"), 0);
     foreign_routes_done(&found);
     assert_true(separate(&ctx, &found, NETWORK, "psg", "") < 0);
+}
+
+static void
+foreign_routes_know_a_recorded_node_despite_a_denial(void **state)
+{
+    OCF_CLEANUP(foreign_routes_done) struct foreign_routes found = {0};
+    struct fake *f = *state;
+    FAKE_INSTANCE ctx;
+
+    begin(f, &ctx,
+          CIB("<nodes><node id='1' uname='n1'/><node id='2' uname='n2'><instance_attributes>"
+              "<nvpair name='ec2-instance' value='" PEER "'/></instance_attributes></node></nodes>",
+              ""));
+    FAKE_SCRIPT(f, {ASKED, .status = 403, .answer = FAKE_EC2_ERROR("UnauthorizedOperation", "m")});
+    assert_int_equal(separate(&ctx, &found, NETWORK, "sp", "s"), 0);
 }
 
 int
@@ -177,6 +204,7 @@ main(void)
         FAKE_TEST(foreign_routes_are_those_of_gateways_and_strangers),
         FAKE_TEST(foreign_routes_let_a_half_done_takeover_go_on),
         FAKE_TEST(foreign_routes_need_an_answer_unless_it_is_denied),
+        FAKE_TEST(foreign_routes_know_a_recorded_node_despite_a_denial),
     };
 
     return cmocka_run_group_tests_name("foreign_routes", tests, fake_program_setup,

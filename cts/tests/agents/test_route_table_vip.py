@@ -268,14 +268,18 @@ def test_depth_10_reads_the_source_dest_check(here: Runner, cloud: Ec2) -> None:
 
 def test_cidr_routes_move_without_an_address(vip: Runner, cloud: Ec2) -> None:
     network = "192.168.50.0/24"
+    routes = {"cidr_routes": network, "route_tables": cloud.table("private-a")}
     cloud.set_route("private-a", cloud.eni("n1"), network)
     try:
-        assert vip.start("n2", cidr_routes=network).code == OK
+        refused = vip.start("n2", cidr_routes=network)
+        assert (refused.code, cloud.writes(refused)) == (FAILED, []), "n1 is no known node"
+        assert vip.start("n2").code == OK
+        assert vip.start("n2", **routes).code == OK
         assert cloud.targets(network) == {"private-a": cloud.eni("n2")}
         assert cloud.owners() == {"n2"}
         assert set(cloud.addresses("n2")) & {VIP, "192.168.50.0"} == {VIP}
         cloud.set_route("private-a", cloud.eni("n1"), network)
-        assert vip.monitor("n2", cidr_routes=network).code == DEGRADED
+        assert vip.monitor("n2", **routes).code == DEGRADED
     finally:
         cloud.change_route("Delete", "private-a", network)
 
@@ -283,7 +287,7 @@ def test_cidr_routes_move_without_an_address(vip: Runner, cloud: Ec2) -> None:
 def test_routes_without_an_address_of_their_own(vip: Runner, cloud: Ec2) -> None:
     """A state file shows where the resource runs, also while EC2 does not answer."""
     network = "192.168.50.0/24"
-    routes = {"ip": None, "cidr_routes": network}
+    routes = {"ip": None, "cidr_routes": network, "route_tables": cloud.table("private-a")}
     cloud.set_route("private-a", cloud.eni("n1"), network)
     try:
         assert vip.probe("n1", **routes).code == NOT_RUNNING
@@ -453,7 +457,8 @@ def test_reload_brings_new_parameters_into_effect(here: Runner, cloud: Ec2) -> N
     network = "192.168.51.0/24"
     cloud.set_route("private-a", cloud.eni("n2"), network)
     try:
-        assert here("n1", "reload-agent", cidr_routes=network).code == OK
+        routes = {"cidr_routes": network, "route_tables": cloud.table("private-a")}
+        assert here("n1", "reload-agent", **routes).code == OK
         assert cloud.targets(network) == {"private-a": cloud.eni("n1")}
         assert cloud.owners() == {"n1"}
         assert cloud.has("n1")

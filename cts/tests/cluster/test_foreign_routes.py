@@ -84,6 +84,28 @@ def test_route_to_another_instance_is_taken_only_if_named(gateway: Runner, cloud
     assert [found[table] for table in PRIVATE] == [cloud.eni("n1"), cloud.eni("client")]
 
 
+def test_ticket_makes_no_stranger_a_node(gateway: Runner, cloud: Ec2) -> None:
+    cloud.set_route("private-c", cloud.eni("client"), DEFAULT)
+    cloud.lab.exec("n2", "pcs", "constraint", "ticket", "add", "site", "idle")
+    try:
+        for outcome in (gateway("n2", "validate-all", depth=10), gateway.start("n2")):
+            assert outcome.code == OK
+            assert f"route left alone: {cloud.table('private-c')} " in outcome.stderr
+    finally:
+        cloud.lab.exec("n2", "pcs", "constraint", "ticket", "remove", "site", "idle")
+    found = cloud.targets(DEFAULT)
+    assert [found[table] for table in PRIVATE] == [cloud.eni("n2"), cloud.eni("client")]
+
+
+def test_validation_says_if_the_active_node_is_not_recognized(gateway: Runner, cloud: Ec2) -> None:
+    no_record = ("crm_attribute", "--node", "n1", "--name", "ec2-instance", "--delete")
+    cloud.lab.exec("n2", *no_record)
+    cloud.lab.fault("ec2", "denied", action="DescribeNetworkInterfaces")
+    checked = gateway("n2", "validate-all", depth=10)
+    errors = [line for line in checked.stderr.splitlines() if line.startswith("ERROR: ")]
+    assert any("to no cluster node" in line and "set route_tables" in line for line in errors)
+
+
 def test_route_that_is_given_away_is_reported_and_not_repaired(gateway: Runner, cloud: Ec2) -> None:
     assert gateway.start("n1").code == OK
     cloud.set_route("private-c", cloud.eni("client"), DEFAULT)
