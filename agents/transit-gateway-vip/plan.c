@@ -215,6 +215,16 @@ plan_vpc_route(const struct planner *p, const struct tgw_region *r,
     }
 }
 
+/*
+ * Return true for a route that an administrator has made a blackhole, to keep clients out. A route
+ * that is a blackhole because its attachment is not available names that attachment.
+ */
+static bool
+is_barrier(const struct ec2_route *route)
+{
+    return route != NULL && route->blackhole && !route->propagated && route->target[0] == '\0';
+}
+
 static void
 plan_tgw_route(const struct planner *p, const struct tgw_region *r,
                const struct ec2_route_table *table, const struct ec2_route *route)
@@ -223,6 +233,13 @@ plan_tgw_route(const struct planner *p, const struct tgw_region *r,
 
     if (hop.target == NULL) {
         plan_without_path(p, topology_gateway(&p->paths, table->tgw_id), table->id, route);
+    } else if (is_barrier(route)) {
+        struct err e;
+
+        (void)err_set(&e, PLAN_BARRIER, "%s has a static blackhole (to %s)", table->id,
+                      CIDR_TEXT(p->destination));
+        (void)err_advise(&e, "replace it if unwanted");
+        report(p, r, &e);
     } else if (route->propagated && (route->blackhole || strcmp(route->target, hop.target) != 0)) {
         struct err e;
 
@@ -317,6 +334,9 @@ follow_client(const struct planner *p, struct topology_hop hop)
             return;
         }
         route = ec2_find_route(table, p->destination);
+        if (is_barrier(route)) {
+            return;
+        }
         hop = topology_next_hop(&p->paths, r, hop.gateway->id, route == NULL ? "" : route->target);
         if (route == NULL && hop.target != NULL) {
             plan_missing_route(p, r, table->id, hop.target);

@@ -24,6 +24,9 @@
  * has `manual` set, and its `index` is the problem's error code, ERR_x.
  */
 
+/* The code of a static blackhole without an attachment. The agent reports it, and keeps it. */
+#define PLAN_BARRIER ERR_REJECTED
+
 /*!
  * \brief Build the plan in ctx->links from the routes that were read. Makes no AWS call
  *
@@ -53,7 +56,7 @@ bool plan_is_own_region_right(const struct ocf_ctx *ctx);
  *
  * The error code is 0 if the link is an ordinary route. The code is
  * -ERR_PARAM_LOCAL if this node's VPC lacks a route, -ERR_PARAM if a TGW route table lacks a route,
- * and -ERR_CONFLICT for all other problems.
+ * -PLAN_BARRIER for a static blackhole, and -ERR_CONFLICT for all other problems.
  */
 struct err plan_problem(const struct link *l);
 

@@ -151,6 +151,8 @@ report_plan(struct ocf_ctx *ctx, const struct takeover *t)
 
         if (plan_is_lost_route(&ctx->links.items[i])) {
             known_routes_report(ctx, &ctx->links.items[i]);
+        } else if (problem.code == -PLAN_BARRIER) {
+            ocf_warn(ctx, ctx->links.items[i].region, &problem); /* it prevents no takeover */
         } else if (problem.code < 0) {
             (void)err_prefix(&problem, "%s", ctx->links.items[i].region);
             ocf_finding_error(ctx, &problem);

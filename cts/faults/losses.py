@@ -14,7 +14,7 @@ from typing import Any
 from harness.agent_runner import Runner
 from harness.ec2 import END_TIMEOUT_S, ROUTE, Ec2
 from harness.ocf import DEGRADED, FAILED, NOT_RUNNING, OK, WRONG
-from harness.transit_gateways import BLACKHOLE, OSAKA, TOKYO, Transit
+from harness.transit_gateways import OSAKA, TOKYO, Transit
 from lab.handle import Lab
 from lab.process import Process
 from lab.state import until
@@ -24,7 +24,6 @@ from lab.topology import PUBLIC_IP, SECONDARY, VIP, ZONE
 # and route tables in the scenario with several regions.
 HOME, OTHER, FAR = "n1", "n3", "n2"
 TABLES = (f"{TOKYO}/main/private-a", f"{TOKYO}/main/private-c")
-GATEWAY_TABLE = f"{TOKYO}/hub/peers"
 
 
 def _do_nothing(_lab: Lab) -> None:
@@ -174,11 +173,15 @@ def refuse_one_table(lab: Lab, where: str) -> None:
 # --- routes over regions -------------------------------------------------------------------
 
 
-def _home_routes_to_deleted_eni(lab: Lab) -> None:
+def _home_routes_to_deleted_eni(lab: Lab, tables: tuple[str, ...] = TABLES) -> None:
     cloud = Transit(lab)
     eni = cloud.create_unattached_eni(TOKYO)
-    cloud.set_targets(dict.fromkeys(TABLES, eni))
+    cloud.set_targets(dict.fromkeys(tables, eni))
     _delete_eni(lab, eni)
+
+
+def _one_home_route_to_hole(lab: Lab) -> None:
+    _home_routes_to_deleted_eni(lab, TABLES[:1])
 
 
 def _lead(target: str | None, *tables: str) -> Callable[[Lab], None]:
@@ -313,7 +316,7 @@ LOSSES: dict[str, tuple[str, dict[str, Loss | str]]] = {
         {
             ROUTES: Loss(_one_route_to_hole, DEGRADED, ("rtb-", _HOLE), _on(HOME, "blackhole")),
             REGIONS: Loss(
-                _lead(BLACKHOLE, GATEWAY_TABLE), DEGRADED, (TOKYO, "tgw-rtb-"), _on(HOME, None)
+                _one_home_route_to_hole, DEGRADED, (TOKYO, "rtb-", _HOLE), _on(HOME, None)
             ),
             **dict.fromkeys((ELASTIC, SECOND, RECORD, PORT), _NO_ROUTE),
         },

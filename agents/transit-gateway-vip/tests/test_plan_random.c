@@ -513,6 +513,7 @@ walk_from_vpc(const struct truth *t, size_t region, const struct ec2_route_table
 enum kind {
     NO_NODE_ROUTE,
     NO_ROUTE,
+    BARRIER,
     PROPAGATED,
     NOT_ATTACHED,
     NOT_ASSOCIATED,
@@ -540,8 +541,8 @@ static struct problem
 read_problem(const struct link *l)
 {
     static const char *const words[KINDS] = {
-        "aws ec2 create-route ", "lacks the route",    "propagated",     "has no transit gateway",
-        "has no route table",    "to another account", "no peering path"};
+        "aws ec2 create-route ",  "lacks the route",    "static blackhole",   "propagated",
+        "has no transit gateway", "has no route table", "to another account", "no peering path"};
     const struct err e = plan_problem(l);
     struct problem p = {.region = l->region};
 
@@ -661,7 +662,7 @@ apply(struct truth *t, const struct link *l)
         seen.creations++;
         return;
     }
-    CHECK(!route->propagated, "%s", l->container);
+    CHECK(!route->propagated && !(transit && route->target[0] == '\0'), "%s", l->container);
     CHECK(route->blackhole ||
               !(transit ? is_right : is_right_of_vpc)(t, region, table, route->target),
           "%s: %s", l->container, route->target);
@@ -688,7 +689,7 @@ check_routes(const struct truth *t, size_t region, const struct addr *d)
     for (size_t i = 0; i < r->tgw_tables.n; i++) {
         const struct ec2_route *route = ec2_find_route(&r->tgw_tables.tables[i], d);
 
-        if (route != NULL && !route->propagated &&
+        if (route != NULL && !route->propagated && route->target[0] != '\0' &&
             gateway_distance(t, gateway_of(t, r->tgw_tables.tables[i].tgw_id), true) < FAR) {
             CHECK(!route->blackhole && is_right(t, region, &r->tgw_tables.tables[i], route->target),
                   "%s", r->tgw_tables.tables[i].id);
@@ -758,6 +759,8 @@ is_correct(const struct truth *t, const struct problem *p)
         return region == 0;
     case NO_ROUTE:
         return !t->create && table != NULL && route == NULL;
+    case BARRIER:
+        return route != NULL && route->blackhole && route->target[0] == '\0';
     case PROPAGATED:
         return route != NULL && route->propagated;
     case NOT_ATTACHED:

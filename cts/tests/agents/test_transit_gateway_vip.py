@@ -274,7 +274,7 @@ DRIFTS = {
         f"{TOKYO}/hub/peers",
         True,
     ),
-    "R4-own-tgw": (_to(_hole, f"{TOKYO}/hub/peers"), f"{TOKYO}/hub/peers", True),
+    "R4-own-tgw": (_to(_hole, f"{TOKYO}/hub/peers"), f"{TOKYO}/hub/peers", False),
     "R6-own-tgw": (_to(_nowhere, f"{TOKYO}/hub/peers"), f"{TOKYO}/hub/peers", False),
     "R5-other-vpc": (_to(_eni("n2"), f"{OSAKA}/main/private-a"), f"{OSAKA}/main/private-a", True),
     "taken-other-vpc": (
@@ -297,7 +297,7 @@ DRIFTS = {
         f"{OSAKA}/hub/peers",
         True,
     ),
-    "R4-other-tgw": (_to(_hole, f"{OSAKA}/hub/vpcs"), f"{OSAKA}/hub/vpcs", True),
+    "R4-other-tgw": (_to(_hole, f"{OSAKA}/hub/vpcs"), f"{OSAKA}/hub/vpcs", False),
     "R6-other-tgw": (_to(_nowhere, f"{SINGAPORE}/hub/vpcs"), f"{SINGAPORE}/hub/vpcs", False),
 }
 
@@ -323,6 +323,18 @@ def test_monitor_reports_drift_and_repairs_it_if_configured(
     else:
         assert (repaired.code, cloud.writes(repaired)) == (DEGRADED, [])
         assert cloud.targets() == before
+
+
+@pytest.mark.parametrize("table", [f"{SINGAPORE}/hub/vpcs", f"{OSAKA}/hub/peers"])
+def test_static_blackhole_outlasts_a_move(here: Runner, cloud: Transit, table: str) -> None:
+    cloud.set_target(table, BLACKHOLE)
+    assert here.stop("n1").code == OK
+    for outcome in (here("n2", "validate-all", depth=10), here.start("n2")):
+        assert outcome.code == OK
+        assert f"{cloud.id(table)} has a static blackhole" in outcome.stderr
+    assert cloud.targets() == cloud.wanted("n2") | {table: BLACKHOLE}
+    seen = here.monitor("n2")
+    assert (seen.code, "static blackhole" in seen.reason) == (DEGRADED, True)
 
 
 def test_route_of_a_table_that_no_client_needs_may_be_missing(here: Runner, cloud: Transit) -> None:

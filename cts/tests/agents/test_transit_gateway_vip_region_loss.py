@@ -240,8 +240,8 @@ def test_manually_changed_table_is_not_overwritten(
         assert cloud.id(VPCS) in outcome.stderr
         assert SINGAPORE in outcome.stderr
     repaired = half_done.monitor("n2", on_drift="repair", create_routes="true")
-    assert repaired.code == OK
-    assert cloud.targets() == cloud.wanted("n2")
+    assert repaired.code == (DEGRADED if changed else OK)
+    assert cloud.targets() == cloud.wanted("n2") | ({VPCS: changed} if changed else {})
 
 
 def test_deferred_routes_wait_while_another_node_is_active(vip: Runner, cloud: Transit) -> None:

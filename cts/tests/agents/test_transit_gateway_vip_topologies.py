@@ -50,7 +50,7 @@ def chained(chain: Transit) -> Iterator[Runner]:
 
 
 def test_regions_two_hops_away_are_found(chained: Runner, chain: Transit) -> None:
-    chain.set_target(f"{SINGAPORE}/hub/vpcs", BLACKHOLE)
+    chain.set_target(f"{SINGAPORE}/hub/vpcs", chain.attachment(SINGAPORE, "vpc"))
     with slowed_answers(chain):
         started = chained.start("n2", ip=BOTH, api_timeout="10s")
     assert (started.code, started.stderr) == (OK, "")
@@ -69,7 +69,7 @@ def test_region_behind_an_unreachable_one_is_written(chained: Runner, chain: Tra
     assert chained.start("n2").code == OK
     assert chained.stop("n2").code == OK
     chain.reset()
-    chain.set_target(f"{SINGAPORE}/hub/vpcs", BLACKHOLE)
+    chain.set_target(f"{SINGAPORE}/hub/vpcs", chain.attachment(SINGAPORE, "vpc"))
     chain.lab.fault("ec2", "hang", region=TOKYO)
     started = chained.start("n2")
     assert started.code == OK
@@ -299,7 +299,8 @@ def test_region_without_a_path_is_reported(hall: Runner, halls: Transit) -> None
 @pytest.mark.parametrize("table", [f"{TOKYO}/edge/vpcs", f"{OSAKA}/hub/vpcs"])
 def test_repair_of_a_gateway_on_a_long_path(hall: Runner, halls: Transit, table: str) -> None:
     assert hall.start("n1").code == OK
-    halls.set_target(table, BLACKHOLE)
+    region, gateway, _ = table.split("/")
+    halls.set_target(table, joined(halls, region, gateway, "side" if region == TOKYO else "far"))
     seen = hall.monitor("n1")
     assert seen.code == DEGRADED
     assert halls.id(table) in seen.stderr
