@@ -35,6 +35,9 @@ is_resolved(const struct ocf_ctx *ctx, const struct zone *z)
 int
 checks_leftover(const struct record *r, const struct zone *z, struct err *e)
 {
+    const struct addr *own = &r->wanted[FAMILY_IPV6].items[0];
+    struct netif_hit hit;
+
     for (enum family f = 0; f < FAMILIES; f++) {
         if (r->value.word != VALUE_ADDRESSES && r->wanted[f].n == 0 && z->of[f] != NULL) {
             (void)err_set(e, ERR_PARAM_LOCAL, "%s record %.200s in %s points elsewhere",
@@ -43,6 +46,14 @@ checks_leftover(const struct record *r, const struct zone *z, struct err *e)
             return err_advise(e, "assign an %s address, or delete it",
                               f == FAMILY_IPV4 ? "IPv4" : "IPv6");
         }
+    }
+    /* AWS lists the address even if IPv6 is turned off in the operating system. */
+    if (r->value.word != VALUE_ADDRESSES && z->of[FAMILY_IPV6] != NULL &&
+        netif_has_addr(own, 0, &hit, NULL) == 0) {
+        (void)err_set(e, ERR_PARAM_LOCAL, "%s has an AAAA record, but this node lacks %s", r->host,
+                      ADDR_TEXT(own));
+        e->clients = CLIENTS_SOME_LOST;
+        return err_advise(e, "enable IPv6, or delete it");
     }
     return 0;
 }

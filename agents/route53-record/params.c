@@ -66,11 +66,26 @@ const struct param record_rows[] = {
      .longdesc = {"private or public: the first private or public IPv4 address of the "
                   "interface, and its first IPv6 address if it has one. Or a list of "
                   "addresses. IPv4 addresses are written to the A record, IPv6 addresses "
-                  "to the AAAA record. A record type without an address is not changed.",
+                  "to the AAAA record. A record type without an address is not changed. "
+                  "See also create_aaaa.",
                   "private または public: インターフェイスの最初のプライベートまたは"
                   "パブリック IPv4 アドレスと、あれば最初の IPv6 アドレス。またはアドレスの"
                   "一覧。IPv4 アドレスは A レコードに、IPv6 アドレスは AAAA レコードに"
-                  "設定します。該当アドレスが無いタイプのレコードは変更しません。"}},
+                  "設定します。該当アドレスが無いタイプのレコードは変更しません。"
+                  "create_aaaa も参照してください。"}},
+    {.name = "create_aaaa",
+     .type = PARAM_BOOLEAN,
+     .flags = PARAM_RELOADABLE,
+     .default_text = "false",
+     .offset = offsetof(struct record, create_aaaa),
+     .shortdesc = {"Create a missing AAAA record", "AAAA レコードがなければ作成する"},
+     .longdesc = {"With value=private or public, create a missing AAAA record for the IPv6 "
+                  "address of the interface. Otherwise only an existing one is updated, unless "
+                  "neither the interface nor the name has an IPv4 address.",
+                  "value が private または public の場合に、AAAA レコードがなければ"
+                  "インターフェイスの IPv6 アドレスで作成します。false の場合は既存のレコードの"
+                  "更新だけを行います (インターフェイスにも名前にも IPv4 アドレスがない場合を"
+                  "除く)。"}},
     {.name = "ttl",
      .type = PARAM_DURATION,
      .flags = PARAM_RELOADABLE | PARAM_TUNING,

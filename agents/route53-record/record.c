@@ -47,6 +47,17 @@ find_set(const struct record *r, struct zone *z, enum family f, struct err *e)
 }
 
 /*
+ * Return true if a missing AAAA record is to be created. An IPv6 address of the interface is no
+ * reason for that, because the service may not listen there. A name without IPv4 needs the record.
+ */
+static bool
+wants_new_aaaa(const struct record *r, const struct zone *z)
+{
+    return r->create_aaaa || r->value.word == VALUE_ADDRESSES ||
+           (r->wanted[FAMILY_IPV4].n == 0 && z->of[FAMILY_IPV4] == NULL);
+}
+
+/*
  * Return true if the agent writes the record of this address family. If set_identifier is set, the
  * record must already exist. The agent cannot create such a record, because it does not know the
  * routing policy, such as the weight.
@@ -54,7 +65,9 @@ find_set(const struct record *r, struct zone *z, enum family f, struct err *e)
 static bool
 is_managed(const struct record *r, const struct zone *z, enum family f)
 {
-    return r->wanted[f].n > 0 && (z->of[f] != NULL || r->set_identifier == NULL);
+    bool may_create = r->set_identifier == NULL && (f == FAMILY_IPV4 || wants_new_aaaa(r, z));
+
+    return r->wanted[f].n > 0 && (z->of[f] != NULL || may_create);
 }
 
 /*
@@ -148,6 +161,9 @@ read_zone(struct ocf_ctx *ctx, struct zone *z, struct err *e)
     if (r->value.word != VALUE_ADDRESSES &&
         (is_managed(r, z, FAMILY_IPV4) || is_managed(r, z, FAMILY_IPV6))) {
         return 0;
+    }
+    if (r->value.word != VALUE_ADDRESSES && r->set_identifier == NULL) {
+        return checks_leftover(r, z, e); /* the name has only IPv4, and the node only IPv6 */
     }
     for (enum family f = 0; f < FAMILIES; f++) {
         if (r->wanted[f].n > 0 && !is_managed(r, z, f)) {

@@ -40,6 +40,7 @@ struct record {
     const char *zone;
     int visibility; /* a value of enum zone_visibility */
     struct param_addresses value;
+    bool create_aaaa;
     uint64_t ttl_ms;
     const char *set_identifier;
     const char *interface;
@@ -220,7 +221,7 @@ enum ocf_state checks_by_depth(struct ocf_ctx *ctx, struct err *why);
  * \brief Check for an A or AAAA record that this node cannot update
  *
  * For example, a node without an IPv6 address leaves the AAAA record unchanged, so that record
- * still points to another node.
+ * still points to another node. The same is reported if only AWS knows the node's IPv6 address.
  *
  * \return 0; -ERR_PARAM_LOCAL if there is such a record
  */

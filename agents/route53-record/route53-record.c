@@ -52,7 +52,7 @@ acquire(struct ocf_ctx *ctx, bool rewrite, struct err *e)
         struct err leftover;
 
         if (checks_leftover(r, &r->zones[i], &leftover) < 0) {
-            ocf_warn(ctx, "started, but some clients may reach another node", &leftover);
+            ocf_warn(ctx, "started, but some clients may not reach this node", &leftover);
         }
     }
     return result;

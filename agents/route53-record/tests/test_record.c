@@ -368,7 +368,7 @@ record_read_values_of_the_node(void **state)
         fake_script(f, &cases[i].v4, 1);
         fake_script(f, &cases[i].v6, 1);
         if (cases[i].rc == 0) {
-            FAKE_SCRIPT(f, HAS("Z1", THEIRS));
+            FAKE_SCRIPT(f, HAS("Z1", THEIRS THEIRS6));
         }
         rc = link_read(&n->ctx, &n->why);
         assert_int_equal(rc, cases[i].rc);

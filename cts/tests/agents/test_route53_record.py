@@ -241,11 +241,32 @@ def test_probe_without_a_start_makes_no_request(name: Runner) -> None:
 
 
 def test_record_that_does_not_exist_is_created(name: Runner, cloud: HostedZones) -> None:
-    fresh = name.start("n2", name="New.Corp.Example.")
+    fresh = name.start("n2", name="New.Corp.Example.", create_aaaa="true")
     assert fresh.code == OK
     found = cloud.sets(cloud.zone(), f"new.{ZONE}")
     assert {each["Type"]: each["TTL"] for each in found} == {"A": 10, "AAAA": 10}
     assert cloud.values(name=f"new.{ZONE}") == cloud.ours("n2")
+
+
+def test_aaaa_record_is_not_created_unasked(name: Runner, cloud: HostedZones) -> None:
+    for node in ("n1", "n2"):
+        assert name.start(node, name=WEB).code == OK
+        assert name.monitor(node, name=WEB, depth=10, on_drift="repair").code == OK
+        assert cloud.values(name=WEB) == {"A": cloud.ours(node)["A"]}
+
+
+def test_aaaa_record_of_a_node_without_ipv6_is_reported(name: Runner, cloud: HostedZones) -> None:
+    (own,) = cloud.ours("n2")["AAAA"]
+    found = cloud.addresses("n2")[own]
+    address = (f"{own}/{found['prefixlen']}", "dev", found["ifname"])
+    cloud.lab.exec("n2", "ip", "address", "del", *address)
+    try:
+        checked, started = name("n2", "validate-all", depth=10), name.start("n2")
+    finally:
+        cloud.lab.exec("n2", "ip", "address", "add", *address, "nodad")
+    assert (checked.code, started.code) == (WRONG_HERE, OK)
+    assert all(f"this node lacks {own}" in each.stderr for each in (checked, started))
+    assert cloud.values() == cloud.ours("n2")
 
 
 @pytest.mark.parametrize(
@@ -280,7 +301,7 @@ def test_public_value(name: Runner, cloud: HostedZones, machines: Lab) -> None:
     )
     public = {"zone_visibility": "public", "value": "public"}
     assert name.start("n2", **public).code == OK
-    assert cloud.values(private=False) == {"A": [allocated["PublicIp"]], "AAAA": [eni.ip6]}
+    assert cloud.values(private=False) == {"A": [allocated["PublicIp"]]}
     assert name.monitor("n2", **public).code == OK
 
 
@@ -293,12 +314,14 @@ def test_public_value_without_a_public_address_warns(name: Runner, cloud: Hosted
         if "AssociationId" in address:
             association = {"AssociationId": address["AssociationId"]}
             cloud.lab.control.aws(REGION, "ec2", "DisassociateAddress", **association)
-    started = name.start("n2", **public)
+    refused = name.start("n2", **public)
+    assert (refused.code, writes(refused)) == (WRONG_HERE, 0), "no record would lead here"
+    started = name.start("n2", create_aaaa="true", **public)
     assert started.code == OK
     assert set(cloud.values(private=False)) == {"A", "AAAA"}
     (warning,) = started.stderr.splitlines()
     assert warning.startswith(
-        "WARNING: started, but some clients may reach another node: A record "
+        "WARNING: started, but some clients may not reach this node: A record "
     )
 
 
@@ -307,7 +330,7 @@ def test_wildcard_name(name: Runner, cloud: HostedZones) -> None:
     assert name.start("n1", **wild).code == OK
     moved = name.start("n2", **wild)
     assert (moved.code, writes(moved)) == (OK, 1)
-    assert cloud.values(name=f"\\052.apps.{ZONE}") == cloud.ours("n2")
+    assert cloud.values(name=f"\\052.apps.{ZONE}") == {"A": cloud.ours("n2")["A"]}
     escaped = name.monitor("n2", name="\\052.apps.corp.example.")
     assert (escaped.code, writes(escaped)) == (OK, 0)
 

@@ -69,7 +69,6 @@ def test_record_of_a_node_and_clients_without_the_zone_are_named(account):
     assert "clients in 10.9.0.0/16 are not served" in said
     assert "not checked that the clients in 172.16.0.0/24" in said
     assert "clients in 10.0.2.0/24" not in said
-    assert "opened only for IPv4" in said
 
 
 def test_address_that_the_gateway_leads_elsewhere_is_refused(account, undo):

@@ -64,9 +64,6 @@ check_resolution() (
             note "It was not checked that the clients in $network can resolve $host. Their VPC needs the zone $dns_zone; other networks need an inbound endpoint of Route 53 Resolver."
         fi
     done
-    if [ -n "$ports" ] && [ -z "$ip" ] && ! is_inside "$clients" ::/0 && is_inside "$(pick 2 addresses "$(first 5 nodes)")" ::/0; then
-        note "$host also gets the IPv6 address of the node, but the ports are opened only for IPv4. If clients have IPv6, add those networks to --clients."
-    fi
 )
 
 want_record() (
