@@ -10,10 +10,29 @@
 
 #define RELEASE_REMOTE_MS 10000 /* maximum wait for AWS, so that the stop does not time out */
 
+/*
+ * Check whether the stop cannot know what to release. Pacemaker passes no parameters for a deleted
+ * resource that only a probe has seen, and a probe stores none.
+ */
+static bool
+lacks_parameters(const struct ocf_ctx *ctx)
+{
+    bool needs_any = false;
+
+    for (struct param_walk w = {.table = ctx->agent->metadata.tables}; param_next(&w);) {
+        if (getenv(w.variable) != NULL) {
+            return false;
+        }
+        needs_any = needs_any || w.p->unique_group != NULL;
+    }
+    return needs_any;
+}
+
 int
 ocf_stop(struct ocf_ctx *ctx)
 {
     const struct deadline whole = ctx->deadline;
+    const bool is_blind = lacks_parameters(ctx);
     struct err e = {0};
     int rc = ctx->agent->release_local(ctx, &e);
     bool is_stopped = rc >= 0;
@@ -22,7 +41,7 @@ ocf_stop(struct ocf_ctx *ctx)
         no_memory_exits_with(PCMK_OCF_OK); /* Pacemaker fences a node after a failed stop */
         ocf_forget_unknown(ctx);
     }
-    if (is_stopped && ctx->agent->release_remote != NULL) {
+    if (is_stopped && !is_blind && ctx->agent->release_remote != NULL) {
         ctx->deadline = deadline_cap(ctx->deadline, RELEASE_REMOTE_MS);
         rc = ctx->agent->release_remote(ctx, &e);
     }
@@ -36,6 +55,12 @@ ocf_stop(struct ocf_ctx *ctx)
     ctx->deadline = whole;
     ocf_follow_connections(ctx);
     ocf_entry_drop(ctx, OCF_PARAMS_KEY);
-    log_notice("stop: released");
+    if (is_blind) {
+        (void)err_set(&e, ERR_PARAM, "the stop got no parameters, and none are stored");
+        (void)err_advise(&e, "remove its address or service by hand");
+        ocf_warn(ctx, "may still be active", &e);
+    } else {
+        log_notice("stop: released");
+    }
     return PCMK_OCF_OK;
 }

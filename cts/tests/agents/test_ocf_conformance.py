@@ -328,6 +328,13 @@ def test_stop_without_parameters_releases_what_was_started(runner: Runner) -> No
     assert runner.probe("n1").code == NOT_RUNNING
 
 
+def test_stop_without_any_known_parameters_warns(runner: Runner, agent: str) -> None:
+    """The resource was deleted after a probe had found it active, and a probe stores nothing."""
+    stopped = runner.stop("n1", instance="deleted", **dict.fromkeys(runner.parameters))
+    has_warned = "WARNING: may still be active: the stop got no parameters" in stopped.stderr
+    assert (stopped.code, has_warned) == (OK, agent != "instance-health")
+
+
 # For each agent, a valid value that names something other than REQUIRED does.
 CHANGED = {
     "elastic-ip": {"public_ip": "203.0.113.77"},
