@@ -2,6 +2,8 @@
 /* Read and change which network interface the Elastic IP is associated with. */
 #include "association.h"
 
+#include "cluster/resources.h"
+#include "ocf/rivals.h"
 #include "vip/not_checked.h"
 
 #include <stdio.h>
@@ -100,6 +102,88 @@ association_find_displaced(struct ocf_ctx *ctx, struct addr *ret)
         not_checked(ctx, "public address that a start would replace", &e);
     }
     return rc == 1;
+}
+
+/* --- other resources ------------------------------------------------------------------------- */
+
+enum sameness { SAME, DIFFERENT, NOT_KNOWN };
+
+/* Compare the Elastic IP of a rival with this one. Before a read, only the parameters are known. */
+static enum sameness
+compare_elastic_ip(const struct elastic_ip *p, const struct rival *r)
+{
+    bool is_read = p->now.allocation_id[0] != '\0';
+    const char *id = is_read ? p->now.allocation_id : p->allocation_id;
+    const struct addr *public_ip = is_read ? &p->now.public_ip : &p->public_ip;
+
+    if (id[0] != '\0' && rival_parameter(r, "allocation_id")[0] != '\0') {
+        return rival_covers(r, "allocation_id", id) ? SAME : DIFFERENT;
+    }
+    if (public_ip->family != 0 && rival_parameter(r, "public_ip")[0] != '\0') {
+        return rival_lists_address(r, "public_ip", public_ip) ? SAME : DIFFERENT;
+    }
+    return NOT_KNOWN;
+}
+
+/* Find the private address that two parameters select on this node. The family is 0 if unknown. */
+static struct addr
+private_ip_of(struct ocf_ctx *ctx, const char *private_ip, const char *interface)
+{
+    struct instance_nic nic = {0};
+    struct addr found = {0};
+    struct err ignored = {0};
+    bool is_found = false;
+
+    if (private_ip[0] != '\0') {
+        is_found = param_parse_address(private_ip, &found);
+    } else if (ocf_nic(ctx, interface[0] == '\0' ? NULL : interface, &nic, &ignored) == 0) {
+        is_found =
+            instance_primary_ip(&ctx->client.instance, &nic, ctx->deadline, &found, &ignored) == 0;
+    }
+    return is_found ? found : (struct addr){0};
+}
+
+/*
+ * A validation speaks only for a new resource, which may later run on any node. For the configured
+ * ones, the checks have the finding elastic-ips-collide.
+ */
+static bool
+shares_private_ip(struct ocf_ctx *ctx, struct rival *r, const void *arg)
+{
+    const struct elastic_ip *p = ctx->params;
+    bool can_meet = ctx->operation == OCF_OP_VALIDATE ? resource_find(r->cib, ctx->instance) == NULL
+                                                      : r->is_here;
+    struct addr own = p->private_ip;
+    struct addr other;
+
+    (void)arg;
+    if (!rival_is(r, "elastic-ip") || !can_meet || compare_elastic_ip(p, r) != DIFFERENT) {
+        return false;
+    }
+    if (own.family == 0) {
+        own = private_ip_of(ctx, "", p->interface == NULL ? "" : p->interface);
+    }
+    other = private_ip_of(ctx, rival_parameter(r, "private_ip"), rival_parameter(r, "interface"));
+    return own.family != 0 && addr_equal(&own, &other);
+}
+
+int
+association_check_rivals(struct ocf_ctx *ctx, struct err *e)
+{
+    char id[RIVAL_ID_MAX];
+
+    if (!rivals_find(ctx, shares_private_ip, NULL, id)) {
+        return 0;
+    }
+    (void)err_set(e, ERR_PARAM_LOCAL, "would replace the Elastic IP of %s", id);
+    return err_advise(e, "set private_ip to another address of the interface");
+}
+
+static bool
+is_held(struct ocf_ctx *ctx, const struct link *l, struct rival *r)
+{
+    return rival_is(r, "elastic-ip") && compare_elastic_ip(ctx->params, r) == SAME &&
+           r->is_here == (l->fit == LINK_RIGHT || l->fit == LINK_DRIFTED);
 }
 
 /* --- the link -------------------------------------------------------------------------------- */
@@ -244,5 +328,8 @@ settle(struct ocf_ctx *ctx, const struct link *l, enum link_change change, struc
     }
 }
 
-const struct link_ops association_links = {
-    .read = read_association, .call = call, .settle = settle, .shown_by_imds = shown_by_imds};
+const struct link_ops association_links = {.read = read_association,
+                                           .call = call,
+                                           .settle = settle,
+                                           .is_held = is_held,
+                                           .shown_by_imds = shown_by_imds};

@@ -32,6 +32,15 @@ extern const struct link_ops association_links;
  */
 bool association_find_displaced(struct ocf_ctx *ctx, struct addr *ret);
 
+/*!
+ * \brief Check that no rival (ocf/rivals.h) has another Elastic IP on the same private address
+ *
+ * A private address has only one Elastic IP, and AWS replaces it without an error.
+ *
+ * \return 0 or -ERR_PARAM_LOCAL
+ */
+int association_check_rivals(struct ocf_ctx *ctx, struct err *e) OCF_MUST_CHECK;
+
 /*! \brief Find the private address of the association. Returns false if that needs a request. */
 bool association_known_private_ip(struct ocf_ctx *ctx, struct addr *ret);
 

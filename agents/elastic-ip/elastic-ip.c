@@ -51,7 +51,9 @@ check(struct ocf_ctx *ctx, struct err *e)
     if (p->allocation_id[0] == '\0' && p->public_ip.family == 0) {
         return err_set(e, ERR_PARAM, "allocation_id or public_ip is required, none is set");
     }
-    return ocf_check_interface(ctx, p->interface, e);
+    TRY(ocf_check_interface(ctx, p->interface, e));
+    /* A failed start can stop the rest of a group, so pcs must be able to refuse the resource. */
+    return ctx->operation == OCF_OP_VALIDATE ? association_check_rivals(ctx, e) : 0;
 }
 
 static void
@@ -74,7 +76,8 @@ acquire(struct ocf_ctx *ctx, bool rewrite, struct err *e)
     const struct elastic_ip *p = ctx->params;
     const struct param_addresses sources = sources_of(p);
 
-    if (replies_check_start(ctx, &sources, &p->nic, e) < 0 || active_marker_set(ctx, e) < 0) {
+    if (association_check_rivals(ctx, e) < 0 ||
+        replies_check_start(ctx, &sources, &p->nic, e) < 0 || active_marker_set(ctx, e) < 0) {
         return OCF_ACQUIRE_FAILED;
     }
     return link_take(ctx, rewrite, e);

@@ -117,7 +117,7 @@ restore_local(struct ocf_ctx *ctx)
 static int
 release_local(struct ocf_ctx *ctx, struct err *e)
 {
-    const struct vip_params *v = &((struct route_table_vip *)ctx->params)->vip;
+    struct vip_params *v = &((struct route_table_vip *)ctx->params)->vip;
     int rc = 0;
 
     known_routes_drop(ctx);

@@ -183,8 +183,11 @@ read_routes(struct ocf_ctx *ctx, struct err *e)
     return 0;
 }
 
-const struct link_ops route_table_links = {
-    .read = read_routes, .call = route_call, .settle = route_settle, .plural = "routes"};
+const struct link_ops route_table_links = {.read = read_routes,
+                                           .call = route_call,
+                                           .settle = route_settle,
+                                           .is_held = route_is_held,
+                                           .plural = "routes"};
 
 static int
 report_no_route(const struct link *l, struct err *e)

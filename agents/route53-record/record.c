@@ -9,6 +9,7 @@
 #include "record.h"
 
 #include "base/log.h"
+#include "ocf/rivals.h"
 
 #include <stdio.h>
 
@@ -236,6 +237,65 @@ verify(struct ocf_ctx *ctx, enum ocf_state local, struct err *why)
     return state;
 }
 
+/* --- other resources ------------------------------------------------------------------------- */
+
+static bool
+is_in_zone(struct ocf_ctx *ctx, const struct zone *z, const struct rival *other)
+{
+    const struct record *r = ctx->params;
+    const char *visibility = rival_parameter(other, "zone_visibility");
+    struct route53_zone shown = {.is_private = r->visibility != ZONE_PUBLIC && z == r->zones};
+
+    if (rival_parameter(other, "hosted_zone_id")[0] != '\0') {
+        return rival_covers(other, "hosted_zone_id", z->id);
+    }
+    if (r->zone == NULL &&
+        route53_get_zone(&ctx->client.session, z->id, "", &shown,
+                         deadline_cap(ctx->deadline, r->aws.client.api_timeout_ms),
+                         &(struct err){0}) < 0) {
+        return false;
+    }
+    return strcasecmp(visibility, "both") == 0 ||
+           shown.is_private == (strcasecmp(visibility, "public") != 0);
+}
+
+/* Private zones of different VPCs can have one name, so the value must confirm the rival. */
+static bool
+leads_to_rival(const struct ocf_ctx *ctx, const struct addr_list *values, struct rival *other)
+{
+    const char *value = rival_parameter(other, "value");
+
+    if (value[0] == '\0' || strcasecmp(value, "private") == 0) {
+        return cluster_node_address_among(rival_node(ctx, other), values->items, values->n)
+                   .family != 0;
+    }
+    return strcasecmp(value, "public") == 0 ||
+           (values->n > 0 && rival_lists_address(other, "value", &values->items[0]));
+}
+
+static bool
+is_held(struct ocf_ctx *ctx, const struct link *l, struct rival *other)
+{
+    const struct record *r = ctx->params;
+    const struct zone *z = &r->zones[l->index];
+    char host[DNS_NAME_MAX];
+
+    if (!rival_is(other, "route53-record") ||
+        !dns_name_canonical(rival_parameter(other, "name"), host) || strcmp(host, r->host) != 0 ||
+        strcmp(rival_parameter(other, "set_identifier"),
+               r->set_identifier == NULL ? "" : r->set_identifier) != 0) {
+        return false;
+    }
+    for (enum family f = 0; f < FAMILIES; f++) {
+        if (is_managed(r, z, f) && z->of[f] != NULL &&
+            (fit_of(r, z, f) == LINK_ELSEWHERE || ctx->operation == OCF_OP_STOP) &&
+            leads_to_rival(ctx, &z->of[f]->values, other)) {
+            return is_in_zone(ctx, z, other);
+        }
+    }
+    return false;
+}
+
 /* --- writing --------------------------------------------------------------------------------- */
 
 /*
@@ -306,6 +366,7 @@ const struct link_ops record_links = {
     .call = call,
     .settle = settle,
     .verify = verify,
+    .is_held = is_held,
     .plural = "zones",
     .instead_of_dry_run = "asked to change a record that does not exist",
 };

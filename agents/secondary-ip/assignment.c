@@ -5,6 +5,7 @@
  */
 #include "assignment.h"
 
+#include "ocf/rivals.h"
 #include "vip/known_ids.h"
 
 /*
@@ -169,8 +170,23 @@ settle(struct ocf_ctx *ctx, const struct link *l, enum link_change change, struc
     }
 }
 
+static bool
+is_held(struct ocf_ctx *ctx, const struct link *l, struct rival *r)
+{
+    const struct secondary *s = ctx->params;
+
+    for (size_t i = l->index; i < s->vip.addresses.n; i++) {
+        if (is_in_link(s, l->index, i) &&
+            rival_lists_address(r, "ip", &s->vip.addresses.items[i])) {
+            return rival_is(r, "secondary-ip") && r->is_here == (l->fit == LINK_RIGHT);
+        }
+    }
+    return false;
+}
+
 const struct link_ops assignment_links = {.read = read_owners,
                                           .call = call,
                                           .settle = settle,
+                                          .is_held = is_held,
                                           .shown_by_imds = shown_by_imds,
                                           .instead_of_dry_run = "asked for a loopback address"};

@@ -75,7 +75,7 @@ restore_local(struct ocf_ctx *ctx)
 static int
 release_local(struct ocf_ctx *ctx, struct err *e)
 {
-    const struct secondary *s = ctx->params;
+    struct secondary *s = ctx->params;
 
     return vip_remove(ctx, &s->vip, e);
 }

@@ -32,8 +32,11 @@ read_links(struct ocf_ctx *ctx, struct err *e)
     return 0;
 }
 
-const struct link_ops takeover_links = {
-    .read = read_links, .call = route_call, .settle = plan_settle, .plural = "routes"};
+const struct link_ops takeover_links = {.read = read_links,
+                                        .call = route_call,
+                                        .settle = plan_settle,
+                                        .is_held = route_is_held,
+                                        .plural = "routes"};
 
 /*
  * Remove the cached inventory of each region that has a wrong route or a problem, because the

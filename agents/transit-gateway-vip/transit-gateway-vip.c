@@ -123,7 +123,7 @@ restore_local(struct ocf_ctx *ctx)
 static int
 release_local(struct ocf_ctx *ctx, struct err *e)
 {
-    const struct takeover *t = ctx->params;
+    struct takeover *t = ctx->params;
     int rc = 0;
 
     deferred_drop(ctx);

@@ -390,6 +390,8 @@ run_action(const struct ocf_agent *agent, enum ocf_operation operation, struct d
         ocf_adopt_environment(&ctx);
         validation_adopt_parameters();
     }
+    /* pcs validates without a PATH, and the default of libc lacks Pacemaker's tools. */
+    (void)setenv("PATH", "/usr/sbin:/usr/bin:/sbin:/bin", 0);
     cache_open(&ctx.cache, getenv("HA_RSCTMP"));
     ctx.client = (struct aws_client){.options = &ctx.aws_params->client, .cache = &ctx.cache};
     ocf_hold_repeated_warning(&ctx);

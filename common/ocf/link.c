@@ -44,7 +44,7 @@
 #include "aws/ec2.h"
 #include "base/array.h"
 #include "base/log.h"
-#include "ocf/agent.h"
+#include "ocf/rivals.h"
 
 #include <stdio.h>
 
@@ -458,6 +458,7 @@ link_take(struct ocf_ctx *ctx, bool rewrite, struct err *e)
 int
 link_release(struct ocf_ctx *ctx, struct err *e)
 {
+    rivals_spare_links(ctx);
     return lead_away(ctx, LINK_RELEASE, e);
 }
 

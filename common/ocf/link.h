@@ -15,6 +15,7 @@
  */
 
 struct ocf_ctx;
+struct rival;
 
 enum link_fit {
     LINK_RIGHT,     /* leads to this node */
@@ -41,6 +42,7 @@ struct link {
     char container[AWS_ID_MAX];  /* the route table or hosted zone that has the link */
     struct addr address;         /* the destination of a route */
     char target[AWS_ID_MAX];     /* the target that leads toward this node */
+    char shown[AWS_ID_MAX];      /* the instance to which a route leads now, or else its target */
     struct aws_session *session; /* set if the link is in another region or account */
     size_t index;                /* the agent's own number for the link */
 };
@@ -88,6 +90,9 @@ struct link_ops {
      * May be NULL.
      */
     enum ocf_state (*verify)(struct ocf_ctx *ctx, enum ocf_state local, struct err *why);
+
+    /*! Returns whether a link is that of another resource (see rivals.h), and leads to it. */
+    bool (*is_held)(struct ocf_ctx *ctx, const struct link *l, struct rival *r);
 
     const char *plural;             /* what the links are called in messages, such as "routes" */
     const char *instead_of_dry_run; /* describes the call that replaces a dry run, or NULL */

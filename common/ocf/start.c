@@ -22,6 +22,7 @@
 #include "ocf/actions.h"
 #include "ocf/copy_guard.h"
 #include "ocf/region_guard.h"
+#include "ocf/rivals.h"
 
 #include <crm/common/results.h>
 #include <sys/param.h>
@@ -138,6 +139,7 @@ acquire_if_due(struct ocf_ctx *ctx, struct start *s, enum ocf_state local, struc
     }
     TRY(s->n_acquires == 0 ? ocf_refuse_in_copy(ctx, why) : 0);
     TRY(ocf_ask_guard(ctx, why));
+    TRY(s->n_acquires == 0 ? rivals_check_links(ctx, why) : 0);
     now_ms = deadline_now_ms(ctx->deadline);
     if (s->n_acquires == 0) {
         ocf_follow_connections(ctx); /* packets may arrive long before a read shows the change */

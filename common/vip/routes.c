@@ -7,6 +7,7 @@
 #include "vip/routes.h"
 
 #include "base/log.h"
+#include "ocf/rivals.h"
 #include "vip/not_checked.h"
 #include "vip/replies.h"
 #include "vip/source_dest.h"
@@ -85,6 +86,8 @@ route_add_link(struct ocf_ctx *ctx, struct link *l, const struct ec2_route *show
     } else {
         l->fit = shown->blackhole ? LINK_DRIFTED : LINK_RIGHT;
     }
+    (void)snprintf(l->shown, sizeof(l->shown), "%.*s", AWS_ID_MAX - 1,
+                   shown->instance_id[0] == '\0' ? shown->target : shown->instance_id);
     l->advice = "run crm_resource --force-start";
     /* The exit reason leaves out a target in parentheses if there is no room for it. */
     if (shown->blackhole) {
@@ -93,6 +96,25 @@ route_add_link(struct ocf_ctx *ctx, struct link *l, const struct ec2_route *show
         link_add(ctx, l, l->region == NULL ? "%s routes %s to %s" : "%s misroutes %s (to %s)",
                  l->container, CIDR_TEXT(&l->address), target);
     }
+}
+
+/* The destination alone proves nothing, because other tables and VPCs may route it elsewhere. */
+bool
+route_is_held(struct ocf_ctx *ctx, const struct link *l, struct rival *r)
+{
+    struct aws_session *session = l->session == NULL ? &ctx->client.session : l->session;
+    bool spans_regions = rival_is(r, "transit-gateway-vip");
+
+    if (l->indirect || r->is_here || !(spans_regions || rival_is(r, "route-table-vip")) ||
+        !(rival_lists_address(r, "ip", &l->address) ||
+          rival_lists_address(r, "cidr_routes", &l->address)) ||
+        !rival_covers(r, "route_tables", l->container)) {
+        return false;
+    }
+    if (resource_id_is(l->shown, "tgw")) {
+        return spans_regions && rival_covers(r, "regions", session->region);
+    }
+    return resource_id_is(l->shown, "i") && strcmp(rival_instance(ctx, r, session), l->shown) == 0;
 }
 
 /*

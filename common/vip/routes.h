@@ -58,6 +58,9 @@ void route_add_link(struct ocf_ctx *ctx, struct link *l, const struct ec2_route 
 void route_call(struct ocf_ctx *ctx, const struct link *l, enum link_change change, bool dry_run,
                 struct aws_call *ret);
 
+/*! \brief The callback is_held() of struct link_ops. */
+bool route_is_held(struct ocf_ctx *ctx, const struct link *l, struct rival *r);
+
 /*!
  * \brief The callback settle() of struct link_ops: request a new read if the route or its table was
  *        deleted after the last read

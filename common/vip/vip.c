@@ -8,6 +8,7 @@
 #include "base/log.h"
 #include "base/state.h"
 #include "ocf/active_marker.h"
+#include "ocf/rivals.h"
 
 #include <stdio.h>
 
@@ -273,12 +274,13 @@ vip_restore(struct ocf_ctx *ctx, struct vip_params *v, const struct instance_nic
 }
 
 int
-vip_remove(struct ocf_ctx *ctx, const struct vip_params *v, struct err *e)
+vip_remove(struct ocf_ctx *ctx, struct vip_params *v, struct err *e)
 {
     int first = 0;
 
     if (adds_addresses(v)) {
         active_marker_drop(ctx);
+        rivals_spare_addresses(ctx, &v->addresses);
     } else {
         active_marker_remove(ctx);
     }

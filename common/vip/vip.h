@@ -94,9 +94,11 @@ bool vip_restore(struct ocf_ctx *ctx, struct vip_params *v, const struct instanc
  * An address with the prefix length of its network, such as /24, may be the node's own primary
  * address. Such an address is removed only if a start or a monitor has recorded it.
  *
+ * An address that a rival uses too (ocf/rivals.h) stays, and is taken out of \p v.
+ *
  * \return 0 or -ERR_SYSTEM
  */
-int vip_remove(struct ocf_ctx *ctx, const struct vip_params *v, struct err *e) OCF_MUST_CHECK;
+int vip_remove(struct ocf_ctx *ctx, struct vip_params *v, struct err *e) OCF_MUST_CHECK;
 
 /*! \brief Print a warning for each address that vip_remove() has kept. */
 void vip_warn_of_left(const struct ocf_ctx *ctx, const struct vip_params *v);

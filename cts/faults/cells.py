@@ -82,7 +82,11 @@ MEMCHECK = Conditions(
     "under valgrind memcheck",
     (
         *("valgrind", "--quiet", "--vgdb=no", f"--log-file={REPORT}.%p", "--trace-children=yes"),
-        *("--leak-check=full", "--show-leak-kinds=definite,indirect"),
+        *(
+            "--trace-children-skip=*/cibadmin",
+            "--leak-check=full",
+            "--show-leak-kinds=definite,indirect",
+        ),
     ),
     slowed=16,
     grace_ms=GRACE_MS,

@@ -48,11 +48,11 @@
     <remedy-ja>IAM で拒否されている場合は、ec2:DescribeRouteTables を許可する</remedy-ja>
   </finding>
   <finding id="elastic-ips-collide" scope="resource" severity="warning" failover="impossible" presumed="yes">
-    <cause>on one node, {resource} and {other} would displace each other, because a private address takes only one Elastic IP</cause>
-    <cause-ja>1 つのプライベートアドレスに関連付けられる Elastic IP は 1 つのため、同じノードでは {resource} と {other} が互いを追い出します</cause-ja>
+    <cause>{resource} cannot start on a node that runs {other}, because a private address takes only one Elastic IP</cause>
+    <cause-ja>1 つのプライベートアドレスに関連付けられる Elastic IP は 1 つのため、{other} が稼働しているノードでは {resource} を起動できません</cause-ja>
     <remedy>give one of them another interface or private_ip</remedy>
     <remedy-ja>どちらかに別の interface または private_ip を設定する</remedy-ja>
-    <page>reference/elastic-ip.md</page>
+    <page>reference/elastic-ip.md#several-elastic-ips</page>
   </finding>
   <finding id="elastic-ip-needs-api" scope="resource" severity="note">
     <cause>a node must reach the EC2 API without the Elastic IP, and an internet gateway serves only nodes with a public address</cause>

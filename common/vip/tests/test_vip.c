@@ -57,7 +57,7 @@ vip_of(const char *first, const char *second)
 }
 
 static int
-remove_all(struct fake *f, const struct vip_params *v)
+remove_all(struct fake *f, struct vip_params *v)
 {
     struct fake_instance_stderr caught;
     struct err e = {0};
@@ -98,7 +98,7 @@ vip_remove_takes_off_what_a_start_put_there(void **state)
 static void
 vip_remove_leaves_an_address_of_the_node(void **state)
 {
-    const struct vip_params v = vip_of(OWN, VIP);
+    struct vip_params v = vip_of(OWN, VIP);
     struct addr vip = address(VIP);
     struct netif_link lo;
     struct err e = {0};
