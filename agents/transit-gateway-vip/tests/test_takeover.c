@@ -544,7 +544,7 @@ takeover_start_warns_if_it_may_not_read_another_region(void **state)
     FAKE_SCRIPT(a.f, TOKYO_IS_RIGHT, {AT(OSAKA), .times = FAKE_ALWAYS, DENIED});
     assert_int_equal(start(&a), 0);
     assert_non_null(strstr(a.output, OSAKA " not updated: IAM denies ec2:Describe"));
-    assert_non_null(strstr(a.output, "allow it in the IAM policy"));
+    assert_non_null(strstr(a.output, "allow it for Resource \"*\""));
 }
 
 static void
