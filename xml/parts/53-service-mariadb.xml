@@ -8,13 +8,17 @@
   <add name="labels" value="mysqld_db_t={directory}/mariadb mysqld_etc_t={directory}/my.cnf mysqld_log_t=/var/log/{name}-mariadb.log"/>
   <add name="labels" value="mysqld_etc_t={directory}/mariadb-tls" if="import"/>
   <add name="restarted" value="{prefix}mariadb"/>
+  <!-- SELinux lets MariaDB create its socket below /run/mysql. Clients rely on the socket of an installed service. -->
+  <set name="has_former_socket" cib="resources//primitive[@id='{prefix}mariadb']//nvpair[@name='socket'][@value='/run/{name}-mariadb/socket']"/>
+  <set name="run_directory" value="/run/mysql/{name}"/>
+  <set name="run_directory" value="/run/{name}-mariadb" if="has_former_socket"/>
   <resource id="{prefix}mariadb" agent="ocf:heartbeat:mysql" group="{group}"
     en="MariaDB runs on the active node only, and knows nothing of the replication." ja="MariaDB は稼働系ノードだけで動き、レプリケーションを意識しない。">
     <param name="binary" value="/usr/bin/mysqld_safe" en="The paths of MariaDB. Its configuration is on the disk, so both nodes have the same." ja="MariaDB のパス。両ノードで同じ設定になるよう、設定ファイルはディスク上に置く。"/>
     <param name="config" value="{directory}/my.cnf"/>
     <param name="datadir" value="{directory}/mariadb"/>
-    <param name="pid" value="/run/{name}-mariadb/pid"/>
-    <param name="socket" value="/run/{name}-mariadb/socket"/>
+    <param name="pid" value="{run_directory}/pid"/>
+    <param name="socket" value="{run_directory}/socket"/>
     <param name="log" value="/var/log/{name}-mariadb.log"/>
     <param name="test_table" value="mysql.global_priv" en="The monitor reads this table as root, through the socket." ja="監視では、ソケット経由で root としてこのテーブルを読む。"/>
     <op name="start" timeout="600s"
@@ -27,7 +31,7 @@
   </resource>
   <file name="my.cnf">
     <line text="[client]"/>
-    <line text="socket = /run/{name}-mariadb/socket"/>
+    <line text="socket = {run_directory}/socket"/>
     <line text="[mysqld]"/>
     <line text="port = {port}"/>
     <line text="character_set_server = utf8mb4" if="!import"/>
@@ -38,5 +42,5 @@
   <step of="node" file="mariadb.sh" rank="7" uses="prefix directory service_user"/>
   <step of="node" file="mariadb-import.sh" rank="8" uses="directory import" if="import"/>
   <step of="cluster" file="mariadb-import.sh" rank="12" uses="directory import"/>
-  <step of="cluster" file="mariadb.sh" rank="50" uses="directory import service_user" en="the database, only if the disk has none" ja="データベースの作成または取り込み (未作成の場合のみ)"/>
+  <step of="cluster" file="mariadb.sh" rank="50" uses="name directory run_directory import service_user" en="the database, only if the disk has none" ja="データベースの作成または取り込み (未作成の場合のみ)"/>
 </part>

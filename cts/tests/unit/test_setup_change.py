@@ -201,6 +201,15 @@ def test_installed_service_keeps_its_name(
     assert empty.values("crm_config//*[@name='web-setup-port']", "value") == ["5432"]
 
 
+def test_only_a_new_mariadb_gets_its_socket_below_run_mysql(empty):
+    options = f"--name web {NET} --service mariadb {DISK} --ip 10.1.0.10"
+    empty.install(options)
+    assert empty.values("resources//nvpair[@name='socket']", "value") == ["/run/mysql/web/socket"]
+    assert "socket = /run/mysql/web/socket\n" in (empty.directory / "my.cnf").read_text()
+    empty.file.write_text(empty.file.read_text().replace("/run/mysql/web/", "/run/web-mariadb/"))
+    assert empty.apply(options) == []
+
+
 def test_new_member_gets_its_place_in_the_group(web):
     web.apply("--name web --secondary-ip 10.0.2.50")
     assert web.values("resources/group/primitive") == ["web-vip", "web-sip", "web-service"]

@@ -201,9 +201,10 @@ def test_rules_follow_the_clients_after_an_abandoned_change_and_after_a_removal(
 
 def test_adopted_mariadb_gets_its_port_and_paths(steps):
     text = 'port = {0}\n# ocf-aws has written the paths below for {1}/\nssl_key = "{1}/k"\nx = "/b/a/c"\n'
-    file = steps.write("disk/my.cnf", text.format(1, "/a"))
-    steps.run("configured=''", *DISK, "cluster/mariadb")
-    assert file.read_text() == text.format(2, file.parent)
+    text += "socket = {2}/socket\n"
+    file = steps.write("disk/my.cnf", text.format(1, "/a", "/run/db-mariadb"))
+    steps.run("configured='' name=db run_directory=/run/mysql/db", *DISK, "cluster/mariadb")
+    assert file.read_text() == text.format(2, file.parent, "/run/mysql/db")
 
 
 def test_adopted_share_gets_its_port_paths_and_user(steps):

@@ -30,6 +30,7 @@ create_database() {
 
 adopt_database() {
     adopt_port "$directory/my.cnf" port
+    sed -i "s|^socket = /run/$name-mariadb/|socket = $run_directory/|" "$directory/my.cnf"
     adopt_paths "$directory/my.cnf" "$(sed -n "s|^$directory_mark\(.*\)/\$|\1|p" "$directory/my.cnf")"
 }
 
