@@ -88,7 +88,7 @@ case $#:${1-} in
     exit 0
     ;;
 1:prepare | 1:hand-over | [12]:switchover | 1:rejoin | 2:standby | [12]:resume | 1:migrate | [34]:copy-data) ;;
-1:repair | 1:secure | 2:reserve-socket | 1:is-restored | 1:check-role | 1:repair-role) ;;
+1:repair | 1:secure | 2:reserve-socket | 1:is-restored | 1:check-role | 1:check-password | 1:missing-programs | 1:repair-role) ;;
 1:release | 1:take-over | 1:discard | 1:may-serve) ;;
 2:release | 2:take-over) [ "$2" = --force ] || usage ;;
 3:plan | 4:can-import | 1:can-hand-over) ;;
@@ -101,7 +101,7 @@ if is_verb; then
     case $1 in rejoin | discard) set -- make-standby "$1" ;; esac
 fi
 case $1 in can-import | copy-data | migrate | repair | reserve-socket) ;; plan) read_settings "$2" ;; *) read_settings ;; esac
-case $1 in prepare | secure | can-hand-over | hand-over | first | standby | make-standby | discard) read_password ;; esac
+case $1 in prepare | secure | can-hand-over | hand-over | first | standby | make-standby | discard | repair-role) read_password ;; esac
 case $1 in
 release | take-over | discard | is-new | begin | may-serve | probe | watch | unwatch)
     [ -n "$remote" ] || fail "$1 is for two regions, but $settings has no remote=."
@@ -131,6 +131,8 @@ resume) if is_verb; then resume_and_wait "${2-}"; else resume "${2-}"; fi ;;
 secure) secure ;;
 is-restored) compare_volumes && echo "$restored" ;;
 check-role) check_role ;;
+check-password) check_password ;;
+missing-programs) missing_programs ;;
 repair-role) repair_role ;;
 reserve-socket) reserve_socket "$2" ;;
 copy-data) copy_data "$2" "$3" "${4-}" ;;

@@ -80,6 +80,32 @@ has_program(const char *id)
     return strcmp(id, "db") == 0 && access(SETTINGS, F_OK) == 0;
 }
 
+/* Only the program postgresql knows which programs its hooks run, and where they are. */
+void
+database_programs_check(const struct xml_node *resource, struct deadline d, struct findings *ret)
+{
+    static const char *const argv[] = {DATABASE_PROGRAM, "missing-programs", NULL};
+    OCF_BUF struct buf answer = BUF_INIT(CIB_OUTPUT_MAX);
+    struct err e = {0};
+    const char *id = resource_id(resource);
+    char *rest = NULL;
+    int rc = 0;
+
+    if (!has_program(id)) {
+        return;
+    }
+    rc = program_run(argv, NULL, cib_deadline(deadline_cap(d, DATABASE_LIMIT_MS)), &answer, &e);
+    rest = answer.data;
+    if (rc != 0) {
+        FINDING(ret, "programs-not-checked", "resource", id, "error",
+                rc < 0 ? e.text : strsep(&rest, "\n"));
+        return;
+    }
+    while (rest != NULL && rest[0] != '\0') {
+        FINDING(ret, "program-missing", "resource", id, "program", strsep(&rest, "\n"));
+    }
+}
+
 /* Get the first line of a command of that program. If it fails, the line is empty. */
 static void
 ask_program(const char *command, struct deadline d, char line[MESSAGE_MAX], struct findings *ret)
@@ -125,6 +151,19 @@ check_role(const struct cib *c, const char *id, const char *active, struct deadl
                         cib_attribute(n, "uname"), "error", line + strlen(unusable));
             }
         }
+    }
+}
+
+static void
+check_password(const char *id, const char *node, struct deadline d, struct findings *ret)
+{
+    char line[MESSAGE_MAX];
+
+    ask_program("check-password", d, line, ret);
+    if (strcmp(line, "rejected") == 0) {
+        FINDING(ret, "replication-password-rejected", "resource", id, "node", node);
+    } else if (strcmp(line, "differs") == 0) {
+        FINDING(ret, "replication-password-differs", "resource", id, "database", node);
     }
 }
 
@@ -176,6 +215,7 @@ check_replication(const struct cib *c, const struct xml_node *resource, const ch
     }
     if (has_program(id)) {
         check_configuration(c, resource, node, d, ret);
+        check_password(id, node, d, ret);
         if (strncmp(buf_str(&answer), "standby,", strlen("standby,")) != 0) {
             check_role(c, id, node, d, ret);
         }

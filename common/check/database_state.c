@@ -19,6 +19,11 @@
 static const char access_query[] = "SELECT 'able' WHERE current_setting('is_superuser')::bool "
                                    "AND current_setting('server_version_num')::int >= 110000 ";
 
+/* Files and defaults keep a value as it was typed. */
+#define IS_UNSAFE(value) value " !~* '^(on|true|yes|1|remote_apply)$' "
+#define RISK_OF(value)                                                                             \
+    "CASE WHEN " value " ~* '^(off|false|no|0)$' THEN 'unsafe' ELSE 'unsafe-if-replicated' END"
+
 /* The first column says what a row is about. */
 static const char state_query[] =
     "SELECT 'role', CASE WHEN pg_is_in_recovery() THEN 'standby' ELSE 'active' END "
@@ -31,27 +36,57 @@ static const char state_query[] =
     "UNION ALL SELECT 'read-only', '' FROM pg_settings WHERE NOT pg_is_in_recovery() "
     "AND name = 'default_transaction_read_only' AND setting = 'on' "
     "AND source IN ('configuration file', 'command line', 'global') "
-    "UNION ALL SELECT CASE setting WHEN 'off' THEN 'unsafe' ELSE 'unsafe-if-replicated' END, name "
-    "FROM pg_settings WHERE name ~ '^(" DATABASE_GUARDS ")$' "
-    "AND setting NOT IN ('on', 'remote_apply') "
-    "AND source IN ('configuration file', 'command line', 'global') "
-    "UNION ALL SELECT 'directory', current_setting('data_directory') || below "
-    "FROM unnest(ARRAY['', '/pg_wal']) below "
-    "UNION ALL SELECT 'directory', path FROM pg_tablespace, pg_tablespace_location(oid) path "
-    "WHERE path LIKE '/%' "
-    "UNION ALL SELECT 'unarchived', '' FROM pg_ls_dir('pg_wal/archive_status') file "
-    "WHERE NOT pg_is_in_recovery() AND current_setting('archive_mode') <> 'off' "
-    "AND file LIKE '%.ready' "
-    "HAVING min((pg_stat_file('pg_wal/archive_status/' || file, true)).modification) "
-    "< now() - interval '2min' "
-    "UNION ALL SELECT 'replayer', pid::text FROM pg_stat_activity WHERE backend_type = 'startup' "
-    "UNION ALL SELECT CASE WHEN pg_is_wal_replay_paused() THEN 'paused' "
-    "WHEN current_setting('recovery_min_apply_delay', true) <> '0' THEN 'delayed' "
-    "WHEN received IS NULL OR pg_last_wal_replay_lsn() >= received THEN '' "
-    /* A busy standby is always a little behind. */
-    "WHEN pg_sleep(0.2)::text = '' AND pg_last_wal_replay_lsn() < received THEN 'behind' END, "
-    "pg_last_wal_replay_lsn()::text "
-    "FROM pg_last_wal_receive_lsn() received WHERE pg_is_in_recovery() ";
+    "UNION ALL SELECT " RISK_OF(
+        "setting") ", name "
+                   "FROM pg_settings WHERE name ~ '^(" DATABASE_GUARDS ")$' "
+                   "AND " IS_UNSAFE(
+                       "setting") "AND source IN ('configuration file', 'command line') "
+                                  /* A default for the role of this session hides the value of the
+                                     files. */
+                                  "UNION ALL SELECT " RISK_OF(
+                                      "f.setting") ", s.name FROM pg_file_settings f, pg_settings "
+                                                   "s "
+                                                   "WHERE s.name = 'synchronous_commit' AND "
+                                                   "lower(f.name) = s.name AND applied "
+                                                   "AND source ~ 'global|database|user' "
+                                                   "AND " IS_UNSAFE("f.setting")
+    /* A function's SET clause ends before the commit, so it does no harm. */
+    "UNION ALL (SELECT " RISK_OF(
+        "value") ", regexp_replace(concat_ws(' IN ', "
+                 "CASE WHEN setrole <> 0 THEN 'ROLE ' || quote_ident(rolname) "
+                 "WHEN setdatabase = 0 THEN 'ROLE ALL' END, 'DATABASE ' || quote_ident(datname)), "
+                 "'[[:cntrl:]]', '?', 'g') || chr(9) || value "
+                 "FROM pg_db_role_setting LEFT JOIN pg_roles r ON r.oid = setrole "
+                 "LEFT JOIN pg_database d ON d.oid = setdatabase, unnest(setconfig) entry, "
+                 "substring(entry, '^synchronous_commit=(.*)') value "
+                 "WHERE NOT pg_is_in_recovery() AND rolcanlogin IS NOT FALSE AND " IS_UNSAFE(
+                     "value") "ORDER BY 1, 2 LIMIT 10) "
+                              "UNION ALL SELECT 'directory', current_setting('data_directory') || "
+                              "below "
+                              "FROM unnest(ARRAY['', '/pg_wal']) below "
+                              "UNION ALL SELECT 'directory', path FROM pg_tablespace, "
+                              "pg_tablespace_location(oid) path "
+                              "WHERE path LIKE '/%' "
+                              "UNION ALL SELECT 'unarchived', '' FROM "
+                              "pg_ls_dir('pg_wal/archive_status') file "
+                              "WHERE NOT pg_is_in_recovery() AND current_setting('archive_mode') "
+                              "<> 'off' "
+                              "AND file LIKE '%.ready' "
+                              "HAVING min((pg_stat_file('pg_wal/archive_status/' || file, "
+                              "true)).modification) "
+                              "< now() - interval '2min' "
+                              "UNION ALL SELECT 'replayer', pid::text FROM pg_stat_activity WHERE "
+                              "backend_type = 'startup' "
+                              "UNION ALL SELECT CASE WHEN pg_is_wal_replay_paused() THEN 'paused' "
+                              "WHEN current_setting('recovery_min_apply_delay', true) <> '0' THEN "
+                              "'delayed' "
+                              "WHEN received IS NULL OR pg_last_wal_replay_lsn() >= received THEN "
+                              "'' "
+                              /* A busy standby is always a little behind. */
+                              "WHEN pg_sleep(0.2)::text = '' AND pg_last_wal_replay_lsn() < "
+                              "received THEN 'behind' END, "
+                              "pg_last_wal_replay_lsn()::text "
+                              "FROM pg_last_wal_receive_lsn() received WHERE pg_is_in_recovery() ";
 
 static void
 check_room(const struct database *db, const char *directory, bool is_standby, struct findings *ret)
@@ -118,6 +153,19 @@ is_stopped(const char *pid)
            strcasestr(buf_str(&status), "State:\tT") != NULL;
 }
 
+/* Only the default of a role or a database has a value. */
+static void
+report_unsafe(const struct database *db, const char *name, const char *value, struct findings *ret)
+{
+    const char *id = resource_id(db->resource);
+
+    if (value[0] == '\0') {
+        FINDING(ret, "commits-unsafe", "resource", id, "database", db->node, "name", name);
+    } else {
+        FINDING(ret, "commits-unsafe-by-default", "resource", id, "owner", name, "value", value);
+    }
+}
+
 static void
 report_rows(const struct database *db, char *rows, const struct findings *before,
             struct findings *ret)
@@ -136,7 +184,7 @@ report_rows(const struct database *db, char *rows, const struct findings *before
             FINDING(ret, "database-read-only", "resource", id);
         } else if (strcmp(row[0], "unsafe") == 0 || (strcmp(row[0], "unsafe-if-replicated") == 0 &&
                                                      resource_is_promotable(db->resource))) {
-            FINDING(ret, "commits-unsafe", "resource", id, "database", db->node, "name", row[1]);
+            report_unsafe(db, row[1], row[2], ret);
         } else if (strcmp(row[0], "unarchived") == 0) {
             FINDING(ret, "archive-behind", "resource", id);
         } else if (strcmp(row[0], "directory") == 0) {

@@ -25,6 +25,10 @@ void system_services_check(const struct cib *c, const struct xml_node *resource,
 void script_copies_check(const struct cib *c, const struct xml_node *resource,
                          struct findings *ret);
 
+/*! \brief Check that this node has the programs which the hooks of a replicated PostgreSQL run. */
+void database_programs_check(const struct xml_node *resource, struct deadline d,
+                             struct findings *ret);
+
 #define DRBD_HANDLER_TRIAL "/usr/libexec/ocf-aws/drbd-try-handler"
 
 /*!

@@ -111,6 +111,10 @@ find_paths(const struct look *l, struct start_paths *ret)
     if (resource_has_type(c, l->resource, "nginx")) {
         start_paths_add(ret, resource_parameter(c, l->resource, "httpd", "nginx"), PATH_RUN, false);
     }
+    if (resource_has_type(c, l->resource, "mysql")) {
+        start_paths_add(ret, resource_parameter(c, l->resource, "client_binary", "mysql"), PATH_RUN,
+                        false);
+    }
     for (size_t i = 0; pairs[i] != NULL; i++) {
         bool is_run =
             xml_select(

@@ -52,6 +52,7 @@ plan_guard() {
 plan() {
     password=$(cat "$1")
     # The node may have no file pgpass yet.
+    # shellcheck disable=SC2031 # unrelated to the subshell of is_accepted_by
     export PGPASSWORD="$password"
     examine_node
     if is_empty "$data"; then

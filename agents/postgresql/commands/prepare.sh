@@ -235,8 +235,17 @@ fill_empty_node() {
     if is_managed && cluster_runs; then crm_resource --resource db --node "$name" --refresh >/dev/null; fi
 }
 
+# Prints the paths of the missing programs of PostgreSQL that the commands and the hooks run.
+missing_programs() {
+    for program in pg_ctl postgres psql initdb pg_basebackup pg_controldata pg_isready pg_rewind pg_waldump; do
+        [ -f "$programs/$program" ] && [ -x "$programs/$program" ] || echo "$programs/$program"
+    done
+}
+
 check_version() {
-    [ -x "$programs/pg_ctl" ] || fail "There is no $programs/pg_ctl. Install PostgreSQL, or correct programs= in $settings."
+    missing=$(missing_programs | head -n 1)
+    [ -z "$missing" ] || fail "There is no $missing. Install PostgreSQL, on Red Hat also its package contrib, or" \
+        "correct programs= in $settings."
     version=$(major_version)
     [ "$version" -ge 15 ] || fail "$programs has PostgreSQL $version, but the replication needs 15 or later. Install a newer one."
 }

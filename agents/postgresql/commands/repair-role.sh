@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-# --- the role replicator after a restored dump ----------------------------------------------------
-# The dump of another cluster replaces its password, and one with --clean removes its rights. The standbys
-# stay connected, so nothing would show that before the next failover.
+# --- the role replicator and its password ---------------------------------------------------------
+# The source of the password is $password_file. The role and $own/pgpass have copies of it.
+# The dump of another cluster replaces the role's password, and one with --clean removes its rights. The
+# standbys stay connected, so nothing would show that before the next failover.
 
 # Prints "usable" if the role can do what a standby and a rewind need, and otherwise "unusable: REASON".
 check_role() {
@@ -15,14 +16,62 @@ check_role() {
     fi
 }
 
+is_pgpass_current() {
+    [ "$(as_postgres grep -m 1 '^\*:\*:\*:replicator:' "$own/pgpass")" = "$(pgpass_line)" ]
+}
+
+# Prints "rejected" if this standby could not connect again, and otherwise "same" or "differs".
+check_password() {
+    if [ -e "$data/standby.signal" ] && ! ask "$(own_address)" -c SELECT >/dev/null 2>&1; then
+        sql SELECT >/dev/null
+        echo rejected
+    elif password=$(cat "$password_file" 2>/dev/null) && is_pgpass_current; then
+        echo same
+    else
+        echo differs
+    fi
+}
+
+# is_accepted_by ADDRESS...: whether one of these databases accepts $password.
+is_accepted_by() (
+    # shellcheck disable=SC2030 # other logins use the file pgpass
+    export PGPASSWORD="$password"
+    for address; do
+        ! ask "$address" -c SELECT >/dev/null 2>&1 || exit 0
+    done
+    exit 1
+)
+
+name_new_password() {
+    echo "The database does not accept the password in $password_file. This gives the role replicator that password."
+    echo "If you have replaced the password in the database, first write the new one into that file on all nodes."
+}
+
+name_unknown_password() {
+    echo "No database accepts the password in $password_file, and this makes the standby use it."
+    echo "If that password is right, first run this command on the active node. Otherwise correct the file."
+}
+
+update_pgpass() {
+    run_alone
+    check_settings
+    # shellcheck disable=SC2046,SC2086 # lists of addresses
+    is_accepted_by $(own_address) $(other_addresses | tr , ' ') $remote || need consent:password name_unknown_password
+    begin_changes
+    replace_file "$own/pgpass" "$(pgpass_line)"
+    echo "this node uses the password in $password_file"
+}
+
 repair_role() {
     run_alone
+    check_settings
     [ "$(sql 'SELECT pg_is_in_recovery()')" = f ] || fail "Nothing was changed. Run this on the node with the active database."
-    # The standbys use this file, even if the operator has changed $password_file.
-    password=$(as_postgres sed -n '/^\*:\*:\*:replicator:/{s///; s/\\\(.\)/\1/g; p; q}' "$own/pgpass")
-    [ -n "$password" ] || fail "Nothing was changed. $own/pgpass has no password of replicator. Copy it from another node."
+    # A dump cannot be told from an operator who has replaced a leaked password.
+    [ -z "$(sql "SELECT 1 FROM pg_authid WHERE rolname = 'replicator' AND rolpassword IS NOT NULL")" ] ||
+        is_accepted_by "$(own_address)" || need consent:password name_new_password
     begin_changes
     create_replicator
+    replace_file "$own/pgpass" "$(pgpass_line)"
     said=$(check_role)
     [ "$said" = usable ] || fail "The role replicator is still $said. Check $data/pg_hba.conf."
     echo "the role replicator has the password and the rights that the nodes need"

@@ -6,13 +6,13 @@ name_restriction() {
     echo "A backup job that uses this role from elsewhere will fail."
 }
 
-has_broken_role() {
+needs_role_repair() {
     is_running && [ ! -e "$data/standby.signal" ] || return 1
     role=$(check_role) || exit
-    [ "$role" != usable ]
+    [ "$role" != usable ] || ! is_pgpass_current
 }
 
-# A migration and a broken role are urgent, and do not wait for the operator's consent to new access rules.
+# A migration, a broken role and a new password are urgent, and do not wait for the operator's consent to new access rules.
 repair() {
     if is_copy "$copy"; then
         migrate
@@ -30,10 +30,12 @@ repair() {
             confine "$clone" $(for node in $nodes; do echo "${node%%=*}"; done)
         done
     fi
-    if has_broken_role; then
+    read_password
+    if needs_role_repair; then
         repair_role
+    elif [ -e "$own/pgpass" ] && ! is_pgpass_current; then
+        update_pgpass
     else
-        read_password
         is_restricted || need consent:restrict name_restriction
         secure
     fi

@@ -135,8 +135,12 @@ write_own_settings() {
         install_guard
         write_replication_settings
     fi
-    replace_file "$own/pgpass" "*:*:*:replicator:$(printf %s "$password" | sed 's/[\\:]/\\&/g')"
+    replace_file "$own/pgpass" "$(pgpass_line)"
     restore_labels
+}
+
+pgpass_line() {
+    printf '%s\n' "$password" | sed 's/[\\:]/\\&/g; s/^/*:*:*:replicator:/'
 }
 
 # Starts the database with options of postgres, and shows the reason of a failure. The logging collector

@@ -63,10 +63,26 @@
   <finding id="replication-role-broken" scope="resource" severity="error" failover="impossible">
     <cause>{resource} on {node} could not connect again, because the role replicator does not work: {error}</cause>
     <cause-ja>ロール replicator を使えないため、{node} の {resource} は再接続できません: {error}</cause-ja>
-    <remedy>a restored dump can cause this; run this command on the active node</remedy>
-    <remedy-ja>ダンプのリストアが原因のことがある。稼働系ノードで次のコマンドを実行する</remedy-ja>
+    <remedy>if you have replaced the password, first write it into /etc/ocf-aws/postgresql.password on all nodes; then, or after a restored dump, run this command on the active node</remedy>
+    <remedy-ja>パスワードを変更した場合は、先に全ノードの /etc/ocf-aws/postgresql.password に書く。その後、またはダンプをリストアした場合は、稼働系ノードで次のコマンドを実行する</remedy-ja>
     <command>ocf-aws repair {service}</command>
     <page>operate/postgresql.md#backups</page>
+  </finding>
+  <finding id="replication-password-rejected" scope="resource" severity="error" failover="impossible">
+    <cause>{resource} on {node} could not connect again, because the role replicator refuses the login of that node</cause>
+    <cause-ja>ロール replicator が {node} のログインを拒否するため、そのノードの {resource} は再接続できません</cause-ja>
+    <remedy>give /etc/ocf-aws/postgresql.password the current password on all nodes; then run this command on the active node, and on {node}</remedy>
+    <remedy-ja>全ノードの /etc/ocf-aws/postgresql.password に現在のパスワードを書き、稼働系ノード、{node} の順に次のコマンドを実行する</remedy-ja>
+    <command>ocf-aws repair {service}</command>
+    <page>operate/postgresql.md#change-the-password-of-the-replication</page>
+  </finding>
+  <finding id="replication-password-differs" scope="resource" severity="warning">
+    <cause>{resource} on {database} uses another password than that in /etc/ocf-aws/postgresql.password</cause>
+    <cause-ja>{database} の {resource} は、/etc/ocf-aws/postgresql.password と異なるパスワードを使っています</cause-ja>
+    <remedy>give that file the wanted password on all nodes; then run this command on the active node, and on each other node</remedy>
+    <remedy-ja>全ノードのそのファイルに使いたいパスワードを書き、稼働系ノード、他の各ノードの順に次のコマンドを実行する</remedy-ja>
+    <command>ocf-aws repair {service}</command>
+    <page>operate/postgresql.md#change-the-password-of-the-replication</page>
   </finding>
   <finding id="replication-open" scope="resource" severity="note">
     <cause>{resource} admits the role replicator, which can read all data, from the networks of the clients</cause>
@@ -130,8 +146,15 @@
     <cause-ja>{database} で {name} が on になっていないため、フェイルオーバーで {resource} の確定済みのコミットが失われるおそれがあります</cause-ja>
     <remedy>set it to on there, and reload; ALTER SYSTEM overrides postgresql.conf</remedy>
     <remedy-ja>そのノードで on に設定してリロードする。ALTER SYSTEM の設定は postgresql.conf より優先される</remedy-ja>
-    <details>For synchronous_commit, remote_apply is safe too. The setting of a single session, role or database is not checked.</details>
-    <details-ja>synchronous_commit は remote_apply でも安全です。セッション、ロール、データベース単位の設定は確認しません。</details-ja>
+    <details>For synchronous_commit, remote_apply is safe too.</details>
+    <details-ja>synchronous_commit は remote_apply でも安全です。</details-ja>
+    <page>operate/postgresql.md#changing-settings</page>
+  </finding>
+  <finding id="commits-unsafe-by-default" scope="resource" severity="warning">
+    <cause>a failover can lose acknowledged commits of {resource}, because synchronous_commit is {value} for {owner}</cause>
+    <cause-ja>{owner} の synchronous_commit が {value} のため、フェイルオーバーで {resource} の確定済みのコミットが失われるおそれがあります</cause-ja>
+    <remedy>run ALTER {owner} RESET synchronous_commit in the active database, and let the clients connect again</remedy>
+    <remedy-ja>稼働系のデータベースで ALTER {owner} RESET synchronous_commit を実行し、クライアントを再接続させる</remedy-ja>
     <page>operate/postgresql.md#changing-settings</page>
   </finding>
   <finding id="standby-names-overridden" scope="resource" severity="error">

@@ -263,6 +263,18 @@
     <remedy-ja>不要</remedy-ja>
     <page>operate/disaster-recovery.md</page>
   </finding>
+  <finding id="program-missing" scope="resource" severity="error" failover="impossible">
+    <cause>{resource} needs {program}, which this node lacks</cause>
+    <cause-ja>{resource} に必要な {program} が、このノードにありません</cause-ja>
+    <remedy>install its package; on Red Hat, pg_waldump is in the package contrib of PostgreSQL</remedy>
+    <remedy-ja>そのパッケージをインストールする。Red Hat では、pg_waldump は PostgreSQL の contrib パッケージに含まれる</remedy-ja>
+  </finding>
+  <finding id="programs-not-checked" scope="resource" severity="unknown">
+    <cause>it is not known whether this node has the programs that {resource} needs: {error}</cause>
+    <cause-ja>{resource} に必要なプログラムがこのノードにあるかどうかを確認できません: {error}</cause-ja>
+    <remedy>remove the cause of that error, and run ocf-aws check again</remedy>
+    <remedy-ja>エラーの原因を取り除き、ocf-aws check を再実行する</remedy-ja>
+  </finding>
   <finding id="drbd-handler-too-old" scope="resource" severity="error" failover="impossible">
     <cause>{resource} cannot fail over, and its writes hang when the other node is lost: {handler} cannot read the node states of this Pacemaker</cause>
     <cause-ja>{resource} はフェイルオーバーできず、相手ノードが停止すると書き込みも止まります。{handler} が、この Pacemaker のノード状態を読み取れません</cause-ja>

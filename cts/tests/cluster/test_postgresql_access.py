@@ -156,6 +156,13 @@ def test_open_rule_is_refused_while_the_original_still_runs(nodes):
     nodes[0].sh(f": >{OLD}/pg_hba.conf; {ask}")
 
 
+def test_node_without_pg_waldump_gets_no_database(nodes):
+    hidden = "mount --bind /dev/null ${PATH%%:*}/pg_waldump"
+    said = nodes[0].refusal(f'unshare --mount sh -ec "{hidden}; {SCRIPT} prepare"')
+    assert "pg_waldump. Install" in said
+    nodes[0].sh(f"test ! -e {DATA}/PG_VERSION")
+
+
 def test_role_that_a_dump_has_changed_is_noticed_and_repaired(nodes):
     node = nodes[0]
     node.sh(f"{SCRIPT} first")

@@ -2,6 +2,7 @@
 """`ocf-aws status` with the ready configurations of PostgreSQL, whose monitors only read."""
 
 import contextlib
+import re
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -11,6 +12,7 @@ from harness.clusters import started_on
 from harness.lab_names import lab_name
 from harness.replicated_postgresql import (
     CLONE,
+    PASSWORD_FILE,
     load,
     prepare,
     sql,
@@ -166,6 +168,83 @@ def test_asynchronous_replication_is_not_green(lab: Lab) -> None:
     for file in (AUTO, CONF):
         with loaded(lab, roles(lab)[:1], file, "synchronous_standby_names = ''"):
             assert "standby-names-overridden" in check(lab).problems
+
+
+def test_asynchronous_defaults_are_not_green(lab: Lab) -> None:
+    active = roles(lab)[0]
+    unsafe = {
+        'ROLE "Web Shop"': "off",
+        "DATABASE postgres": "local",
+        "ROLE postgres IN DATABASE template1": "FALSE",
+        "ROLE ALL": "remote_write",
+    }
+    harmless = {"ROLE team": "off", "ROLE postgres": "true", "DATABASE template1": "remote_apply"}
+    sql(lab, active, 'CREATE USER "Web Shop"; CREATE ROLE team')
+    for owner, value in (unsafe | harmless).items():
+        sql(lab, active, f"ALTER {owner} SET synchronous_commit = '{value}'")
+    found = [one for one in check(lab).findings if one["id"].startswith("commits-unsafe")]
+    assert sorted(one["cause"].split(" is ")[-1] for one in found) == sorted(
+        f"{value} for {owner}" for owner, value in unsafe.items()
+    )
+    for one in found:
+        sql(lab, active, re.findall("ALTER .* synchronous_commit", one["remedy"])[0])
+    assert check(lab).code == OK
+    with loaded(lab, [active], CONF, "synchronous_commit = off"):
+        assert "commits-unsafe" in check(lab).problems
+    for owner in harmless:
+        sql(lab, active, f"ALTER {owner} RESET synchronous_commit")
+
+
+def test_password_of_the_replication_is_replaced(lab: Lab) -> None:
+    active, *standbys = roles(lab)
+
+    def problems() -> set[str]:
+        return check(lab).problems - {"no-failover"}
+
+    def write_password(node: str, password: str) -> None:
+        lab.exec(node, "sh", "-c", f'printf "%s\\n" "$0" >{PASSWORD_FILE}', password)
+
+    def repair(node: str, *options: str) -> int:
+        return lab.exec(node, "ocf-aws", "repair", "db", *options, check=False).returncode
+
+    def accepts(password: str) -> bool:
+        server = f"host={lab.topology.member(active).enis[0].ip} user=replicator dbname=postgres"
+        argv = ("env", f"PGPASSWORD={password}", "psql", server, "-c", "")
+        return lab.exec(standbys[0], *argv, check=False).returncode == 0
+
+    leaked, new = lab.exec(active, "cat", PASSWORD_FILE).stdout.rstrip("\n"), "new:pass\\word"
+    assert accepts(leaked)
+    sql(lab, active, f"ALTER ROLE replicator PASSWORD '{new}'")
+    assert repair(active) != 0 and not accepts(leaked)
+    write_password(active, new)
+    assert (repair(active), accepts(leaked)) == (0, False)
+    assert problems() == {"replication-password-rejected"}
+    assert takeover(check(lab), standbys[0]) == "no"
+    for node in standbys:
+        write_password(node, new)
+        assert repair(node) == 0
+    assert problems() == set()
+
+    for node in (active, *standbys):
+        write_password(node, "third")
+    assert problems() == {"replication-password-differs"}
+    assert repair(standbys[0]) == 1
+    assert [repair(active, "--yes"), *map(repair, standbys)] == [0] * (1 + len(standbys))
+    assert (accepts(new), accepts("third")) == (False, True)
+    sql(lab, active, "SELECT pg_terminate_backend(pid) FROM pg_stat_replication")
+    wait_healthy(lab)
+
+
+def test_missing_program_is_reported(lab: Lab) -> None:
+    standby, program = roles(lab)[1], f"{postgresql_version.programs()}/pg_waldump"
+    lab.exec(standby, "mount", "--bind", "/dev/null", program)
+    try:
+        now = check(lab)
+    finally:
+        lab.exec(standby, "umount", program)
+    assert program in now.finding("program-missing")["cause"]
+    assert takeover(now, standby) == "no"
+    assert check(lab).code == OK
 
 
 def test_edits_of_the_configuration(lab: Lab) -> None:

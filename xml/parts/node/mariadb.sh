@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 need /usr/bin/mysqld_safe 'the server of MariaDB'
+need mysql_install_db 'the server of MariaDB'
+need mysql 'the client of MariaDB'
 need_user "$service_user"
 for unit in $units; do
     served=$(directory_of "$unit") || cannot_look "$unit"

@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-need "$programs/pg_ctl" PostgreSQL
+for program in pg_ctl postgres psql initdb pg_controldata; do
+    need "$programs/$program" PostgreSQL
+done
 need_user "$service_user"
 # The data directories of the databases that stop with their units.
 stopping=''

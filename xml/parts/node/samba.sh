@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-need smbd Samba
+for program in smbd smbcontrol smbpasswd; do
+    need "$program" Samba
+done
 need_user "$samba_user"
 # A new installation shares directories only for printing.
 for unit in $units; do
