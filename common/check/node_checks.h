@@ -29,6 +29,10 @@ void script_copies_check(const struct cib *c, const struct xml_node *resource,
 void database_programs_check(const struct xml_node *resource, struct deadline d,
                              struct findings *ret);
 
+/*! \brief Check that a primitive of SAP HANA has a hook for the state of its replication. */
+void hana_hook_check(const struct cib *c, const struct xml_node *resource, struct deadline d,
+                     struct findings *ret);
+
 #define DRBD_HANDLER_TRIAL "/usr/libexec/ocf-aws/drbd-try-handler"
 
 /*!

@@ -189,6 +189,7 @@ node_check(const struct cib *c, struct deadline d, struct findings *ret)
         database_socket_check(c, all[i], ret);
         script_copies_check(c, all[i], ret);
         database_programs_check(all[i], d, ret);
+        hana_hook_check(c, all[i], d, ret);
         drbd_handler_check(c, all[i], DRBD_HANDLER_TRIAL, d, ret);
     }
 }

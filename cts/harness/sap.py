@@ -64,6 +64,15 @@ def add_directory(lab: Lab, path: str) -> None:
         lab.exec(node, *command)
 
 
+def add_hana_hook(lab: Lab) -> None:
+    """Give each node a global.ini that names the hook for the replication."""
+    add_directory(lab, "/usr/sap")
+    for node in lab.topology.nodes:
+        settings = lab.files.node(node) / f"srv/sap/{SID}/SYS/global/hdb/custom/config/global.ini"
+        settings.parent.mkdir(parents=True)
+        settings.write_text("[ha_dr_provider_saphanasr]\nprovider = SAPHanaSR\n")
+
+
 def install(lab: Lab) -> None:
     """Install both instances and the agent SAPStartSrv on all nodes.
 

@@ -50,6 +50,7 @@
   <recall name="clients" from="{prefix}export" param="clientspec" if="service=nfs"/>
   <recall name="sid" from="{prefix}topology" param="SID"/>
   <recall name="instance_number" from="{prefix}topology" param="InstanceNumber"/>
+  <recall name="automated_register" from="{prefix}hana" param="AUTOMATED_REGISTER"/>
   <recall name="ascs" from="{prefix}ascs-instance" param="InstanceName"/>
   <recall name="ers" from="{prefix}ers-instance" param="InstanceName"/>
   <recall name="ers_ip" from="{prefix}ers-vip" param="ip" if="service=sap-ascs-ers"/>

@@ -3,12 +3,16 @@
   <option name="sid" kind="sid" argument="SID" en="Its system id." ja="SID。"/>
   <option name="instance_number" kind="instance-number" argument="NN" en="Its instance number." ja="インスタンス番号。"/>
   <option name="hana_agent" kind="name" argument="AGENT" en="SAPHana (default), or SAPHanaController of SAPHanaSR-angi." ja="SAPHana (既定値)、または SAPHanaSR-angi の SAPHanaController。"/>
+  <option name="automated_register" kind="name" argument="true|false" en="Whether a former primary is overwritten by itself. Default: false" ja="旧プライマリーを自動で上書きするかどうか。既定値は false。"/>
   <require name="sid"/>
   <require name="instance_number"/>
   <refuse if="!node_count=2" en="--service sap-hana is for two nodes, but there are {node_count}." ja="--service sap-hana は 2 ノード用ですが、ノードが {node_count} 台あります。"/>
   <refuse if="ticket" en="--service sap-hana is for one cluster; leave out --ticket." ja="--service sap-hana は単一クラスター用です。--ticket を外してください。"/>
+  <refuse if="typed.automated_register !automated_register=true|false" en="--automated-register {automated_register}: allowed are true and false."
+    ja="--automated-register {automated_register}: true または false を指定してください。"/>
   <notice en="HANA stays in maintenance. docs/set-up/sap-hana.md has the hook and the last steps." ja="HANA はメンテナンス状態で登録されます。フックと残りの手順は docs/ja/set-up/sap-hana.md にあります。"/>
   <set name="hana_agent" value="SAPHana"/>
+  <set name="automated_register" value="false"/>
   <set name="refuses_disk" value="yes"/>
   <set name="keeps_failures" value="yes"/>
   <set name="group" value=""/>
@@ -63,12 +67,12 @@
     <param name="PREFER_SITE_TAKEOVER" value="true"
       en="When the primary fails, the secondary takes over. A restart would take longer, because HANA loads its data into memory."
       ja="プライマリーに障害が起きると、セカンダリーがテイクオーバーする。再起動では、データをメモリーに読み込む分だけ時間がかかる。"/>
-    <param name="AUTOMATED_REGISTER" value="true"
-      en="The former primary becomes the secondary by itself, and its data is overwritten. With `false` you register it with `hdbnsutil -sr_register`."
-      ja="元のプライマリーが自動でセカンダリーになり、そのデータは上書きされる。`false` の場合は、`hdbnsutil -sr_register` で手動登録する。"/>
+    <param name="AUTOMATED_REGISTER" value="{automated_register}"
+      en="With `false` the former primary keeps its data until you register it with `hdbnsutil -sr_register`. With `true` it becomes the secondary by itself, and is overwritten."
+      ja="`false` の場合、元のプライマリーは `hdbnsutil -sr_register` で手動登録するまでデータを保持する。`true` の場合は自動でセカンダリーになり、データは上書きされる。"/>
     <param name="DUPLICATE_PRIMARY_TIMEOUT" value="7200"
-      en="After the loss of the primary's node, its database becomes the secondary when two hours have passed. Until then you can decide which data to keep. This is the agent's default; the example of SAPHanaSR-angi has 600."
-      ja="プライマリーのノードが失われた場合、そのデータベースは 2 時間後にセカンダリーとして登録される。その間に、どちらのデータを残すか判断できる。エージェントの既定値で、SAPHanaSR-angi の設定例では 600 である。"/>
+      en="With automatic registration, after the loss of the primary's node, its database becomes the secondary when two hours have passed. Until then you can decide which data to keep. This is the agent's default; the example of SAPHanaSR-angi has 600."
+      ja="自動登録が有効で、プライマリーのノードが失われた場合、そのデータベースは 2 時間後にセカンダリーとして登録される。その間に、どちらのデータを残すか判断できる。エージェントの既定値で、SAPHanaSR-angi の設定例では 600 である。"/>
     <meta name="priority" value="100"
       en="`priority-fencing-delay` needs a priority. The promoted instance counts one more."
       ja="`priority-fencing-delay` に必要な優先度。昇格したインスタンスには 1 が加算される。"/>

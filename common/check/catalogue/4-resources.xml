@@ -275,6 +275,22 @@
     <remedy>remove the cause of that error, and run ocf-aws check again</remedy>
     <remedy-ja>エラーの原因を取り除き、ocf-aws check を再実行する</remedy-ja>
   </finding>
+  <finding id="hana-hook-missing" scope="resource" severity="error">
+    <cause>the cluster may promote a secondary of {resource} that lacks data, because HANA finds no hook for its replication in {file}</cause>
+    <cause-ja>レプリケーション用のフックが {file} にないため、データの欠けた {resource} のセカンダリーが昇格されるおそれがあります</cause-ja>
+    <remedy>add the hook of the installed package to global.ini, with its rule for sudo, and let HANA load it</remedy>
+    <remedy-ja>インストール済みパッケージのフックを global.ini に追加し、sudo のルールも設定して、HANA に読み込ませる</remedy-ja>
+    <details>The check reads global.ini and looks for the script that it names. It does not test sudo, or whether HANA has loaded the hook.</details>
+    <details-ja>確認するのは、global.ini と、そこに指定されたスクリプトの有無です。sudo の設定と、HANA がフックを読み込み済みかどうかは確認しません。</details-ja>
+    <page>set-up/sap-hana.md#agents-and-hook</page>
+  </finding>
+  <finding id="hana-hook-not-checked" scope="resource" severity="unknown">
+    <cause>it is not known whether {resource} has a hook for its replication: {error}</cause>
+    <cause-ja>{resource} にレプリケーション用のフックがあるかどうかを確認できません: {error}</cause-ja>
+    <remedy>check the parameter SID, and that /hana/shared is mounted</remedy>
+    <remedy-ja>パラメーター SID と、/hana/shared がマウントされていることを確認する</remedy-ja>
+    <page>set-up/sap-hana.md#agents-and-hook</page>
+  </finding>
   <finding id="drbd-handler-too-old" scope="resource" severity="error" failover="impossible">
     <cause>{resource} cannot fail over, and its writes hang when the other node is lost: {handler} cannot read the node states of this Pacemaker</cause>
     <cause-ja>{resource} はフェイルオーバーできず、相手ノードが停止すると書き込みも止まります。{handler} が、この Pacemaker のノード状態を読み取れません</cause-ja>

@@ -83,6 +83,7 @@ def sap_hana(name, agents):
         hana = Agent("heartbeat", "SAPHana", "Stateful", instance, PROMOTABLE)
         stand_ins.install(lab, (topology, hana))
         sap.add_directory(lab, "/hana")
+        sap.add_hana_hook(lab)
         serve_at_boot(lab, 30013)
         for node in lab.topology.nodes:
             lab.exec(node, "mkdir", "-p", "/hana/data", "/hana/log")

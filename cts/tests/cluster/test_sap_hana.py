@@ -11,7 +11,7 @@ from pathlib import Path
 from pprint import pformat
 
 import pytest
-from harness import multi_region, owners, ready_configurations, sap
+from harness import multi_region, owners, ready_configurations, sap, status
 from harness.clusters import failures
 from harness.ec2 import Ec2
 from harness.lab_names import lab_name
@@ -129,6 +129,7 @@ def cluster(agents: Path) -> Iterator[Cluster]:
     with three_zones(lab_name("sap_hana"), nodes=2, agents=agents, volumes=["data"]) as lab:
         install(lab, SAP_HANA.agents)
         sap.add_directory(lab, "/hana")
+        sap.add_hana_hook(lab)
         for node in lab.topology.nodes:
             run(lab, node, NO_START_AT_BOOT)
             run(lab, node, "mkdir -p /hana/data/HA1 /hana/log/HA1; sync -f /hana")
@@ -154,6 +155,19 @@ def test_settings_are_complete(cluster: Cluster) -> None:
     assert checked.stdout + checked.stderr == ""
     assert "ok: settings of the cluster" in run(cluster.lab, active, VALIDATE)
     assert ready_configurations.findings(cluster.lab) == []
+
+
+def test_node_without_the_hook_is_reported(cluster: Cluster) -> None:
+    def reported() -> list[str]:
+        found = status.ask(cluster.lab, "n1", "check").findings
+        return [one["id"] for one in found if one["id"].startswith("hana-hook")]
+
+    settings = "/usr/sap/HA1/SYS/global/hdb/custom/config/global.ini"
+    assert reported() == []
+    run(cluster.lab, "n2", f"sed -i 's/^provider/#&/' {settings}")
+    assert reported() == ["hana-hook-missing"]
+    run(cluster.lab, "n2", f"sed -i 's/^#//' {settings}")
+    assert reported() == []
 
 
 @pytest.mark.parametrize("move", [MOVE_BY_PCS, MOVE_BY_CRM], ids=["pcs", "crm"])

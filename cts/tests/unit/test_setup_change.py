@@ -201,6 +201,20 @@ def test_installed_service_keeps_its_name(
     assert empty.values("crm_config//*[@name='web-setup-port']", "value") == ["5432"]
 
 
+def test_former_primary_of_hana_is_overwritten_only_on_request(empty):
+    options = f"--name web {NET} --service sap-hana --sid HA1 --instance-number 00 --ip 10.1.0.10"
+    path = "resources//nvpair[@name='AUTOMATED_REGISTER']"
+    empty.install(options)
+    assert empty.values(path, "value") == ["false"]
+    assert "allowed are true and false" in empty.refusal(f"{options} --automated-register yes")
+    empty.install(f"{options} --automated-register true")  # as versions up to 0.4.0 did
+    assert empty.apply(options) == []
+    assert empty.values(path, "value") == ["true"]
+    empty.run("cibadmin", "--delete", "--xpath=//nvpair[@name='maintenance']")
+    empty.apply("--name web --automated-register false")
+    assert empty.values(path, "value") == ["false"]
+
+
 def test_only_a_new_mariadb_gets_its_socket_below_run_mysql(empty):
     options = f"--name web {NET} --service mariadb {DISK} --ip 10.1.0.10"
     empty.install(options)
