@@ -10,7 +10,7 @@ from harness.clusters import logged_lab
 from harness.lab_names import lab_name
 from harness.setup import Operator, served_by
 from lab.state import REPOSITORY
-from lab.topology import SCENARIOS, VIP
+from lab.topology import SCENARIOS, VIP, enable_cross_zone
 
 pytestmark = pytest.mark.long
 
@@ -23,13 +23,13 @@ def server(port):
 
 
 WEB = ["--service=scripts", "--stop=true", *server(8080), f"--ip={VIP}", "--more-ports=443"]
-GROUP = "arn:aws:elasticloadbalancing:ap-northeast-1:123456789012:targetgroup/web/0123456789abcdef"
 
 
 @pytest.fixture(scope="module")
 def operator(agents):
     """The cluster has a resource of somebody else, and AWS has the routes and the role."""
-    scenario = SCENARIOS["textbook"](2)
+    scenario = SCENARIOS["nlb"](2)
+    enable_cross_zone(scenario)
     with logged_lab(
         lab_name("change"), scenario=scenario, with_cluster=False, agents=agents
     ) as lab:
@@ -89,8 +89,9 @@ def test_service_is_changed_on_another_node_and_removed(operator, form):
     before = configuration(operator, "resources")
     write(operator, "n2", form, "--ip=10.1.0.20")
     assert "run aws.sh" in operator.attempt("n2", "sh", f"{form}/cluster.sh").stdout
+    group = operator.lab.control.topology()["target_groups"]["web"]["arn"]
     said = write(
-        operator, "n2", form, *server(8081), "--probe-port=3998", f"--target-group={GROUP}"
+        operator, "n2", form, *server(8081), "--probe-port=3998", f"--target-group={group}"
     )
     assert "--more-ports 443" in said and "~ --check-port 8080 -> 8081" in said
     assert "~ restart web-service" in operator.run("n2", "sh", f"{form}/cluster.sh", "--dry-run")
