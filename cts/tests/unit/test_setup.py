@@ -471,6 +471,16 @@ def test_address_knows_the_clients_that_aws_sh_routes(
     assert [pair.get("value") for pair in pairs] == clients
 
 
+@pytest.mark.parametrize(("clients", "values"), [("", []), (",2001:db8::/48", ["true"])])
+def test_name_gets_an_aaaa_record_only_for_ipv6_clients(
+    clients: str, values: list[str], tmp_path: Path
+) -> None:
+    options = f"--name web --service nginx --dns-name a.corp.example --clients 10.0.0.0/16{clients}"
+    assert setup(tmp_path, options).returncode == 0
+    pairs = ET.parse(tmp_path / "cluster.xml").iterfind(".//nvpair[@name='create_aaaa']")
+    assert [pair.get("value") for pair in pairs] == values
+
+
 def test_nodes_ask_the_service_only_by_the_rules_that_are_wanted(tmp_path: Path) -> None:
     inbound, outbound = "in:80 .*10.0.2.10,10.0.4.10", "out:80 .*10.1.0.10,10.0.2.10,10.0.4.10"
     for more, wanted in (("", [True, True]), ("--no-outbound-rules", [True, False])):
