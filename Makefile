@@ -254,8 +254,8 @@ all: $(LIBEXEC) $(WRAPPERS) $(COPIES) $(READY) $(B)/scenarios.made
 HOOKS             := agents/postgresql/hooks
 postgresql_parts   = $(patsubst %,agents/postgresql/%.sh,$1)
 POSTGRESQL_SHARED := state base common dialogue access commands/set-up facts/positions commands/rejoin facts/cluster \
-                     facts/attributes facts/claims facts/volumes facts/restore hooks/guard \
-                     hooks/lock hooks/spare-wal commands/copy commands/resume commands
+                     facts/attributes facts/claims facts/volumes facts/restore facts/promotions hooks/guard \
+                     commands/save-wal hooks/lock hooks/spare-wal commands/copy commands/resume commands
 
 POSTGRESQL_SET_UP := commands/replace commands/import commands/prepare commands/switchover commands/migrate \
                      commands/secure commands/repair-role commands/plan commands/standby commands/confine \

@@ -35,6 +35,25 @@ position_sql() {
     echo "upper(lpad($1, 8, '0') || '-' || lpad(to_hex(($2 - '0/0')::bigint), 16, '0'))"
 }
 
+# Prints what the cluster takes the database for. Pacemaker of SLES 15 has the older names.
+cluster_role() {
+    case ${OCF_RESKEY_CRM_meta_name-}:${OCF_RESKEY_CRM_meta_role-} in
+    monitor:Promoted | monitor:Master) echo active ;;
+    monitor:Unpromoted | monitor:Slave) echo standby ;;
+    *) echo unknown ;;
+    esac
+}
+
+# Fails a monitor or a probe that has found a primary which the cluster has not promoted. The agents would report a
+# second active database, and lower the score of the real one. Call it after the query. Only a probe has no name.
+refuse_stray_primary() {
+    [ -n "${OCF_RESKEY_pgdata-}" ] && [ ! -e "$OCF_RESKEY_pgdata/standby.signal" ] || return 0
+    [ "$(cluster_role)" = standby ] ||
+        { [ -z "${OCF_RESKEY_CRM_meta_name-}" ] && grep -qs ^stray: "$OCF_RESKEY_pgdata/$promotion"; } || return 0
+    echo "ocf-exit-reason:the database was promoted outside the cluster" >&2
+    exit 2
+}
+
 # Our sessions must work with any settings of the applications. A standby refuses the level serializable.
 session_options='-c search_path=pg_catalog,pg_temp -c statement_timeout=0 -c default_transaction_isolation=read\ committed'
 

@@ -24,6 +24,11 @@ confirmed=$own/confirmed
 volumes=$own/volumes
 # This file has a line "OID IDS" for each tablespace.
 tablespace_volumes=$own/tablespace-volumes
+# This file in the data directory has the record of a promotion, in the form of decide/wal_text.h. A rewind and a
+# new copy bring that of the active database.
+promotion=ocf-aws-promotion
+# This file has the facts with which a monitor has last reviewed that record.
+reviewed=/run/ocf-aws-postgresql.reviewed
 # This directory below the data has spare segments until the next monitor. pg_rewind skips such a name.
 spare_wal=pg_wal/pgsql_tmp_spare
 
@@ -34,6 +39,8 @@ attr_waiting=db-waiting
 attr_position=db-position
 # Whether the node was restored: yes, no or unknown. It is set before db-position, and read after it.
 attr_restored=db-restored
+# The record of a promotion. It is set before db-position, and read after it.
+attr_promotion=db-promotion
 # The promotion score.
 attr_score=master-db
 

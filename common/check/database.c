@@ -256,6 +256,7 @@ database_check(const struct cib *c, const struct xml_node *resource, const char 
     const struct database db = {.cib = c, .resource = resource, .node = node, .deadline = d};
 
     if (resource_is_promotable(resource)) {
+        database_timelines_check(&db, ret);
         check_replication(c, resource, node, d, ret);
     } else if (!may_run_here(c, resource)) {
         return;

@@ -54,6 +54,9 @@ bool database_next_row(char **rest, const char *ret[DATABASE_COLUMNS]);
 bool database_state_check(const struct database *db, const struct findings *before,
                           struct findings *ret);
 
+/*! \brief Report a stray, and what rewinds have saved. The database need not run. */
+void database_timelines_check(const struct database *db, struct findings *ret);
+
 /*! \brief Report errors in the configuration files, and list settings and access rules. */
 void database_facts_list(const struct database *db, struct findings *ret);
 

@@ -46,6 +46,9 @@ database_finding_applies(const struct overview *o, const char *node, const struc
     bool is_replicated = resource_is_promotable(resource_find(o->cib, p->resource));
     bool is_active = simulation_instance(o->plan.before, p->resource, is_replicated, node) != NULL;
 
+    if (IS_ANY(f, "database-stray", "rewound-records-saved")) {
+        return !is_active || !finding_is(f, "database-stray");
+    }
     if (s == NULL || s->state != SERVICE_RUNNING) {
         return false;
     }

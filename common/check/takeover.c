@@ -42,7 +42,8 @@ concerns(const struct overview *o, const struct finding *f, const struct service
         return true;
     }
     /* One of three databases is not promoted without the other standby. */
-    if (finding_is(f, "database-restored") && finding_get(f, "needed")[0] != '\0') {
+    if ((finding_is(f, "database-restored") || finding_is(f, "database-stray")) &&
+        finding_get(f, "needed")[0] != '\0') {
         node = standby;
     }
     return (finding_get(f, "resource")[0] == '\0' || service_is_subject(o->cib, s, f)) &&

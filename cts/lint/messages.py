@@ -58,7 +58,7 @@ VERB_MESSAGE = re.compile(
     r'"((?:\\"|[^"\n\\])*)'
 )
 NO_SENTENCE = re.compile(r"^(host=|unusable:|usage:|unix_socket|drbd-secret:)")
-_COMMANDS = """confine copy discard migrate rejoin release repair repair-role replace resume secure
+_COMMANDS = """confine copy discard migrate rejoin release repair repair-role replace resume save-wal secure
     standby take-over"""
 VERB_FILES = (
     *(f"agents/postgresql/commands/{name}.sh" for name in _COMMANDS.split()),

@@ -114,7 +114,7 @@ build_first() {
     create_replicator
     [ -z "$remote" ] || found_lineage
     stop_database
-    rm -f "$lock" "$rewinding" "$confirmed" "$replicated" "$alone" "$recorded_end"
+    rm -f "$lock" "$rewinding" "$confirmed" "$replicated" "$alone" "$recorded_end" "$data/$promotion"
     accept_volumes
     create_durably "$before_hand_over"
 }
@@ -302,7 +302,7 @@ check_hand_over() {
 forget_former_database() {
     cibadmin --delete-all --force --xpath "/cib/configuration/nodes//nvpair[@name='$attr_data_status' or @name='$attr_score']"
     for attribute in "$attr_score" "$attr_status" "$attr_agent_lsn" "$attr_complete" "$attr_position" "$attr_restored" \
-        "$attr_waiting" "$attr_seen" "$attr_forced" "$attr_member"; do
+        "$attr_waiting" "$attr_promotion" "$attr_seen" "$attr_forced" "$attr_member"; do
         holders=$(values "$attribute")
         for holder in $(echo "$holders" | cut -d ' ' -f 1); do
             withdraw "$attribute" "$holder"

@@ -95,14 +95,14 @@ shared_end() {
     history=''
     [ "${current% *}" = 00000001 ] ||
         history=$(ask_primary "SELECT encode(pg_read_binary_file('pg_wal/${current% *}.history'), 'escape')") || exit
-    theirs=$(printf '%s\n%d %s\n' "$history" "0x${current% *}" "${current#* }" | former_timelines)
-    lsn=$(echo "$theirs" | sed -n "s/^$((0x$1)) //p")
+    theirs=$(position "0x${current% *}" "${current#* }")$(echo "$history" | former_timelines | origins)
     history=$(own_history "$1") || exit
+    common=$(decide shared-end theirs="$theirs" ours="$(position "0x$1" 0/0)$(echo "$history" | origins)") || exit
+    [ -n "$common" ] || return 0
     # Two databases that do not know of each other give their timelines the same number, even at the same LSN.
-    [ -n "$lsn" ] && [ "$(echo "$theirs" | sed "/^$((0x$1)) /,\$d")" = "$history" ] || return 0
     alike=yes
     [ -z "$history" ] || alike=$(begins_alike "$1" "${history##* }") || exit
-    [ "$alike" = no ] || position "0x$1" "$lsn"
+    [ "$alike" = no ] || echo "$common"
 }
 
 # See admit_if_following() for why a database must not connect before it has been compared with the active one.
@@ -197,18 +197,25 @@ save_data() {
 # database would not replicate.
 follow_primary() {
     end=$(wal_end)
+    review_record "$end"
     shared=$(shared_end "${end%-*}")
     both_had=$(position_in "$confirmed")
     if [ "$agent" = pgsql ] && [ ! -e "$replicated" ]; then was_alone=yes; else was_alone=no; fi
-    verdict=$(decide may-rewind end="$end" shared="$shared" confirmed="$both_had" alone=$was_alone restored="$restored")
+    verdict=$(decide may-rewind end="$end" shared="$shared" confirmed="$both_had" alone=$was_alone restored="$restored" \
+        record="$record")
     case $verdict in
     needless) echo "the active database has all records of this one" ;;
-    yes) rewind ;;
+    yes)
+        save_wal_or_ask
+        rewind
+        ;;
     after-saving)
         save_data
         rewind
         ;;
     *)
+        ! is_stray || fail "This database was promoted outside the cluster, and is not rewound. Save what you need" \
+            "from $data and any tablespaces, and run: $(verb discard)"
         fail "This database may have acknowledged commits that the active one lacks. Save $data and any tablespaces," \
             "and run: $(verb discard)"
         ;;
@@ -230,6 +237,7 @@ rejoin_pgsqlms() {
     require_usable_data
     review_volumes
     ! is_new_copy || return 0
+    ! has_written || review_record "$(wal_end)"
     options=$offline
     if wait_for_primary; then
         follow_primary

@@ -24,7 +24,7 @@ judge_release() {
     case $verdict in
     yes\ *) ;;
     copy\ *) unchanged "The other region does not replicate, or has paused its replay; see ocf-aws status there. $anyway" ;;
-    silent\ *) unchanged "The database on ${verdict#* } does not answer, so take-over would refuse in both regions. $anyway" ;;
+    silent\ *) unchanged "The database on ${verdict#* } does not answer or was promoted by hand, so take-over would refuse in both regions. $anyway" ;;
     *) unchanged "The database or a node is in maintenance mode, so the database would only stop when that ends. End it first." ;;
     esac
 }

@@ -39,12 +39,13 @@ require_all_commits() {
     read_other_claim "$name" || exit
     ours=$(own_claim) || exit
     complete=$(value "$attr_complete" "$name") || exit
-    verdict=$(decide may-resume ours="$ours" ours-restored="$restored" theirs="$theirs" \
-        theirs-restored="$theirs_restored" complete="$(whether [ -n "$complete" ])") || exit
+    verdict=$(decide may-resume ours="$ours" ours-record="$record" ours-restored="$restored" theirs="$theirs" \
+        theirs-record="$theirs_record" theirs-restored="$theirs_restored" complete="$(whether [ -n "$complete" ])") || exit
     case $verdict in
     yes) ;;
     silent) refuse "the other node does not say what it has" ;;
     alone) refuse "the other node was active alone" ;;
+    stray) refuse "it was promoted outside the cluster" ;;
     newer) refuse "the other node has newer data" ;;
     *) refuse "its volume was restored" ;;
     esac
@@ -52,8 +53,10 @@ require_all_commits() {
 
 resume_pgsql() {
     record_end
+    exchange_records "$end"
     [ "$1" = --force ] || require_all_commits
     begin_changes
+    ! is_stray || record_promotion "$end"
     accept_volumes || exit
     for node in $nodes; do
         if is_own "${node#*=}"; then status=LATEST; else status=DISCONNECT; fi

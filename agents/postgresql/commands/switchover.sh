@@ -3,11 +3,6 @@
 
 # The command of 0.3.0. It asks only the databases, and leaves the move to ocf-aws.
 
-active_node() {
-    crm_mon --output-as=xml | grep -A 1 -E '<resource id="db(:[0-9]+)?" .* role="(Promoted|Master)".* failed="false"' |
-        sed -n 's/.*<node name="\([^"]*\)".*/\1/p'
-}
-
 # Prints why a node could not take over, if it could not.
 obstacle() (
     replicates=$(sql "SELECT count(*) FROM pg_stat_replication

@@ -95,6 +95,7 @@ refuse_takeover() {
 judge_takeover() {
     look_around
     end=$(wal_end)
+    review_record "$end"
     # The others see $shown_end. With an earlier position, two nodes could each refer to the other.
     ahead=$(decide is-later position="$shown_end" than="$end")
     here=$(describe_own passive "$(if [ "$ahead" = yes ]; then echo "$shown_end"; else echo "$end"; fi)" "$last_beat")
@@ -137,7 +138,8 @@ name_risk() {
 grant() {
     known=$(superseding_epoch)
     epoch=$(decide next-epoch databases="$(printf '%s\n' "$here" "$sibling" "$far")" known="${known:-0}" now="$(date +%s)")
-    printf '%s\n' "$own_lineage" "$end $name $epoch" >"$taking_over"
+    base=$(decide base-of-grant own="$(describe_own passive "$end" '0 0')")
+    printf '%s\n' "$own_lineage" "$base $name $epoch" >"$taking_over"
     # A node in standby mode has not noticed that its region was passive.
     for node in $nodes; do
         withdraw "$attr_member" "${node%%=*}"
@@ -160,7 +162,7 @@ make_startable() {
     stop_passive && end=$(wal_end) || return 1
     timeline=$((0x${end%-*}))
     if [ -e "$data/pg_wal/$(printf %08X $((timeline + 1))).history" ] || ! start_hidden 10 '' 2>/dev/null; then
-        stop_passive && start_hidden "$recovery_s" "-c hot_standby=off -c recovery_target_timeline=$timeline" &&
+        stop_passive && record_promotion "$end" && start_hidden "$recovery_s" "-c hot_standby=off -c recovery_target_timeline=$timeline" &&
             as_postgres "$programs/pg_ctl" -D "$data" -W --silent promote || return 1
         # Unlike this loop, pg_ctl would go on waiting for a database that has ended.
         tries=$((2 * recovery_s))
@@ -219,7 +221,7 @@ is_passive_and_usable() {
 # Returns whether the WAL on disk is enough to recover the data, as it is not soon after a rewind or a new copy.
 is_recoverable() {
     [ -e "$passive" ] && [ -n "$own_lineage" ] && [ ! -e "$rewinding" ] && ! is_new_copy &&
-        [ "$(control 'Backup start location')" = 0/0 ] && shown_end=$(wal_end) || return 1
+        is_null_lsn "$(control 'Backup start location')" && shown_end=$(wal_end) || return 1
     needed=$(position "$(control "Min recovery ending loc's timeline")" "$(control 'Minimum recovery ending location')")
     [ "$(decide is-later position="$needed" than="$shown_end")" = no ]
 }

@@ -14,7 +14,7 @@ field(char **rest, const char *separator)
 }
 
 static bool
-parse_lineage(char *text, struct grant *storage, struct database *ret)
+parse_lineage(struct facts *f, char *text, struct grant *storage, struct database *ret)
 {
     ret->grants = storage;
     if (!parse_number(field(&text, ","), &ret->system)) {
@@ -25,7 +25,8 @@ parse_lineage(char *text, struct grant *storage, struct database *ret)
         const char *base = field(&text, ":");
 
         g->node = field(&text, ":");
-        if (!position_parse(base, &g->base) || !parse_number(field(&text, ","), &g->epoch)) {
+        if (!position_parse(base, &f->memory, &g->base) ||
+            !parse_number(field(&text, ","), &g->epoch)) {
             return false;
         }
     }
@@ -49,19 +50,27 @@ parse_role(const char *word)
     return DATABASE_UNREADABLE;
 }
 
+static const char *
+optional_field(char **rest)
+{
+    const char *text = field(rest, " ");
+
+    return strcmp(text, "-") == 0 ? "" : text;
+}
+
 static struct database
-parse_database(char *line, struct grant *storage)
+parse_database(struct facts *f, char *line, struct grant *storage)
 {
     struct database d = {.role = parse_role(field(&line, " "))};
-    const char *end = field(&line, " ");
 
     if (d.role < DATABASE_PASSIVE) {
         return d;
     }
-    if ((strcmp(end, "-") != 0 && !position_parse(end, &d.end)) ||
-        !parse_lineage(field(&line, " "), storage, &d) ||
+    if (!position_parse(optional_field(&line), &f->memory, &d.end) ||
+        !parse_lineage(f, field(&line, " "), storage, &d) ||
+        !promotion_parse(optional_field(&line), &f->memory, &d.record) ||
         !parse_number(field(&line, " "), &d.heartbeat_epoch) ||
-        !parse_number(field(&line, " "), &d.written_s) || end[0] == '\0' || line != NULL) {
+        !parse_number(field(&line, " "), &d.written_s) || line != NULL) {
         return (struct database){.role = DATABASE_UNREADABLE};
     }
     return d;
@@ -87,7 +96,7 @@ fact_descriptions(struct facts *f, const char *name)
             break;
         }
         d.addresses[d.n] = field(&line, " ");
-        d.items[d.n] = parse_database(line, d.grants + n_grants);
+        d.items[d.n] = parse_database(f, line, d.grants + n_grants);
         n_grants += d.items[d.n].n_grants;
     }
     return d;

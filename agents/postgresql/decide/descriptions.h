@@ -10,7 +10,9 @@
  *
  *   ADDRESS silent
  *   ADDRESS unreadable
- *   ADDRESS passive|standby|primary END|- SYSTEM[,POSITION:NODE:EPOCH]... HEARTBEAT_EPOCH WRITTEN
+ *   ADDRESS passive|standby|primary END|- LINEAGE RECORD|- HEARTBEAT_EPOCH WRITTEN
+ *
+ * LINEAGE is SYSTEM[,POSITION:NODE:EPOCH]..., and RECORD is that of a promotion; see wal_text.h.
  *
  * Another node may have a damaged lineage, so a malformed line stands for an unreadable database.
  */

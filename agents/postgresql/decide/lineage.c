@@ -3,6 +3,13 @@
 
 #include <sys/param.h>
 
+/* The rules below ask separately whether a database is a stray. */
+static struct position
+end_of(const struct database *d)
+{
+    return is_stray(&d->record) ? d->end : recorded_end(d->end, &d->record);
+}
+
 static struct position
 earlier(struct position a, struct position b)
 {
@@ -26,7 +33,7 @@ compare_grants(const struct grant *a, const struct grant *b)
 static struct position
 end_of_common_epochs(const struct database *a, const struct database *b)
 {
-    struct position end = a->end;
+    struct position end = end_of(a);
     size_t n = 0;
 
     while (n < MIN(a->n_grants, b->n_grants) && compare_grants(&a->grants[n], &b->grants[n]) == 0) {
@@ -41,11 +48,12 @@ end_of_common_epochs(const struct database *a, const struct database *b)
     return end;
 }
 
-bool
-lineage_covers(const struct database *a, const struct database *b)
+/* Whether `a` has all acknowledged commits of `b`. */
+static bool
+covers(const struct database *a, const struct database *b)
 {
-    return a->system == b->system && !is_later(b->end, end_of_common_epochs(a, b)) &&
-           !is_later(b->end, end_of_common_epochs(b, a));
+    return a->system == b->system && !is_later(end_of(b), end_of_common_epochs(a, b)) &&
+           !is_later(end_of(b), end_of_common_epochs(b, a));
 }
 
 /* A grant that was released before its promotion has written nothing, and does not count. */
@@ -123,13 +131,22 @@ lineage_standing(const struct database *own, const struct database *other)
     case DATABASE_PASSIVE:
         break;
     }
-    if (lineage_covers(own, other)) {
+    if (is_stray(&own->record) || is_stray(&other->record)) {
+        return STANDING_DIVERGED;
+    }
+    if (covers(own, other)) {
         return STANDING_COVERED;
     }
-    if (lineage_covers(other, own) || has_given_up(other, own)) {
+    if (covers(other, own) || has_given_up(other, own)) {
         return STANDING_NEWER;
     }
     return has_given_up(own, other) ? STANDING_GIVEN_UP : STANDING_DIVERGED;
+}
+
+struct position
+lineage_base(const struct database *own)
+{
+    return is_stray(&own->record) ? (struct position){.timeline = 1} : own->end;
 }
 
 uint64_t
@@ -143,13 +160,14 @@ lineage_discard_facts(const struct copy_facts *c)
 {
     const struct database *own = c->own;
     const struct database *source = c->source;
-    struct discard_facts f = {.has_source = source->role == DATABASE_PRIMARY};
+    struct discard_facts f = {.has_source =
+                                  source->role == DATABASE_PRIMARY && !is_stray(&source->record)};
 
     if (own->role == DATABASE_PASSIVE) {
         f.is_foreign = own->system != source->system;
         f.is_source_superseded = lineage_supersedes(own, source);
     }
-    if (own->end.timeline != 0) {
+    if (position_exists(own->end)) {
         f.is_covered = lineage_may_follow(c) == COPY_FOLLOW ? ANSWER_YES : ANSWER_NO;
     }
     return f;
@@ -158,18 +176,18 @@ lineage_discard_facts(const struct copy_facts *c)
 enum copy_verdict
 lineage_may_follow(const struct copy_facts *f)
 {
-    if (lineage_supersedes(f->own, f->source)) {
+    if (lineage_supersedes(f->own, f->source) || is_stray(&f->source->record)) {
         return COPY_WAIT;
     }
-    if (!lineage_covers(f->source, f->own)) {
+    if (f->own->record.state == RECORD_STRAY || !covers(f->source, f->own)) {
         return COPY_KEEP;
     }
-    if (!is_later(f->own->end, f->shared)) {
+    if (includes(f->shared, f->own->end)) {
         return COPY_FOLLOW;
     }
     /* The copy was ahead of the standby that has taken over inside the active region. */
-    return f->acknowledged.timeline != 0 && !is_later(f->acknowledged, f->shared) ? COPY_REWIND
-                                                                                  : COPY_KEEP;
+    return position_exists(f->acknowledged) && includes(f->shared, f->acknowledged) ? COPY_REWIND
+                                                                                    : COPY_KEEP;
 }
 
 uint64_t

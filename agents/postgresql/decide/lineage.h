@@ -2,7 +2,7 @@
 #ifndef OCF_AWS_LINEAGE_H
 #define OCF_AWS_LINEAGE_H
 
-#include "position.h"
+#include "promotion.h"
 #include "regions.h"
 
 /*
@@ -28,6 +28,7 @@ struct database {
     enum database_role role;
     uint64_t system; /* the identifier that initdb has given it */
     struct position end;
+    struct promotion record;
     const struct grant *grants;
     size_t n_grants;
     /*
@@ -38,9 +39,6 @@ struct database {
     uint64_t written_s; /* the time of the last heartbeat; 0 if that is not known */
 };
 
-/*! \brief Whether \p a has all acknowledged commits of \p b. */
-bool lineage_covers(const struct database *a, const struct database *b);
-
 /*! \brief Whether \p a is evidence of a later grant than that of \p b. */
 bool lineage_supersedes(const struct database *a, const struct database *b);
 
@@ -49,6 +47,9 @@ enum answer lineage_has_later_epoch(const struct database *others, size_t n,
                                     const struct database *own);
 
 enum standing lineage_standing(const struct database *own, const struct database *other);
+
+/*! \brief Return the base of a grant. A stray proves nothing about the commits before its end. */
+struct position lineage_base(const struct database *own);
 
 uint64_t lineage_highest_epoch(const struct database *d);
 
@@ -67,7 +68,7 @@ enum copy_verdict {
     COPY_FOLLOW,
     COPY_REWIND,
     COPY_KEEP, /* acknowledged commits may be only here */
-    COPY_WAIT, /* the source is superseded, and is going to stop */
+    COPY_WAIT, /* the source is superseded or a stray, and is going to stop */
 };
 
 /*! \brief What a passive node does about an active database. */

@@ -13,16 +13,8 @@
 #define VERDICT_MAX 4096
 #define EXIT_USAGE  2
 
-static void
-ask_is_later(struct facts *f, struct buf *ret)
-{
-    buf_adds(ret, is_later(fact_position(f, "position"), fact_position(f, "than")) ? "yes" : "no");
-}
-
-static const struct question position_questions[] = {{"is-later", ask_is_later}, {0}};
-
 static const struct question *const tables[] = {
-    position_questions,
+    promotion_questions,
     nodes_questions,
     region_questions,
     mirror_questions,
@@ -55,6 +47,7 @@ main(int argc, char **argv)
     }
     f.arguments = argv + 2;
     q->ask(&f, &verdict);
+    wal_memory_free(f.memory);
     if (f.is_wrong) {
         return EXIT_USAGE;
     }

@@ -1,12 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 #include "nodes.h"
 
-static bool
-exists(struct position p)
-{
-    return p.timeline != 0;
-}
-
 /* --- two or three nodes --- */
 
 static const char *
@@ -44,19 +38,25 @@ is_restored(const char *recorded, const char *present)
 enum rewind_verdict
 may_rewind(const struct rewind_facts *f)
 {
-    if (!exists(f->shared)) {
+    if (!position_exists(f->shared) || f->record == RECORD_STRAY) {
         return REWIND_NO;
     }
-    if (!is_later(f->end, f->shared)) {
+    if (includes(f->shared, f->end)) {
         return REWIND_NEEDLESS;
     }
-    if (f->was_alone || is_later(f->confirmed, f->shared)) {
+    if (f->was_alone || !includes(f->shared, f->confirmed)) {
         return REWIND_NO;
     }
-    return f->is_restored || !exists(f->confirmed) ? REWIND_AFTER_SAVING : REWIND_YES;
+    return f->is_restored || !position_exists(f->confirmed) ? REWIND_AFTER_SAVING : REWIND_YES;
 }
 
 /* --- three nodes --- */
+
+struct position
+member_end(const struct member *member)
+{
+    return recorded_end(member->end, &member->record);
+}
 
 size_t
 newest_member(const struct membership *m)
@@ -64,7 +64,7 @@ newest_member(const struct membership *m)
     size_t newest = 0;
 
     for (size_t i = 1; i < m->n; i++) {
-        if (is_later(m->members[i].end, m->members[newest].end)) {
+        if (is_later(member_end(&m->members[i]), member_end(&m->members[newest]))) {
             newest = i;
         }
     }
@@ -75,52 +75,57 @@ newest_member(const struct membership *m)
 static bool
 hides_timeline(const struct membership *m, struct position end)
 {
-    return m->unfollowed != NO_MEMBER && !exists(m->members[m->unfollowed].end) &&
+    return m->unfollowed != NO_MEMBER && !position_exists(member_end(&m->members[m->unfollowed])) &&
            end.timeline <= m->latest.timeline;
 }
 
 enum promote_verdict
 may_promote(const struct membership *m, size_t self, struct position forced)
 {
-    struct position end = m->members[self].end;
+    const struct member *own = &m->members[self];
+    struct position end = member_end(own);
     size_t n_running = 0;
     size_t n_intact = 0;
 
-    if (!exists(end)) {
+    if (!position_exists(own->end)) {
         return PROMOTE_NO_MISSING;
     }
-    if (forced.timeline == end.timeline && forced.lsn == end.lsn) {
+    if (forced.timeline == own->end.timeline && forced.lsn == own->end.lsn) {
         return PROMOTE_YES;
     }
-    if (is_later(m->members[newest_member(m)].end, end)) {
+    if (is_stray(&own->record)) {
+        return PROMOTE_NO_STRAY;
+    }
+    if (is_later(member_end(&m->members[newest_member(m)]), end)) {
         return PROMOTE_NO_NEWER;
     }
     for (const struct member *each = m->members; each < m->members + m->n; each++) {
-        if (exists(each->end)) {
+        if (position_exists(member_end(each))) {
             n_running++;
-            n_intact += !each->is_restored && !is_later(each->had, each->end);
+            n_intact += !each->is_restored && includes(member_end(each), each->had);
         }
     }
-    if (n_running < m->n && (!exists(m->latest) || n_intact < m->n - 1 || hides_timeline(m, end) ||
-                             is_later(m->latest, end))) {
+    if (n_running < m->n && (!position_exists(m->latest) || n_intact < m->n - 1 ||
+                             hides_timeline(m, end) || !includes(end, m->latest))) {
         return PROMOTE_NO_MISSING;
     }
-    if (is_later(m->latest, end)) {
+    if (!includes(end, m->latest)) {
         return PROMOTE_NO_LOST;
     }
     /* Its later records may be those of a history that was given up. */
-    return m->members[self].is_restored ? PROMOTE_NO_RESTORED : PROMOTE_YES;
+    return own->is_restored ? PROMOTE_NO_RESTORED : PROMOTE_YES;
 }
 
 void
 remember_promotion(struct membership *m, size_t self)
 {
     const struct position none = {0};
+    const struct position known = member_end(&m->members[self]);
 
-    m->latest = m->members[self].end;
+    m->latest = position_exists(known) ? known : m->members[self].end;
     for (struct member *each = m->members; each < m->members + m->n; each++) {
-        /* Only --force leaves later records behind. */
-        each->had = is_later(each->end, m->latest) ? none : each->end;
+        /* The records that the promotion leaves behind are going to be removed. */
+        each->had = includes(known, member_end(each)) ? member_end(each) : none;
     }
     m->unfollowed = self;
 }
@@ -130,11 +135,11 @@ remember_standbys(struct membership *m, size_t self)
 {
     struct position newest = m->members[newest_member(m)].end;
 
-    if (!exists(newest)) {
+    if (!position_exists(newest)) {
         return false;
     }
     for (size_t i = 0; i < m->n; i++) {
-        if (exists(m->members[i].end)) {
+        if (position_exists(m->members[i].end)) {
             m->members[i].had = m->members[i].end;
         }
     }
@@ -151,14 +156,18 @@ may_follow(const struct membership *m, size_t self, const struct position *share
 {
     struct position end = m->members[self].end;
 
+    if (m->members[self].record.state == RECORD_STRAY) {
+        return ANSWER_NO;
+    }
     if (shared != NULL) {
-        return is_later(end, *shared) ? ANSWER_NO : ANSWER_YES;
+        return includes(*shared, end) ? ANSWER_YES : ANSWER_NO;
     }
     /* After --force, a member that was not seen on this timeline may have another of its number. */
-    if (end.timeline != m->latest.timeline || end.timeline != m->members[self].had.timeline) {
+    if (is_stray(&m->members[self].record) || end.timeline != m->latest.timeline ||
+        end.timeline != m->members[self].had.timeline) {
         return ANSWER_UNKNOWN;
     }
-    return m->unfollowed == NO_MEMBER || !is_later(end, m->latest) ? ANSWER_YES : ANSWER_UNKNOWN;
+    return m->unfollowed == NO_MEMBER || includes(m->latest, end) ? ANSWER_YES : ANSWER_UNKNOWN;
 }
 
 /* --- two nodes --- */
@@ -167,7 +176,7 @@ static enum standby_verdict
 judge_trusted(const struct standby_facts *f)
 {
     /* It was stopped while the cluster did not manage it, and may have been restored. */
-    if (f->has_started || (exists(f->flushed) && is_later(f->confirmed, f->flushed))) {
+    if (f->has_started || (position_exists(f->flushed) && is_later(f->confirmed, f->flushed))) {
         return STANDBY_SUSPECT;
     }
     if (f->is_streaming) {
@@ -194,19 +203,32 @@ may_commit_alone(const struct standby_facts *f)
     return f->has_caught_up == ANSWER_YES ? STANDBY_SYNCHRONOUS : STANDBY_CATCHING_UP;
 }
 
+static struct position
+claimed_end(const struct claim *c)
+{
+    return recorded_end(c->end, &c->record);
+}
+
+/* The commits of a stray were not acknowledged by the cluster. */
+static bool
+has_commits_alone(const struct claim *c)
+{
+    return c->was_alone && !is_stray(&c->record);
+}
+
 enum answer
 is_complete(const struct claim *ours, const struct claim *theirs, bool is_still_alone)
 {
-    if (ours->is_restored == ANSWER_YES || theirs->was_alone) {
+    if (ours->is_restored == ANSWER_YES || is_stray(&ours->record) || has_commits_alone(theirs)) {
         return ANSWER_NO;
     }
     if (is_still_alone) {
         return ANSWER_YES;
     }
-    if (!exists(theirs->end)) {
+    if (!position_exists(claimed_end(theirs))) {
         return ANSWER_UNKNOWN;
     }
-    return is_later(theirs->end, ours->end) ? ANSWER_NO : ANSWER_YES;
+    return is_later(claimed_end(theirs), claimed_end(ours)) ? ANSWER_NO : ANSWER_YES;
 }
 
 enum resume_verdict
@@ -216,18 +238,24 @@ may_resume(const struct claim *ours, const struct claim *theirs, bool was_found_
     if (ours->is_restored == ANSWER_YES) {
         return RESUME_NO_RESTORED;
     }
-    if (!exists(theirs->end)) {
-        return ours->was_alone || was_found_complete ? RESUME_YES : RESUME_NO_SILENT;
+    if (is_stray(&ours->record)) {
+        return RESUME_NO_STRAY;
+    }
+    if (!position_exists(claimed_end(theirs))) {
+        return (ours->was_alone && ours->record.state != RECORD_SUPERSEDED) || was_found_complete
+                   ? RESUME_YES
+                   : RESUME_NO_SILENT;
     }
     if (!theirs->was_alone) {
-        return is_later(theirs->end, ours->end) ? RESUME_NO_NEWER : RESUME_YES;
+        return is_later(claimed_end(theirs), claimed_end(ours)) ? RESUME_NO_NEWER : RESUME_YES;
     }
     /*
-     * Of two databases that were alone, one was restored or forced. A restored one has the earlier
-     * timeline. A forced one may have either.
+     * Of two databases that were alone, one was restored or forced. A restored one has an earlier
+     * timeline. After a force, only the operator knows whose commits count.
      */
     return ours->was_alone && theirs->is_restored != ANSWER_NO &&
-                   ours->end.timeline > theirs->end.timeline
+                   ours->end.timeline != theirs->end.timeline &&
+                   is_later(claimed_end(ours), claimed_end(theirs))
                ? RESUME_YES
                : RESUME_NO_ALONE;
 }

@@ -5,7 +5,7 @@
 /* The decisions inside one cluster. docs/develop/replication.md says why they lose no commit. */
 
 #include "answer.h"
-#include "position.h"
+#include "promotion.h"
 
 /* --- two or three nodes --- */
 
@@ -22,6 +22,7 @@ struct rewind_facts {
     struct position confirmed; /* two databases had this */
     bool was_alone;            /* commits did not wait for a standby */
     bool is_restored;
+    enum record_state record;
 };
 
 enum rewind_verdict { REWIND_NEEDLESS, REWIND_YES, REWIND_AFTER_SAVING, REWIND_NO };
@@ -35,6 +36,7 @@ enum rewind_verdict may_rewind(const struct rewind_facts *f);
 
 struct member {
     struct position end; /* none if its database does not run */
+    struct promotion record;
     struct position had; /* when the active database saw it last */
     bool is_restored;
 };
@@ -49,10 +51,14 @@ struct membership {
 enum promote_verdict {
     PROMOTE_YES,
     PROMOTE_NO_NEWER,    /* newest_member() has more */
-    PROMOTE_NO_MISSING,  /* commits may be only on the members whose databases do not run */
+    PROMOTE_NO_MISSING,  /* commits may be only on the members without a member_end() */
     PROMOTE_NO_LOST,     /* all members lack acknowledged commits */
     PROMOTE_NO_RESTORED, /* this member was restored */
+    PROMOTE_NO_STRAY,    /* this member is a stray */
 };
+
+/*! \brief Return the end with which a member takes part in a comparison. A stray has none. */
+struct position member_end(const struct member *member);
 
 /*! \brief Return the index of the first member with the latest end. */
 size_t newest_member(const struct membership *m);
@@ -110,7 +116,8 @@ enum standby_verdict may_commit_alone(const struct standby_facts *f);
 /* What a node says about its database. */
 struct claim {
     struct position end; /* none if it says nothing */
-    bool was_alone;      /* the other database may lack its commits */
+    struct promotion record;
+    bool was_alone; /* the other database may lack its commits */
     enum answer is_restored;
 };
 
@@ -123,10 +130,11 @@ enum answer is_complete(const struct claim *ours, const struct claim *theirs, bo
 
 enum resume_verdict {
     RESUME_YES,
-    RESUME_NO_SILENT,   /* the other node says nothing */
+    RESUME_NO_SILENT,   /* the other node says nothing, or is a stray */
     RESUME_NO_ALONE,    /* it has committed alone */
     RESUME_NO_NEWER,    /* it has more */
     RESUME_NO_RESTORED, /* this node was restored */
+    RESUME_NO_STRAY,    /* this node is a stray */
 };
 
 /*! \brief Whether an operator may promote a database without --force. */

@@ -4,8 +4,6 @@
 #include "nodes.h"
 #include "question.h"
 
-#include <inttypes.h>
-
 /* Pacemaker supports no more nodes in a cluster. */
 #define MEMBERS_MAX 32
 #define BLANKS      " \t\n"
@@ -32,25 +30,6 @@ take(char **text, const char *separators)
     return word;
 }
 
-static struct position
-to_position(struct facts *f, const char *name, const char *text)
-{
-    struct position p = {0};
-
-    if (!position_parse(text, &p)) {
-        fact_reject(f, name, text, "a position such as 00000002-0000000003000148");
-    }
-    return p;
-}
-
-static void
-add_position(struct buf *b, struct position p)
-{
-    if (p.timeline != 0) {
-        buf_addf(b, "%08" PRIX32 "-%016" PRIX64, p.timeline, p.lsn);
-    }
-}
-
 /* --- two or three nodes --- */
 
 static void
@@ -70,6 +49,8 @@ ask_may_rewind(struct facts *f, struct buf *ret)
                                    .shared = fact_position(f, "shared"),
                                    .confirmed = fact_position(f, "confirmed"),
                                    .was_alone = fact_flag(f, "alone"),
+                                   .record =
+                                       to_promotion(f, "record", fact_text(f, "record")).state,
                                    .is_restored = fact_answer(f, "restored") == ANSWER_YES};
 
     buf_adds(ret, words[may_rewind(&r)]);
@@ -159,6 +140,12 @@ set_end(struct facts *f, struct member *member, const char *value)
 }
 
 static void
+set_record(struct facts *f, struct member *member, const char *value)
+{
+    member->record = to_promotion(f, "records", value);
+}
+
+static void
 set_restored(struct facts *f, struct member *member, const char *value)
 {
     member->is_restored = strcmp(value, "yes") == 0;
@@ -189,11 +176,11 @@ static void
 add_seen(struct buf *b, const struct cluster *c)
 {
     buf_adds(b, "yes ");
-    add_position(b, c->m.latest);
+    position_format(b, c->m.latest);
     BUF_CAT(b, " ", c->m.unfollowed == NO_MEMBER ? "-" : c->names[c->m.unfollowed]);
     for (size_t i = 0; i < c->m.n; i++) {
         BUF_CAT(b, " ", c->names[i], "=");
-        add_position(b, c->members[i].had);
+        position_format(b, c->members[i].had);
     }
 }
 
@@ -204,6 +191,7 @@ ask_may_promote(struct facts *f, struct buf *ret)
 
     read_cluster(f, &c);
     read_values(f, &c, "positions", set_end);
+    read_values(f, &c, "records", set_record);
     read_values(f, &c, "restored", set_restored);
     switch (may_promote(&c.m, c.self, fact_position(f, "forced"))) {
     case PROMOTE_YES:
@@ -216,7 +204,7 @@ ask_may_promote(struct facts *f, struct buf *ret)
     case PROMOTE_NO_MISSING:
         buf_adds(ret, "missing");
         for (size_t i = 0; i < c.m.n; i++) {
-            if (c.members[i].end.timeline == 0) {
+            if (!position_exists(member_end(&c.members[i]))) {
                 BUF_CAT(ret, " ", c.names[i]);
             }
         }
@@ -226,6 +214,9 @@ ask_may_promote(struct facts *f, struct buf *ret)
         break;
     case PROMOTE_NO_RESTORED:
         buf_adds(ret, "restored");
+        break;
+    case PROMOTE_NO_STRAY:
+        buf_adds(ret, "stray");
         break;
     }
 }
@@ -253,6 +244,7 @@ ask_may_follow(struct facts *f, struct buf *ret)
 
     read_cluster(f, &c);
     c.members[c.self].end = fact_position(f, "end");
+    set_record(f, &c.members[c.self], fact_text(f, "record"));
     buf_adds(ret, answers[may_follow(&c.m, c.self, was_asked ? &shared : NULL)]);
 }
 
@@ -281,13 +273,14 @@ ask_may_commit_alone(struct facts *f, struct buf *ret)
     buf_adds(ret, words[may_commit_alone(&s)]);
 }
 
-/* Read the values of db-position and db-restored of a node. */
+/* Read the values of db-position, db-promotion and db-restored of a node. */
 static struct claim
-read_claim(struct facts *f, const char *name, const char *restored_name)
+read_claim(struct facts *f, const char *name, const char *record_name, const char *restored_name)
 {
     OCF_FREE char *text = copy_fact(f, name);
     char *kind = text;
     struct claim c = {.end = to_position(f, name, take(&kind, BLANKS)),
+                      .record = to_promotion(f, record_name, fact_text(f, record_name)),
                       .is_restored = fact_answer(f, restored_name)};
 
     c.was_alone = strcmp(kind, "alone") == 0;
@@ -300,8 +293,8 @@ read_claim(struct facts *f, const char *name, const char *restored_name)
 static void
 ask_are_complete(struct facts *f, struct buf *ret)
 {
-    struct claim self = read_claim(f, "ours", "ours-restored");
-    struct claim other = read_claim(f, "theirs", "theirs-restored");
+    struct claim self = read_claim(f, "ours", "ours-record", "ours-restored");
+    struct claim other = read_claim(f, "theirs", "theirs-record", "theirs-restored");
 
     BUF_CAT(ret, answers[is_complete(&self, &other, fact_flag(f, "still-alone"))], " ",
             answers[is_complete(&other, &self, false)]);
@@ -314,9 +307,10 @@ ask_may_resume(struct facts *f, struct buf *ret)
                                         [RESUME_NO_SILENT] = "silent",
                                         [RESUME_NO_ALONE] = "alone",
                                         [RESUME_NO_NEWER] = "newer",
-                                        [RESUME_NO_RESTORED] = "restored"};
-    struct claim ours = read_claim(f, "ours", "ours-restored");
-    struct claim theirs = read_claim(f, "theirs", "theirs-restored");
+                                        [RESUME_NO_RESTORED] = "restored",
+                                        [RESUME_NO_STRAY] = "stray"};
+    struct claim ours = read_claim(f, "ours", "ours-record", "ours-restored");
+    struct claim theirs = read_claim(f, "theirs", "theirs-record", "theirs-restored");
 
     buf_adds(ret, words[may_resume(&ours, &theirs, fact_flag(f, "complete"))]);
 }

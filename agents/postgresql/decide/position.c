@@ -1,38 +1,53 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 #include "position.h"
 
-#define TIMELINE_DIGITS 8
-#define LSN_DIGITS      16
+/* Two promotions at one place give their timelines the same number, and differ only by epoch. */
+static bool
+is_same_timeline(const struct position *a, const struct position *b)
+{
+    while (a->timeline == b->timeline && (a->epoch == b->epoch || a->epoch == 0 || b->epoch == 0)) {
+        a = a->origin;
+        b = b->origin;
+        if (a == NULL || b == NULL) {
+            return true;
+        }
+        if (a->lsn != b->lsn) {
+            break;
+        }
+    }
+    return false;
+}
+
+struct position
+shared_end(struct position a, struct position b)
+{
+    const struct position *p = &a;
+
+    while (p->timeline > b.timeline && p->origin != NULL) {
+        p = p->origin;
+    }
+    if (p->timeline > b.timeline) {
+        b.lsn = UINT64_MAX;
+        return b;
+    }
+    return is_same_timeline(p, &b) ? *p : (struct position){0};
+}
+
+bool
+includes(struct position a, struct position b)
+{
+    const struct position shared = shared_end(a, b);
+
+    return !position_exists(b) || (position_exists(shared) && shared.lsn >= b.lsn);
+}
 
 bool
 is_later(struct position a, struct position b)
 {
+    if (a.epoch != b.epoch && position_exists(a) && position_exists(b) &&
+        !position_exists(shared_end(a, b)) && !position_exists(shared_end(b, a))) {
+        return a.epoch > b.epoch;
+    }
+    /* A timeline has a higher number than its ancestors. */
     return a.timeline != b.timeline ? a.timeline > b.timeline : a.lsn > b.lsn;
-}
-
-static bool
-parse_hex(const char *text, size_t n_digits, char end, uint64_t *ret)
-{
-    if (strspn(text, "0123456789ABCDEF") != n_digits || text[n_digits] != end) {
-        return false;
-    }
-    *ret = 0;
-    for (size_t i = 0; i < n_digits; i++) {
-        *ret = *ret * 16 + (uint64_t)(text[i] <= '9' ? text[i] - '0' : text[i] - 'A' + 10);
-    }
-    return true;
-}
-
-bool
-position_parse(const char *text, struct position *ret)
-{
-    uint64_t timeline = 0;
-    uint64_t lsn = 0;
-
-    if (text[0] != '\0' && (!parse_hex(text, TIMELINE_DIGITS, '-', &timeline) ||
-                            !parse_hex(text + TIMELINE_DIGITS + 1, LSN_DIGITS, '\0', &lsn))) {
-        return false;
-    }
-    *ret = (struct position){.timeline = (uint32_t)timeline, .lsn = lsn};
-    return true;
 }

@@ -5,18 +5,41 @@
 #include "base/macros.h"
 
 /*
- * A place in the WAL. Files and attributes have it as in "00000002-0000000003000148". The timeline
- * 0 means that there is no position, which is earlier than any other.
+ * A place in the WAL. Timelines form a tree, and databases that do not know of each other give
+ * theirs the same numbers, so a position also has the places at which its timelines began.
+ *
+ * That ancestry may be known only in part, or not at all. A timeline with a lower number than all
+ * known ones is taken for an ancestor.
  */
 struct position {
-    uint32_t timeline;
+    uint32_t timeline; /* 0 if there is no position, which is earlier than any other */
     uint64_t lsn;
+    uint64_t epoch;                /* of the promotion that began the timeline; 0 if not known */
+    const struct position *origin; /* where it began; NULL for the first one, or if not known */
 };
 
-/*! \brief Whether \p a has a later timeline than \p b, or the same one and a higher LSN. */
-bool is_later(struct position a, struct position b);
+static inline bool
+position_exists(struct position p)
+{
+    return p.timeline != 0;
+}
 
-/*! \brief Parse a position. An empty text is no position. Returns false for any other text. */
-bool position_parse(const char *text, struct position *ret) OCF_MUST_CHECK;
+/*!
+ * \brief Return how far \p a has the timeline of \p b, or none if it does not descend from that
+ *
+ * This is the one comparison of ancestries. The two functions below use it.
+ */
+struct position shared_end(struct position a, struct position b);
+
+/*! \brief Whether \p a has each record of \p b. */
+bool includes(struct position a, struct position b);
+
+/*!
+ * \brief Whether \p a is the later state of the database
+ *
+ * A timeline is later than all of its parent, and of two branches that of the later promotion is.
+ * This proves nothing about commits unless the cluster has made the promotions; see promotion.h.
+ */
+bool is_later(struct position a, struct position b);
 
 #endif

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 #include "question.h"
 
+#include "base/parse.h"
+
 #include <stdio.h>
 
 #define WORDS_MAX 256
@@ -71,14 +73,42 @@ fact_answer(struct facts *f, const char *name)
     return (enum answer)fact_word(f, name, words);
 }
 
+uint64_t
+fact_number(struct facts *f, const char *name)
+{
+    uint64_t number = 0;
+
+    if (!parse_number(fact_text(f, name), &number)) {
+        fact_reject(f, name, fact_text(f, name), "a number");
+    }
+    return number;
+}
+
 struct position
 fact_position(struct facts *f, const char *name)
 {
-    const char *value = fact_text(f, name);
+    return to_position(f, name, fact_text(f, name));
+}
+
+struct position
+to_position(struct facts *f, const char *name, const char *text)
+{
     struct position p = {0};
 
-    if (!position_parse(value, &p)) {
-        fact_reject(f, name, value, "a position such as 00000002-0000000003000148");
+    if (!position_parse(text, &f->memory, &p)) {
+        fact_reject(f, name, text, "a position such as 00000002-0000000003000148");
+    }
+    return p;
+}
+
+struct promotion
+to_promotion(struct facts *f, const char *name, const char *text)
+{
+    struct promotion p = {0};
+
+    if (!promotion_parse(text, &f->memory, &p)) {
+        fact_reject(f, name, text,
+                    "a record such as valid:1799400000:n1:00000002-0000000003000148");
     }
     return p;
 }

@@ -4,7 +4,7 @@
 
 #include "answer.h"
 #include "base/buffer.h"
-#include "position.h"
+#include "wal_text.h"
 
 /*
  * The command line of decide. The functions fact_*() read its arguments NAME=VALUE. If a fact is
@@ -13,6 +13,7 @@
 struct facts {
     char *const *arguments; /* ends with NULL */
     bool is_wrong;
+    struct wal_memory *memory; /* of the positions and records; the caller of ask() frees it */
 };
 
 /* Tables of questions end with an empty row. */
@@ -23,6 +24,7 @@ struct question {
 };
 
 extern const struct question nodes_questions[];
+extern const struct question promotion_questions[];
 extern const struct question region_questions[];
 
 /*! \brief Report a malformed fact. \p allowed completes the words "allowed is". */
@@ -42,6 +44,14 @@ bool fact_flag(struct facts *f, const char *name);
 /*! \brief Read "yes", "no" or "unknown". */
 enum answer fact_answer(struct facts *f, const char *name);
 
+uint64_t fact_number(struct facts *f, const char *name);
+
 struct position fact_position(struct facts *f, const char *name);
+
+/*! \brief Read a position that is a part of the fact \p name. */
+struct position to_position(struct facts *f, const char *name, const char *text);
+
+/*! \brief The same for the record of a promotion. */
+struct promotion to_promotion(struct facts *f, const char *name, const char *text);
 
 #endif

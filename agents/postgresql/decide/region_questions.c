@@ -1,21 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* The questions of the program postgresql about two regions. */
-#include "base/parse.h"
 #include "descriptions.h"
 
 #include <inttypes.h>
 #include <sys/param.h>
-
-static uint64_t
-fact_seconds(struct facts *f, const char *name)
-{
-    uint64_t number = 0;
-
-    if (!parse_number(fact_text(f, name), &number)) {
-        fact_reject(f, name, fact_text(f, name), "a number");
-    }
-    return number;
-}
 
 static enum standing
 worst_standing(const struct database *own, const struct descriptions *others, size_t *ret_index)
@@ -66,12 +54,20 @@ static void
 ask_next_epoch(struct facts *f, struct buf *ret)
 {
     OCF_DESCRIPTIONS struct descriptions all = fact_descriptions(f, "databases");
-    uint64_t highest = fact_seconds(f, "known");
+    uint64_t highest = fact_number(f, "known");
 
     for (size_t i = 0; i < all.n; i++) {
         highest = MAX(highest, lineage_highest_epoch(&all.items[i]));
     }
-    buf_addf(ret, "%" PRIu64, next_epoch(highest, fact_seconds(f, "now")));
+    buf_addf(ret, "%" PRIu64, next_epoch(highest, fact_number(f, "now")));
+}
+
+static void
+ask_base_of_grant(struct facts *f, struct buf *ret)
+{
+    OCF_DESCRIPTIONS struct descriptions own = fact_readable(f, "own");
+
+    position_format(ret, lineage_base(own.items));
 }
 
 /* The verdict, and an address that does not answer. */
@@ -90,7 +86,7 @@ ask_may_release(struct facts *f, struct buf *ret)
     const char *silent = "-";
 
     for (size_t i = 0; i < all.n; i++) {
-        if (all.items[i].role < DATABASE_PASSIVE) {
+        if (all.items[i].role < DATABASE_PASSIVE || is_stray(&all.items[i].record)) {
             facts.all_answer = false;
             silent = all.addresses[i];
         }
@@ -157,18 +153,14 @@ static void
 ask_complete_until(struct facts *f, struct buf *ret)
 {
     buf_addf(ret, "%" PRIu64,
-             lineage_complete_until(fact_flag(f, "remote-copy"), fact_seconds(f, "written"),
-                                    fact_seconds(f, "certain")));
+             lineage_complete_until(fact_flag(f, "remote-copy"), fact_number(f, "written"),
+                                    fact_number(f, "certain")));
 }
 
 const struct question region_questions[] = {
-    {"may-take-over", ask_may_take_over},
-    {"next-epoch", ask_next_epoch},
-    {"may-release", ask_may_release},
-    {"may-serve", ask_may_serve},
-    {"may-follow-source", ask_may_follow_source},
-    {"may-discard", ask_may_discard},
-    {"may-found", ask_may_found},
-    {"complete-until", ask_complete_until},
-    {0},
+    {"may-take-over", ask_may_take_over},   {"next-epoch", ask_next_epoch},
+    {"base-of-grant", ask_base_of_grant},   {"may-release", ask_may_release},
+    {"may-serve", ask_may_serve},           {"may-follow-source", ask_may_follow_source},
+    {"may-discard", ask_may_discard},       {"may-found", ask_may_found},
+    {"complete-until", ask_complete_until}, {0},
 };

@@ -15,6 +15,10 @@ end_query="SELECT coalesce(nullif(current_setting('ocf_aws.end', true), ''), upp
             WHEN pg_is_wal_replay_paused() THEN greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn())
             ELSE pg_last_wal_replay_lsn() END - '0/0') lsn"
 
+# A copy that somebody has promoted is a stray before its monitor has noticed.
+record_query="CASE WHEN current_setting('ocf_aws.passive', true) = 'on' AND NOT pg_is_in_recovery() THEN 'stray:0::'
+    ELSE coalesce(rtrim(encode(pg_read_binary_file('$promotion', 0, 8192, true), 'escape'), chr(10)), '-') END"
+
 # ask ADDRESS OPTION...: runs psql on the database at an address, in any role.
 ask() {
     _address=$1
@@ -33,9 +37,9 @@ describe() {
         return 0
     }
     # The second query may fail. The first one has the only line that begins with a letter.
-    _lines=$(ask "$1" -c "SELECT CASE WHEN NOT pg_is_in_recovery() THEN 'primary'
-            WHEN current_setting('ocf_aws.passive', true) = 'on' THEN 'passive' ELSE 'standby' END, ($end_query),
-            rtrim(translate(encode(pg_read_binary_file('$lineage'), 'escape'), ' ' || chr(10), ':,'), ',')" \
+    _lines=$(ask "$1" -c "SELECT CASE WHEN current_setting('ocf_aws.passive', true) = 'on' THEN 'passive'
+            WHEN pg_is_in_recovery() THEN 'standby' ELSE 'primary' END, ($end_query),
+            rtrim(translate(encode(pg_read_binary_file('$lineage'), 'escape'), ' ' || chr(10), ':,'), ','), $record_query" \
         -c "$briefly; SELECT granted, $last_written FROM $heartbeat_row" 2>/dev/null) || _lines="$_lines 0 0"
     case $_lines in
     [a-z]*) echo "$1 $_lines" | paste -s -d ' ' ;;
@@ -58,7 +62,7 @@ describe_all() (
 
 # describe_own ROLE END 'EPOCH WRITTEN', after read_ticket
 describe_own() {
-    echo "here $1 $2 $(echo "$own_lineage" | tr ' ' : | paste -s -d ,) $3"
+    echo "here $1 $2 $(echo "$own_lineage" | tr ' ' : | paste -s -d ,) $(own_record | grep . || echo -) $3"
 }
 
 # Describes this passive node with an end of its WAL. The database need not run.
@@ -68,6 +72,10 @@ describe_passive() {
 
 lineage_in() {
     echo "$1" | cut -d ' ' -f 4 | tr ,: '\n '
+}
+
+record_in() {
+    echo "$1" | cut -d ' ' -f 5 | sed '/^-$/d'
 }
 
 own_address() {

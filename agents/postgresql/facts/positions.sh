@@ -6,6 +6,11 @@ position() {
     printf '%08X-%08X%08X\n' "$1" "0x${2%/*}" "0x${2#*/}"
 }
 
+# Returns whether an LSN of pg_controldata is not set. Its leading zeros depend on the version.
+is_null_lsn() {
+    [ "$(position 0 "$1")" = "$(position 0 0/0)" ]
+}
+
 # Prints a field of the control file.
 control() {
     as_postgres LC_ALL=C "$programs/pg_controldata" -D "$data" | sed -n "s/^$1: *//p"
@@ -71,6 +76,13 @@ wal_end() {
 # Prints the former timelines of a history file on standard input, each with the LSN at which it ended.
 former_timelines() {
     awk '/^[0-9]/ { print $1, $2 }'
+}
+
+# Turns the output of former_timelines() into the ancestry that follows a position; see decide/wal_text.h.
+origins() {
+    tac | while read -r _timeline _lsn; do
+        [ -z "$_timeline" ] || printf '/%08X-%08X%08X' "$_timeline" "0x${_lsn%/*}" "0x${_lsn#*/}"
+    done
 }
 
 own_history() {

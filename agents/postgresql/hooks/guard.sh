@@ -29,6 +29,7 @@ report_restored() {
 report_position() {
     review_volumes
     end=$(wal_end)
+    exchange_records "$end"
     report_restored
     publish "$attr_position" "$name" "$end"
 }
@@ -37,10 +38,12 @@ report_position() {
 # If not, its promotion score, $reason and db-waiting show that.
 judge() {
     positions=$(values "$attr_position") || exit
+    records=$(values "$attr_promotion") || exit
     restores=$(values "$attr_restored") || exit
     forces=$(values "$attr_forced") || exit
     forced=$(value_in "$forces" "$name")
-    verdict=$(decide_in_cluster may-promote positions="$positions" restored="$restores" forced="$forced") || exit
+    verdict=$(decide_in_cluster may-promote positions="$positions" records="$records" restored="$restores" \
+        forced="$forced") || exit
     advice="; start all databases, or accept a loss with: $(verb resume) --force"
     case ${verdict%% *} in
     yes)
@@ -50,6 +53,7 @@ judge() {
     newer) reason="${verdict#* } has newer data" advice='' ;;
     missing) reason="commits may be only on ${verdict#* }" ;;
     lost) reason="all databases lack acknowledged commits" ;;
+    stray) reason="it was promoted outside the cluster" ;;
     restored)
         if echo "$restores" | grep -qv ' yes$'; then
             reason="its volume was restored, and may have another history"
@@ -74,6 +78,7 @@ guard_promotion() {
         fail "The database is not promoted: $reason"
     fi
     publish_seen "${verdict#* }"
+    record_promotion "$end"
     [ "$restored" != yes ] || accept_volumes
     # The operator's consent to a loss, on whichever node, does not extend to the commits that follow.
     for node in $(echo "$forces" | cut -d ' ' -f 1); do
@@ -127,6 +132,7 @@ admit_if_following() {
         return $?
         ;;
     no) reason="has records that the active database lacks; run: $(verb rejoin)" ;;
+    stray) reason="it was promoted outside the cluster; save what you need, and run: $(verb discard)" ;;
     unknown) reason="cannot reach the active database; check TCP 5432" ;;
     *) reason="cannot be compared with the active database; see the system log" ;;
     esac
@@ -137,19 +143,20 @@ admit_if_following() {
 # Prints the verdict of may-follow. Commits wait meanwhile, so it asks the active database only if it must.
 compare_with_primary() {
     end=$(wal_end) || exit
-    verdict=$(decide_in_cluster may-follow end="$end") || exit
+    exchange_records "$end" >&2
+    verdict=$(decide_in_cluster may-follow end="$end" record="$record") || exit
     if [ "$verdict" = unknown ] && has_primary; then
         shared=$(shared_end "${end%-*}") || exit
-        decide_in_cluster may-follow end="$end" shared="$shared"
-    else
-        echo "$verdict"
+        verdict=$(decide_in_cluster may-follow end="$end" record="$record" shared="$shared") || exit
     fi
+    if [ "$verdict" = no ] && is_stray; then echo stray; else echo "$verdict"; fi
 }
 
 guard_start() {
     touch "$diverged"
     rm -f "$admission"
     leave_comparison
+    ! has_written || exchange_records "$(wal_end)"
     admit_if_following || exit 1
     rm "$diverged"
 }
@@ -180,9 +187,12 @@ guard_monitor() {
     is_running || return 0
     # Version 0.3.0 has made this link, and an upgrade restarts nothing.
     [ ! -L "$guarded/psql" ] || install_guard
+    (watch_record) || echo "the record of the promotion is not reviewed" >&2
     latest=''
     in_recovery=$(recovery_state)
     if [ "$in_recovery" = f ]; then
+        # The agent fails this monitor.
+        [ "$(cluster_role)" != standby ] || return 0
         leave_comparison
         watch_standbys
     elif has_promoted; then
@@ -210,6 +220,17 @@ guard_monitor() {
     report_restored
 }
 
+# The agent asks the database after this, and must then know a stray. Two nodes compare their data after each probe.
+guard_probe() {
+    [ ! -e "$data/PG_VERSION" ] || [ -e "$rewinding" ] || exchange_records "$(wal_end)"
+}
+
+# The monitor must not time out because of the guard.
+in_background() {
+    flock --nonblock 9 || return 0
+    { in_turn "$1" 2>&1 | logger -t ocf-aws-postgresql; } </dev/null >/dev/null 2>&1 &
+}
+
 # Runs a function when the work of the last monitor has ended.
 in_turn() {
     flock 9
@@ -228,7 +249,10 @@ guard() {
     exec 9>"$run/lock"
     if [ "$agent" = pgsql ]; then
         case ${OCF_RESKEY_CRM_meta_name-} in
-        start) in_turn unlock_if_following ;;
+        '' | notify) in_turn guard_probe ;;
+        monitor) in_background watch_record ;;
+        start) in_turn guard_start_of_two ;;
+        promote) in_turn guard_promotion_of_two ;;
         demote) in_turn undo_failed_promotion ;;
         esac
         return 0
@@ -239,10 +263,7 @@ guard() {
     post-promote:*) in_turn guard_new_timeline ;;
     -:start) in_turn guard_start ;;
     -:stop | -:demote) in_turn guard_stop ;;
-    -:monitor)
-        # The monitor must not time out because of the guard.
-        flock --nonblock 9 || return 0
-        { in_turn guard_monitor 2>&1 | logger -t ocf-aws-postgresql; } </dev/null >/dev/null 2>&1 &
-        ;;
+    -:monitor) in_background guard_monitor ;;
+    -:) [ -z "${OCF_RESKEY_CRM_meta_timeout-}" ] || ! is_running || in_turn guard_probe ;;
     esac
 }

@@ -6,6 +6,7 @@
 start_passive() {
     stop_passive
     remove_stale_locks
+    ! has_written || review_record "$(wal_end)"
     rm -f "$lock"
     empty_files_of_agent
     replace_file "$own/passive_hba.conf" "$(access_for_cluster)"
@@ -62,6 +63,7 @@ compare_with_source() {
     source_lineage=$(lineage_in "$described")
     [ "$(started_source)" = "$source" ] || mark_copied
     [ "$source_lineage" = "$own_lineage" ] || write_lineage "$source_lineage"
+    store_record "$(record_in "$described")"
 }
 
 # Data is unusable from a rewind until it has caught up, so only one node of a region does that at a time.
@@ -74,16 +76,27 @@ claim_rewind() {
     return 1
 }
 
+# If the WAL cannot be saved, the data is kept for the operator, and the other node may be rewound.
+rewind_copy() {
+    if ! save_wal >&2; then
+        echo "the copy is not rewound, because there is no room beside $data for the WAL that this would remove" >&2
+        withdraw "$attr_rewinding" "$name"
+        verdict=keep
+        return 0
+    fi
+    echo unusable
+    ask_primary checkpoint
+    stop_passive
+    # A trial would fetch all WAL of the other region a second time.
+    run_pg_rewind >&2 7>&-
+    start_passive "$source"
+}
+
 follow_source() {
     forbid_connection
     compare_with_source
     if [ "$verdict" = rewind ] && has_free_connection && claim_rewind; then
-        echo unusable
-        ask_primary checkpoint
-        stop_passive
-        # A trial would fetch all WAL of the other region a second time.
-        run_pg_rewind >&2 7>&-
-        start_passive "$source"
+        rewind_copy
     elif [ "$verdict" = follow ] && [ "$(started_source)" != "$source" ]; then
         start_passive "$source"
     elif [ "$verdict" = follow ]; then
@@ -153,7 +166,7 @@ watch_following() {
     echo "following $written"
     # A standby that 0.3.0 has started connects again by itself after a new grant, but the lineage is not in the WAL.
     # For a grant of that version the two epochs stay different.
-    if [ "$2" != "${own_lineage##* }" ] && ! grep -qsxF "$2" "$compared_epoch"; then
+    if is_stray || { [ "$2" != "${own_lineage##* }" ] && ! grep -qsxF "$2" "$compared_epoch"; }; then
         compare_with_source
         [ "$verdict" != follow ] || echo "$2" >"$compared_epoch"
     fi
@@ -170,7 +183,10 @@ watch_passive() {
     # The alert about the stop of db may set these after the node has become passive.
     withdraw "$attr_position" "$name"
     withdraw "$attr_waiting" "$name"
-    is_running || start_passive ''
+    # A copy that somebody has promoted becomes a standby again.
+    { is_running && [ -e "$data/standby.signal" ]; } || start_passive ''
+    (watch_record) || echo "the record of the promotion is not reviewed" >&2
+    record=$(own_record)
     if is_torn; then
         echo "the volume of a tablespace was restored, so this node needs a new copy" >&2
         echo unusable

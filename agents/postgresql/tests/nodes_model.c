@@ -10,6 +10,7 @@ static const char *const properties[] = {
     "a database with other records is taken for a standby",
     "the advice does not lead to a commit on all nodes",
     "the advice needs --force although all data is intact",
+    "a stray is rewound",
 };
 
 static const struct nodes_model *model;
@@ -39,14 +40,26 @@ nodes_search(const struct nodes_model *m, const struct nodes_run *r, const void 
     return explore(&whole, first).violated;
 }
 
+/* Without a flag for the processor, __builtin_popcount() is a call that takes much of the time. */
+static uint64_t
+count(record_set records)
+{
+    uint64_t n = 0;
+
+    for (; records != 0; records &= records - 1) {
+        n++;
+    }
+    return n;
+}
+
 struct position
 wal_position(const struct wal *w, record_set records)
 {
     if (records == 0) {
         return (struct position){0};
     }
-    return (struct position){w->timelines[31 - __builtin_clz(records)],
-                             (uint64_t)__builtin_popcount(records)};
+    return (struct position){.timeline = w->timelines[31 - __builtin_clz(records)],
+                             .lsn = count(records)};
 }
 
 static record_set
@@ -73,28 +86,144 @@ wal_promote(struct wal *w, record_set *records)
     append(w, records, wal_position(w, *records).timeline + 1);
 }
 
-static record_set
-up_to(const struct wal *w, record_set records, uint32_t timeline)
+void
+wal_write_by_hand(struct wal *w, record_set *records, struct marks *marks)
 {
-    while (wal_position(w, records).timeline > timeline) {
-        records ^= (record_set)(1U << (31 - __builtin_clz(records)));
+    w->by_hand |= append(w, records, wal_position(w, *records).timeline + !marks->has_written);
+    marks->has_written = true;
+}
+
+/* Return a position with the ancestry that PostgreSQL's history files show. */
+static struct position
+with_ancestry(const struct wal *w, record_set records, struct position origins[WAL_RECORDS_MAX])
+{
+    struct position end = wal_position(w, records);
+
+    for (struct position *p = &end; p->timeline > 1; p = origins++) {
+        while (w->timelines[31 - __builtin_clz(records)] == p->timeline) {
+            records ^= (record_set)(1U << (31 - __builtin_clz(records)));
+        }
+        *origins = wal_position(w, records);
+        p->origin = origins;
     }
-    return records;
+    return end;
+}
+
+/* Return the bases of all promotions. Most calls are for the promotions of the previous one. */
+static const struct position *
+bases_of(const struct wal *w)
+{
+    static struct position bases[WAL_EPOCHS_MAX];
+    static struct position origins[WAL_EPOCHS_MAX][WAL_RECORDS_MAX];
+    static struct wal known;
+
+    if (memcmp(&known, w, offsetof(struct wal, all)) == 0) {
+        return bases;
+    }
+    known = *w;
+    for (uint8_t epoch = 0; epoch <= w->last_epoch; epoch++) {
+        const struct wal_promotion *p = &w->promotions[epoch];
+        const struct position *former = &bases[p->base_epoch];
+        struct position base = with_ancestry(w, p->base, origins[epoch]);
+
+        base.epoch = p->base_epoch;
+        if (base.epoch != 0 && base.epoch != epoch) {
+            base.origin = former->timeline == base.timeline ? former->origin : former;
+        }
+        bases[epoch] = base;
+    }
+    return bases;
+}
+
+static const char *const names[] = {"0", "1", "2"};
+
+struct promotion
+wal_record(const struct wal *w, struct marks marks)
+{
+    return (struct promotion){.state = marks.state,
+                              .epoch = marks.epoch,
+                              .node = names[w->promotions[marks.epoch].node],
+                              .base = bases_of(w)[marks.epoch]};
+}
+
+struct gathered {
+    struct position origins[WAL_RECORDS_MAX];
+    struct promotion own;
+    struct promotion others[3];
+};
+
+static struct record_facts
+gather(const struct wal *w, const struct wal_view *v, struct marks own, struct gathered *ret)
+{
+    size_t n = 0;
+
+    ret->own = wal_record(w, own);
+    for (size_t i = 0; i < ARRAY_LEN(v->others); i++) {
+        if (v->others[i].state != RECORD_MISSING && v->others[i].epoch != own.epoch) {
+            ret->others[n++] = wal_record(w, v->others[i]);
+        }
+    }
+    return (struct record_facts){.self = names[v->self],
+                                 .end = with_ancestry(w, v->records, ret->origins),
+                                 .has_written = own.has_written,
+                                 .role = v->role,
+                                 .own = &ret->own,
+                                 .others = ret->others,
+                                 .n_others = n};
+}
+
+void
+wal_review(const struct wal *w, const struct wal_view *v, struct marks *marks)
+{
+    struct gathered memory;
+
+    if (v->records != 0 && marks->state != RECORD_MISSING) {
+        const struct record_facts f = gather(w, v, *marks, &memory);
+        const struct promotion p = review_record(&f);
+
+        marks->state = (uint8_t)p.state;
+        marks->epoch = (uint8_t)p.epoch;
+    }
+}
+
+bool
+wal_hide_writing(const struct wal *w, record_set records, struct marks *marks)
+{
+    struct marks reviewed = {.state = marks->state, .epoch = marks->epoch};
+
+    marks->has_written = false;
+    wal_review(w, &(struct wal_view){.records = records}, &reviewed);
+    return reviewed.state == RECORD_MISSING || reviewed.state >= RECORD_OUTDATED;
+}
+
+void
+wal_record_promotion(struct wal *w, const struct wal_view *v, struct marks *marks)
+{
+    struct gathered memory;
+
+    w->by_hand &= (record_set)~v->records;
+    if (marks->state != RECORD_MISSING) {
+        const struct record_facts f = gather(w, v, *marks, &memory);
+        const struct promotion p = record_promotion(&f, w->last_epoch + 1U);
+
+        assert(p.epoch < WAL_EPOCHS_MAX);
+        w->last_epoch++;
+        w->promotions[p.epoch] =
+            (struct wal_promotion){v->records, (uint8_t)v->self, (uint8_t)p.base.epoch};
+        marks->state = (uint8_t)p.state;
+        marks->epoch = (uint8_t)p.epoch;
+    }
 }
 
 struct position
 wal_shared_end(const struct wal *w, record_set ours, record_set theirs, bool reads_record)
 {
-    uint32_t timeline = wal_position(w, ours).timeline;
-    struct position end = wal_position(w, up_to(w, theirs, timeline));
-    bool descends = end.timeline == timeline;
+    struct position origins[2][WAL_RECORDS_MAX];
+    const struct position end =
+        shared_end(with_ancestry(w, theirs, origins[0]), with_ancestry(w, ours, origins[1]));
 
-    for (uint32_t t = 1; t < timeline; t++) {
-        descends &=
-            __builtin_popcount(up_to(w, ours, t)) == __builtin_popcount(up_to(w, theirs, t));
+    if (reads_record && wal_position(w, ours & theirs).timeline != end.timeline) {
+        return (struct position){0};
     }
-    if (reads_record) {
-        descends &= wal_position(w, ours & theirs).timeline == timeline;
-    }
-    return descends ? end : (struct position){0};
+    return (struct position){.timeline = end.timeline, .lsn = end.lsn};
 }

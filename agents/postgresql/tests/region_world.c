@@ -7,17 +7,20 @@ world_begin(uint8_t n_nodes, struct world_budget budget)
     return (struct region_world){
         .commits = 1U << 1,
         .owed = 1U << 1,
-        .records = {{.timeline = 1}, {.timeline = 2, .lsn = 1, .grant = 1, .certain = 1}},
+        .records = {{.timeline = 1},
+                    {.timeline = 2, .lsn = 1, .grant = 1, .promotion = 1, .certain = 1}},
         .nodes = {{NODE_PRIMARY, 1, 1, 0},
                   {NODE_PASSIVE, 1, 1, 1},
                   {NODE_STANDBY, 1, 1, 0},
                   {NODE_PASSIVE, 1, 1, 1}},
+        .grants = {[1] = {.base_timeline = 1}},
         .regions = {{.ticket = 1, .lineage = 1}},
         .n_nodes = n_nodes,
         .n_records = 1,
         .n_grants = 1,
         .serving = 1,
         .routes = 1,
+        .has_records = true,
         .left = budget};
 }
 
@@ -58,7 +61,49 @@ world_primary(const struct region_world *w, int region)
 static struct position
 position_of(const struct region_world *w, uint8_t record)
 {
-    return (struct position){w->records[record].timeline, w->records[record].lsn};
+    return (struct position){.timeline = w->records[record].timeline,
+                             .lsn = w->records[record].lsn};
+}
+
+/* The first record of a timeline also serves as the epoch of its promotion. */
+static struct position
+with_ancestry(const struct region_world *w, uint8_t record, bool has_epochs,
+              struct position origins[WORLD_RECORDS])
+{
+    const struct world_record *r = &w->records[record];
+    struct position p = position_of(w, record);
+
+    if (record != 0) {
+        origins[r->promotion] =
+            with_ancestry(w, w->records[r->promotion].parent, has_epochs, origins);
+        p.origin = &origins[r->promotion];
+        p.epoch = has_epochs && !r->is_by_hand ? r->promotion : 0;
+    }
+    return p;
+}
+
+/* Each node has the record of the last promotion by a cluster that its data has gone through. */
+static struct promotion
+record_of(const struct region_world *w, int node, struct position origins[WORLD_RECORDS])
+{
+    const struct world_node *n = &w->nodes[node];
+    struct position own_origins[WORLD_RECORDS];
+    struct promotion held = {.state = RECORD_VALID, .node = "other"};
+    const struct record_facts f = {
+        .self = "self", .end = with_ancestry(w, n->record, false, own_origins), .own = &held};
+    uint8_t r = n->record;
+
+    while (w->records[r].is_by_hand) {
+        r = w->records[r].parent;
+    }
+    held.epoch = w->records[r].promotion;
+    held.base = with_ancestry(w, w->records[held.epoch].parent, true, origins);
+    held = review_record(&f);
+    if (is_stray(&held) && w->grants[n->lineage].base == n->record) {
+        held = record_promotion(&f, WORLD_RECORDS);
+        held.base.origin = NULL;
+    }
+    return held;
 }
 
 void
@@ -77,7 +122,8 @@ world_ask(const struct region_world *w, int asker, int node, struct world_databa
         return;
     }
     for (uint8_t g = n->lineage; g != 0; g = w->grants[g].parent) {
-        *--first = (struct grant){position_of(w, w->grants[g].base), g, ""};
+        *--first = (struct grant){
+            {.timeline = w->grants[g].base_timeline, .lsn = w->grants[g].base_lsn}, g, ""};
     }
     while ((w->commits & (1U << heartbeat)) == 0) {
         heartbeat = w->records[heartbeat].parent;
@@ -89,31 +135,23 @@ world_ask(const struct region_world *w, int asker, int node, struct world_databa
                                .grants = first,
                                .n_grants = (size_t)(ret->grants + WORLD_GRANTS - first),
                                .heartbeat_epoch = w->records[heartbeat].grant};
-}
-
-/* Return the last record of a timeline, or of the one before it. */
-static uint8_t
-end_of_timeline(const struct region_world *w, int node, uint8_t timeline)
-{
-    uint8_t r = w->nodes[node].record;
-
-    while (w->records[r].timeline > timeline) {
-        r = w->records[r].parent;
+    if (w->has_records) {
+        ret->d.record = record_of(w, node, ret->origins);
     }
-    return r;
 }
 
 struct position
 world_shared_end(const struct region_world *w, int node, int source)
 {
-    uint8_t timeline = w->records[w->nodes[node].record].timeline;
-    const struct position end = position_of(w, end_of_timeline(w, source, timeline));
+    const struct world_record *own = &w->records[w->nodes[node].record];
+    struct position origins[2][WORLD_RECORDS];
+    const struct position end =
+        shared_end(with_ancestry(w, w->nodes[source].record, false, origins[0]),
+                   with_ancestry(w, w->nodes[node].record, false, origins[1]));
 
-    for (uint8_t t = 1; t < timeline; t++) {
-        if (w->records[end_of_timeline(w, node, t)].lsn !=
-            w->records[end_of_timeline(w, source, t)].lsn) {
-            return (struct position){0};
-        }
+    /* The first record of a stray timeline has another time; see begins_alike() of rejoin.sh. */
+    if (own->is_by_hand && (world_records(w, source) & (1U << own->promotion)) == 0) {
+        return (struct position){0};
     }
-    return end.timeline == timeline ? end : (struct position){0};
+    return (struct position){.timeline = end.timeline, .lsn = end.lsn};
 }

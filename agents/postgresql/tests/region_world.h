@@ -18,13 +18,16 @@
 struct world_record {
     uint8_t parent, timeline, lsn;
     uint8_t grant;
-    uint8_t certain; /* the last record at which the whole other region replicated */
+    uint8_t promotion; /* the first record of its timeline */
+    bool is_by_hand;   /* a DBA has made that promotion */
+    uint8_t certain;   /* the last record at which the whole other region replicated */
 };
 
 struct world_grant {
     uint8_t parent, base, node;
-    bool is_forced; /* the command has announced a loss */
-    bool is_blind;  /* a node of the other region did not answer */
+    uint8_t base_timeline, base_lsn; /* as the lineage has them */
+    bool is_forced;                  /* the command has announced a loss */
+    bool is_blind;                   /* a node of the other region did not answer */
 };
 
 enum world_role { NODE_STOPPED, NODE_PASSIVE, NODE_STANDBY, NODE_PRIMARY, NODE_NEW };
@@ -40,7 +43,7 @@ struct world_region {
 };
 
 struct world_budget {
-    uint8_t grants, commits, faults;
+    uint8_t grants, commits, faults, by_hand;
 };
 
 /* These hold for one event. Any of them may hold for the next, so no world needs to store them. */
@@ -62,13 +65,15 @@ struct region_world {
     uint8_t routes;  /* the grant under which they were last written */
     struct world_conditions now;
     struct world_budget left;
-    uint8_t last; /* the latest commit, if a superseded region has made it and still has it */
+    bool has_records; /* of promotions; without them positions are ordered as in version 0.4.0 */
+    uint8_t last;     /* the latest commit, if a superseded region has made it and still has it */
 };
 
-/* A database with the storage for its lineage. */
+/* A database with the storage for its lineage and its ancestry. */
 struct world_database {
     struct database d;
     struct grant grants[WORLD_GRANTS];
+    struct position origins[WORLD_RECORDS];
 };
 
 /*! \brief Node 0 serves, and all others replicate. */

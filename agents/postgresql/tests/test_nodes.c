@@ -4,7 +4,7 @@
 
 #include "../decide/question.h"
 
-#define FACTS_MAX 10
+#define FACTS_MAX 12
 
 /* Three positions of a timeline, and a lower LSN of the next one. */
 #define A    "00000001-0000000003000100"
@@ -16,6 +16,11 @@
 #define ALL_AT(p)     "n1 " p "\nn2 " p "\nn3 " p
 #define SEEN(p)       p " - n1=" p " n2=" p " n3=" p
 #define PROMOTED(who) A " " who " n1=" A " n2=" A " n3=" A
+
+/* The records of a stray, of a promotion at A, and of a later one at the same place. */
+#define STRAY  "stray:0:n1:"
+#define FIRST  "valid:100:n1:" A
+#define FORCED "valid:200:n2:" A
 
 struct row {
     const char *name;
@@ -45,6 +50,7 @@ check(const char *question, const char *const *usual, const struct row *rows, si
             arguments[n + i] = usual[i];
         }
         q->ask(&f, &verdict);
+        wal_memory_free(f.memory);
         if (f.is_wrong != (r->verdict == NULL) ||
             (!f.is_wrong && strcmp(buf_str(&verdict), r->verdict) != 0)) {
             fail_msg("%s: %s", r->name, f.is_wrong ? "rejected" : buf_str(&verdict));
@@ -83,11 +89,13 @@ rewind_removes_only_unacknowledged_records(void **state)
         {"no record", "after-saving", {"confirmed="}},
         {"restored", "after-saving", {"restored=yes"}},
         {"no ids", "yes", {"restored=unknown"}},
+        {"a stray", "no", {"end=" B, "record=" STRAY}},
         {"a truncated position", NULL, {"shared=00000001-"}},
     };
 
     (void)state;
-    CHECK("may-rewind", rows, "end=" C, "shared=" B, "confirmed=" B, "alone=no", "restored=no");
+    CHECK("may-rewind", rows, "end=" C, "shared=" B, "confirmed=" B, "alone=no", "restored=no",
+          "record=");
 }
 
 static void
@@ -97,6 +105,20 @@ one_of_three_is_promoted_only_with_all_commits(void **state)
         {"the newer of two", "yes " B " n2 n1= n2=" B " n3=" A, {NULL}},
         {"the older of two", "newer n2", {"self=n3"}},
         {"a later timeline", "newer n1", {"positions=n1 " NEXT "\nn2 " B "\nn3 " C}},
+        {"a stray is absent",
+         "yes " B " n2 n1= n2=" B " n3=" A,
+         {"positions=n1 " NEXT "\nn2 " B "\nn3 " A, "records=n1 " STRAY}},
+        {"a stray is no second node",
+         "missing n1 n3",
+         {"positions=n1 " NEXT "\nn2 " B, "records=n1 " STRAY}},
+        {"nor a third", "missing n1", {"positions=" ALL_AT(A), "records=n1 " STRAY, "seen="}},
+        {"this one is a stray", "stray", {"records=n2 " STRAY}},
+        {"a forced stray", "yes " B " n2 n1= n2= n3=", {"records=n2 " STRAY, "forced=" B}},
+        {"given up, with more records",
+         "newer n2",
+         {"self=n1", "positions=n1 00000002-0000000009000000\nn2 " NEXT,
+          "records=n1 " FIRST "\nn2 " FORCED}},
+        {"a damaged record", NULL, {"records=n3 valid:x"}},
         {"alone", "missing n1 n3", {"positions=n2 " B "\nwitness " B}},
         {"without its own position", "missing n1 n2 n3", {"positions="}},
         {"the other has less than it had", "missing n1", {"seen=n2 " SEEN(B)}},
@@ -132,7 +154,7 @@ one_of_three_is_promoted_only_with_all_commits(void **state)
 
     (void)state;
     CHECK("may-promote", rows, CLUSTER, "positions=n2 " B "\nn3 " A, "seen=n2 " SEEN(A),
-          "restored=", "forced=");
+          "restored=", "forced=", "records=");
 }
 
 static void
@@ -162,10 +184,11 @@ standby_follows_only_without_other_records(void **state)
         {"the active database has all", "yes", {"shared=" B}},
         {"it lacks some", "no", {"shared=" A}},
         {"it has another history", "no", {"shared="}},
+        {"a stray", "no", {"shared=" B, "record=" STRAY}},
     };
 
     (void)state;
-    CHECK("may-follow", rows, CLUSTER, "end=" B, "seen=n1 " PROMOTED("n1"));
+    CHECK("may-follow", rows, CLUSTER, "end=" B, "seen=n1 " PROMOTED("n1"), "record=");
 }
 
 static void
@@ -192,7 +215,8 @@ commits_wait_while_the_standby_may_take_over(void **state)
 }
 
 #define CLAIMS                                                                                     \
-    "ours=" B " replicated", "theirs=" B " replicated", "ours-restored=no", "theirs-restored=no"
+    "ours=" B " replicated", "theirs=" B " replicated", "ours-restored=no", "theirs-restored=no",  \
+        "ours-record=", "theirs-record="
 
 static void
 database_is_complete_if_the_other_has_no_more(void **state)
@@ -207,6 +231,7 @@ database_is_complete_if_the_other_has_no_more(void **state)
         {"restored", "no yes", {"ours-restored=yes", "still-alone=yes"}},
         {"both restored", "no no", {"ours-restored=yes", "theirs-restored=yes"}},
         {"no ids", "yes yes", {"ours-restored=unknown", "theirs-restored=unknown"}},
+        {"the other is a stray", "unknown no", {"theirs=" NEXT " alone", "theirs-record=" STRAY}},
         {"a truncated claim", NULL, {"theirs=" B}},
     };
 
@@ -223,6 +248,9 @@ resume_refuses_a_database_that_may_lack_commits(void **state)
         {"the other was alone", "alone", {"theirs=" A " alone"}},
         {"the other is off", "silent", {"theirs="}},
         {"after a comparison", "yes", {"theirs=", "complete=yes"}},
+        {"and was given up",
+         "silent",
+         {"theirs=", "ours=" B " alone", "ours-record=superseded:100:n1:" A}},
         {"this one was alone", "yes", {"theirs=", "ours=" B " alone"}},
         {"at its snapshot", "restored", {"theirs=", "ours=" B " alone", "ours-restored=yes"}},
         {"restored beside a running standby", "restored", {"ours-restored=yes"}},
@@ -232,6 +260,7 @@ resume_refuses_a_database_that_may_lack_commits(void **state)
         {"on the same timeline",
          "alone",
          {"ours=" C " alone", "theirs=" A " alone", "theirs-restored=yes"}},
+        {"a stray", "stray", {"ours=" NEXT " alone", "ours-record=" STRAY}},
         {"the other was forced", "alone", {"ours=" NEXT " alone", "theirs=" C " alone"}},
     };
 

@@ -94,7 +94,7 @@ tip_of(const struct region_world *w, uint8_t grant)
 {
     uint8_t r = w->n_records;
 
-    while (r != 0 && w->records[r].grant != grant) {
+    while (r != 0 && (w->records[r].grant != grant || w->records[r].is_by_hand)) {
         r--;
     }
     return r;
@@ -265,6 +265,8 @@ promote(struct region_world *w, int n)
     r = add_record(w, n);
     r->timeline++;
     r->grant = grant;
+    r->promotion = w->n_records;
+    r->is_by_hand = false;
 }
 
 static void
@@ -336,6 +338,7 @@ run_takeover(struct region_world *w, int n, bool is_forced, bool is_whole)
     struct world_node *node = &w->nodes[n];
     struct world_grant g = {.parent = node->lineage, .base = node->record, .node = (uint8_t)n};
     enum takeover_verdict verdict = TAKEOVER_NO_CLUSTER;
+    struct world_database own;
 
     if (w->left.grants > 0 && node->role == NODE_PASSIVE && r->ticket == 0) {
         verdict = takeover_verdict(w, n, is_forced);
@@ -343,6 +346,9 @@ run_takeover(struct region_world *w, int n, bool is_forced, bool is_whole)
     if (verdict > TAKEOVER_WITH_LOSS) {
         return;
     }
+    world_ask(w, n, n, &own);
+    g.base_timeline = (uint8_t)lineage_base(&own.d).timeline;
+    g.base_lsn = (uint8_t)lineage_base(&own.d).lsn;
     g.is_forced = verdict == TAKEOVER_WITH_LOSS;
     EACH_REMOTE(k, w, n)
     {
@@ -441,6 +447,31 @@ set_up_as_first(struct region_world *w, int n)
 
     if (w->nodes[n].role == NODE_NEW && rules->found(has_server, leads_elsewhere)) {
         forbid(world_answers(w, n, 0) || !w->now.is_api_down, EMPTY);
+    }
+}
+
+/*
+ * The next monitor makes a copy a standby again. A member stays stopped, which the model shows as a
+ * copy of the other member.
+ */
+static void
+promote_by_hand(struct region_world *w, int n)
+{
+    struct world_node *node = &w->nodes[n];
+    bool is_standby = node->role == NODE_STANDBY && world_primary(w, n % 2) >= 0;
+
+    if (w->left.by_hand > 0 && (node->role == NODE_PASSIVE || is_standby)) {
+        struct world_record *r = &w->records[++w->n_records];
+
+        w->left.by_hand--;
+        *r = w->records[node->record];
+        r->parent = node->record;
+        r->lsn++;
+        r->timeline++;
+        r->promotion = node->record = w->n_records;
+        r->is_by_hand = true;
+        node->source = is_standby ? (uint8_t)(SIBLING(n) + 1) : node->source;
+        node->role = NODE_PASSIVE;
     }
 }
 
@@ -587,6 +618,7 @@ static const struct event {
     {{"release in maintenance mode"}, release, true},
     {{"discard"}, discard, false},
     {ASKING("set-up without --replica"), set_up_as_first, false},
+    {{"a DBA promotes it"}, promote_by_hand, false},
     {{"power loss"}, lose_power, false},
     {{"restore"}, restore, false},
 };
@@ -641,7 +673,7 @@ search(const char *name, const struct region_rules *with, struct region_world fi
 static struct region_world
 before_second_region(void)
 {
-    struct region_world w = world_begin(2, (struct world_budget){1, 1, 2});
+    struct region_world w = world_begin(2, (struct world_budget){1, 1, 2, 0});
 
     w.nodes[1].role = NODE_NEW;
     return w;
@@ -650,7 +682,14 @@ before_second_region(void)
 static struct region_world
 begin(uint8_t n_nodes, uint8_t grants, uint8_t commits, uint8_t faults)
 {
-    return world_begin(n_nodes, (struct world_budget){grants, commits, faults});
+    return world_begin(n_nodes, (struct world_budget){grants, commits, faults, 0});
+}
+
+static struct region_world
+begin_with_dba(uint8_t n_nodes, uint8_t grants)
+{
+    return world_begin(n_nodes,
+                       (struct world_budget){.grants = grants, .commits = 1, .by_hand = 1});
 }
 
 static void
@@ -664,6 +703,18 @@ present_rules_keep_all_properties(void **state)
     assert_int_equal(search("two nodes each, a commit", now, begin(4, 1, 1, 0)), 0);
     assert_int_equal(search("two nodes each, a fault", now, begin(4, 1, 0, 1)), 0);
     assert_int_equal(search("set-up", now, before_second_region()), 0);
+    assert_int_equal(search("one node each, a DBA", now, begin_with_dba(2, 2)), 0);
+    assert_int_equal(search("two nodes each, a DBA", now, begin_with_dba(4, 1)), 0);
+}
+
+static void
+order_of_0_4_0_lets_a_copy_that_was_promoted_by_hand_win(void **state)
+{
+    struct region_world w = begin_with_dba(2, 1);
+
+    (void)state;
+    w.has_records = false;
+    assert_true(search("a DBA, and the order of 0.4.0", &region_rules_now, w) & BIT(LOST_COMMIT));
 }
 
 static void
@@ -698,6 +749,7 @@ main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(present_rules_keep_all_properties),
+        cmocka_unit_test(order_of_0_4_0_lets_a_copy_that_was_promoted_by_hand_win),
         cmocka_unit_test(rules_of_0_3_0_show_their_known_faults),
         cmocka_unit_test(single_rules_of_0_3_0_show_their_faults),
     };

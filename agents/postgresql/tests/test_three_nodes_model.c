@@ -2,7 +2,7 @@
 /*
  * Three nodes, with the real decisions, in every order of events. The functions follow guard.sh
  * and rejoin.sh. No monitor, start or replication has to happen, so the orders include those of
- * maintenance mode and of a standby that is cut off.
+ * maintenance mode and of a standby that is cut off. A DBA may promote any standby at any time.
  */
 #include "tests/harness.h"
 
@@ -11,7 +11,7 @@
 #define N    3
 #define NONE (-1)
 
-enum state { OFF, STOPPED, STANDBY, ACTIVE };
+enum state { OFF, STOPPED, STANDBY, ACTIVE, PROMOTED_BY_HAND };
 
 /* A position without padding. */
 struct place {
@@ -22,6 +22,7 @@ struct place {
 struct disk {
     record_set records; /* none after an interrupted rewind or copy */
     record_set confirmed;
+    struct marks marks;
 };
 
 struct node {
@@ -62,6 +63,7 @@ enum mutation {
     FORCE_STAYS,
     FORCE_IS_IGNORED,
     RESTORED_ALWAYS,
+    NO_RECORDS, /* positions are then ordered by timeline and LSN, as in version 0.4.0 */
 };
 
 static int mutation;
@@ -90,6 +92,33 @@ shared_with_active(const struct world *w, int i)
                           mutation != NO_FIRST_RECORD);
 }
 
+static struct wal_view
+view_of(const struct world *w, int i, enum cluster_role role)
+{
+    struct wal_view v = {.self = i, .records = w->nodes[i].disk.records, .role = role};
+
+    for (int k = 0; k < N && w->nodes[i].state != OFF; k++) {
+        if (w->nodes[k].state != OFF && (!w->is_cut || w->nodes[k].state != ACTIVE)) {
+            v.others[k] = w->nodes[k].disk.marks;
+        }
+    }
+    return v;
+}
+
+static void
+review(struct world *w, int i, enum cluster_role role)
+{
+    const struct wal_view v = view_of(w, i, role);
+
+    wal_review(&w->wal, &v, &w->nodes[i].disk.marks);
+}
+
+static struct position
+from_place(struct place p)
+{
+    return (struct position){.timeline = p.timeline, .lsn = p.lsn};
+}
+
 static struct membership
 read_attributes(const struct world *w, struct member *members)
 {
@@ -98,12 +127,13 @@ read_attributes(const struct world *w, struct member *members)
     for (int i = 0; i < N; i++) {
         members[i] = (struct member){
             .end = w->nodes[i].state == STANDBY ? end_of(w, i) : (struct position){0},
-            .had = {s->had[i].timeline, s->had[i].lsn},
+            .record = wal_record(&w->wal, w->nodes[i].disk.marks),
+            .had = from_place(s->had[i]),
             .is_restored = w->nodes[i].is_restored || mutation == RESTORED_ALWAYS};
     }
     return (struct membership){.members = members,
                                .n = N,
-                               .latest = {s->latest.timeline, s->latest.lsn},
+                               .latest = from_place(s->latest),
                                .unfollowed =
                                    mutation == NO_UNFOLLOWED ? NO_MEMBER : (size_t)s->unfollowed};
 }
@@ -138,9 +168,16 @@ commit(struct world *w, int i)
 }
 
 static bool
+streams(const struct world *w, int i)
+{
+    return w->nodes[i].state == STANDBY && active_of(w) != NONE &&
+           wal_includes(w->nodes[active_of(w)].disk.records, w->nodes[i].disk.records);
+}
+
+static bool
 replicate(struct world *w, int i)
 {
-    if (w->nodes[i].state != STANDBY || active_of(w) == NONE) {
+    if (!streams(w, i)) {
         return false;
     }
     w->nodes[i].disk.records = w->nodes[active_of(w)].disk.records;
@@ -156,7 +193,7 @@ watch_standbys(struct world *w, int self)
     record_set replayed = 0;
 
     for (int i = 0; i < N; i++) {
-        if (members[i].end.timeline == end_of(w, self).timeline) {
+        if (streams(w, i) && members[i].end.timeline == end_of(w, self).timeline) {
             replayed |= w->nodes[i].disk.records;
         } else {
             members[i].end = (struct position){0};
@@ -175,14 +212,19 @@ monitor(struct world *w, int i)
 {
     struct node *n = &w->nodes[i];
 
+    if (n->state < STANDBY) {
+        return false;
+    }
+    review(w, i, n->state == ACTIVE ? CLUSTER_ROLE_ACTIVE : CLUSTER_ROLE_STANDBY);
     if (n->state == ACTIVE) {
         return !w->is_cut && watch_standbys(w, i);
     }
-    if (n->state != STANDBY || active_of(w) == NONE) {
-        return false;
+    if (n->state == PROMOTED_BY_HAND) {
+        n->state = STOPPED;
+    } else if (streams(w, i)) {
+        n->disk.confirmed = n->disk.records;
+        n->is_restored &= is_later(end_of(w, active_of(w)), end_of(w, i));
     }
-    n->disk.confirmed = n->disk.records;
-    n->is_restored &= is_later(end_of(w, active_of(w)), end_of(w, i));
     return true;
 }
 
@@ -208,17 +250,18 @@ admit_if_following(struct world *w, int i)
 static void
 become_standby(struct world *w, int i)
 {
+    review(w, i, CLUSTER_ROLE_UNKNOWN);
     w->nodes[i].state = STANDBY;
     if (active_of(w) != NONE) {
         admit_if_following(w, i);
     }
+    w->nodes[i].disk.marks.has_written &= w->nodes[i].state != STANDBY;
 }
 
 static bool
 start(struct world *w, int i)
 {
-    if (w->nodes[i].state != STOPPED || w->nodes[i].disk.records == 0 ||
-        (w->nodes[i].is_given_up && active_of(w) == NONE)) {
+    if (w->nodes[i].state != STOPPED || w->nodes[i].disk.records == 0) {
         return false;
     }
     become_standby(w, i);
@@ -240,9 +283,17 @@ guard_promotion(struct world *w, int self)
     struct node *n = &w->nodes[self];
     struct member members[N];
     struct membership m;
+    struct wal_view v;
 
-    if (n->state != STANDBY || (active_of(w) != NONE && !(w->is_cut && mutation == NO_FENCING)) ||
-        judge(w, self) != PROMOTE_YES) {
+    if (n->state != STANDBY || (active_of(w) != NONE && !(w->is_cut && mutation == NO_FENCING))) {
+        return false;
+    }
+    for (int i = 0; i < N; i++) {
+        if (w->nodes[i].state == STANDBY) {
+            review(w, i, CLUSTER_ROLE_UNKNOWN);
+        }
+    }
+    if (judge(w, self) != PROMOTE_YES) {
         return false;
     }
     if (n->forced != 0) {
@@ -254,6 +305,8 @@ guard_promotion(struct world *w, int self)
     m = read_attributes(w, members);
     remember_promotion(&m, (size_t)self);
     publish_seen(w, &m);
+    v = view_of(w, self, CLUSTER_ROLE_UNKNOWN);
+    wal_record_promotion(&w->wal, &v, &n->disk.marks);
     n->forced = 0;
     for (int i = 0; i < N && mutation != FORCE_STAYS; i++) {
         w->nodes[i].forced = 0;
@@ -273,6 +326,7 @@ promote(struct world *w, int self)
     w->violated |= active_of(w) == NONE ? 0 : NODES_TWO_ACTIVE;
     w->violated |= wal_includes(n->disk.records, w->wal.acknowledged) ? 0 : NODES_COMMIT_LOST;
     wal_promote(&w->wal, &n->disk.records);
+    n->disk.marks.has_written = true;
     n->state = ACTIVE;
     for (int i = 0; i < N; i++) {
         if (w->nodes[i].state == STANDBY) {
@@ -280,6 +334,33 @@ promote(struct world *w, int self)
         }
     }
     return true;
+}
+
+/* --- the DBA --- */
+
+static bool
+write_by_hand(struct world *w, int i)
+{
+    struct node *n = &w->nodes[i];
+
+    if ((n->state != STANDBY && n->state != PROMOTED_BY_HAND) || !spend(&w->left.by_hand)) {
+        return false;
+    }
+    wal_write_by_hand(&w->wal, &n->disk.records, &n->disk.marks);
+    n->state = PROMOTED_BY_HAND;
+    return true;
+}
+
+static bool
+restart_as_standby(struct world *w, int i)
+{
+    struct node *n = &w->nodes[i];
+
+    if (n->state != PROMOTED_BY_HAND || !spend(&w->left.undoings)) {
+        return false;
+    }
+    n->state = STANDBY;
+    return wal_hide_writing(&w->wal, n->disk.records, &n->disk.marks);
 }
 
 /* --- the operator --- */
@@ -292,7 +373,8 @@ judge_rewind(const struct world *w, int i)
         .end = end_of(w, i),
         .shared = shared_with_active(w, i),
         .confirmed = wal_position(&w->wal, mutation == NO_CONFIRMED ? 1 : n->disk.confirmed),
-        .is_restored = n->is_restored};
+        .is_restored = n->is_restored,
+        .record = n->disk.marks.state};
 
     return may_rewind(&f);
 }
@@ -312,15 +394,21 @@ rejoin(struct world *w, int i)
     if (!can_be_repaired(w, i)) {
         return false;
     }
+    review(w, i, CLUSTER_ROLE_UNKNOWN);
     record_set theirs = w->nodes[active_of(w)].disk.records;
     enum rewind_verdict verdict = judge_rewind(w, i);
 
     if (verdict == REWIND_YES && !wal_includes(theirs, n->disk.confirmed & w->wal.commits)) {
         w->violated |= NODES_COMMIT_ERASED;
     }
+    if (verdict != REWIND_NO && (n->disk.records & w->wal.by_hand) != 0) {
+        w->violated |= NODES_STRAY_REWOUND;
+    }
     if (verdict != REWIND_NEEDLESS) {
         n->disk.records = theirs;
+        n->disk.marks = w->nodes[active_of(w)].disk.marks;
     }
+    n->disk.marks.has_written = false;
     if (verdict == REWIND_NO) {
         n->disk.confirmed = 0;
         n->is_restored = false;
@@ -337,6 +425,8 @@ boot(struct world *w, int i)
     if (w->nodes[i].state != OFF || w->nodes[i].disk.records == 0) {
         return false;
     }
+    review(w, i, CLUSTER_ROLE_UNKNOWN);
+    w->nodes[i].disk.marks.has_written = false;
     w->nodes[i].state = STOPPED;
     return true;
 }
@@ -476,7 +566,14 @@ follow_advice(const void *world)
     w.is_cut = false;
     w.left = (struct budget){.commits = 1, .forces = 1};
     for (const struct node *n = w.nodes; n < w.nodes + N; n++) {
-        is_intact &= !n->is_restored && !n->is_given_up && n->disk.records != 0;
+        is_intact &= !n->is_restored && !n->is_given_up && n->disk.records != 0 &&
+                     (n->disk.records & w.wal.by_hand) == 0;
+    }
+    for (int i = 0; i < N; i++) {
+        if ((w.nodes[i].disk.records & w.wal.by_hand) != 0 && w.nodes[i].state != OFF) {
+            review(&w, i, CLUSTER_ROLE_UNKNOWN);
+            w.nodes[i].state = STOPPED;
+        }
     }
     on_each(&w, boot);
     on_each(&w, start);
@@ -514,6 +611,8 @@ try_events(struct search *s, const void *world)
         {"rejoins, or is copied again", rejoin},
         {"boots and finds no active database", boot},
         {"resume --force", force},
+        {"is promoted by hand, or writes after that", write_by_hand},
+        {"is started by hand as a standby again", restart_as_standby},
         {"loses its power, or is fenced", lose_power},
         {"and all others lose their power", lose_all_power},
         {"stops its database", stop_database},
@@ -547,8 +646,10 @@ search(const struct nodes_run *r)
 
     mutation = r->mutation;
     for (int i = 0; i < N; i++) {
-        w.nodes[i] =
-            (struct node){.disk = {1, 1}, .snapshot = {1, 1}, .state = i == 0 ? ACTIVE : STANDBY};
+        struct disk d = {1, 1, MARKS_FIRST(i)};
+
+        d.marks.state = mutation == NO_RECORDS ? RECORD_MISSING : RECORD_VALID;
+        w.nodes[i] = (struct node){.disk = d, .snapshot = d, .state = i == 0 ? ACTIVE : STANDBY};
     }
     monitor(&w, 0);
     return nodes_search(&m, r, &w);
@@ -559,6 +660,10 @@ static const struct budget cut = {.commits = 2, .faults = 1, .pauses = 1};
 static const struct budget one_restore = {.commits = 1, .faults = 2, .snapshots = 1, .restores = 1};
 static const struct budget restores = {.commits = 1, .faults = 1, .restores = 3};
 static const struct budget forced = {.commits = 1, .faults = 2, .forces = 1};
+static const struct budget forced_twice = {.commits = 1, .faults = 3, .forces = 1};
+static const struct budget dba = {.commits = 1, .faults = 2, .by_hand = 1};
+static const struct budget dba_undoes = {.commits = 1, .faults = 1, .by_hand = 2, .undoings = 1};
+static const struct budget dba_forces = {.commits = 1, .faults = 1, .forces = 1, .by_hand = 1};
 
 static void
 three_nodes_violate_no_property(void **state)
@@ -569,6 +674,9 @@ three_nodes_violate_no_property(void **state)
         {.name = "three nodes, one restore", .budget = one_restore},
         {.name = "three nodes, all restored", .budget = restores},
         {.name = "three nodes, --force", .budget = forced},
+        {.name = "three nodes, a DBA", .budget = dba},
+        {.name = "three nodes, a DBA undoes", .budget = dba_undoes},
+        {.name = "three nodes, a DBA and --force", .budget = dba_forces},
     };
     uint32_t violated = 0;
 
@@ -586,12 +694,14 @@ each_mutation_violates_its_property(void **state)
         {"without fencing", cut, NO_FENCING, NODES_TWO_ACTIVE},
         {"without ids of volumes", one_restore, NO_VOLUME_IDS, NODES_COMMIT_LOST},
         {"without the file confirmed", forced, NO_CONFIRMED, NODES_COMMIT_ERASED},
-        {"without the promoted node in db-seen", faults, NO_UNFOLLOWED, NODES_DIVERGED_FOLLOWS},
+        {"without the promoted node in db-seen", faults, NO_UNFOLLOWED, NODES_NEEDLESS_FORCE},
         {"with timelines known by number", forced, NO_FIRST_RECORD, NODES_DIVERGED_FOLLOWS},
         {"without may_follow()", faults, NO_COMPARISON, NODES_DIVERGED_FOLLOWS},
         {"with a force that stays", forced, FORCE_STAYS, NODES_COMMIT_LOST},
         {"with a force that is ignored", restores, FORCE_IS_IGNORED, NODES_NOT_SERVED},
         {"with volumes that seem restored", faults, RESTORED_ALWAYS, NODES_NEEDLESS_FORCE},
+        {"with a DBA, and the order of 0.4.0", dba, NO_RECORDS, NODES_COMMIT_LOST},
+        {"with --force, and the order of 0.4.0", forced_twice, NO_RECORDS, NODES_COMMIT_LOST},
     };
 
     (void)state;

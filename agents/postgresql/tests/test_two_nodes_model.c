@@ -9,7 +9,7 @@
 
 #define NONE (-1)
 
-enum state { OFF, STOPPED, STANDBY, ACTIVE };
+enum state { OFF, STOPPED, STANDBY, ACTIVE, PROMOTED_BY_HAND };
 enum completeness { INCOMPLETE, COMPLETE, RESUMED };
 enum notice { NO_NOTICE, HAS_STARTED, IS_GONE };
 
@@ -18,6 +18,7 @@ struct disk {
     record_set confirmed;
     record_set recorded_end;
     record_set committed_alone; /* only the properties read this */
+    struct marks marks;
     bool is_replicated;
     bool is_locked;
 };
@@ -67,6 +68,7 @@ enum mutation {
     NO_FIRST_RECORD,
     NO_ACCEPTANCE,
     NO_COMPARISON_AT_START,
+    NO_RECORDS, /* positions are then ordered by timeline and LSN, as in version 0.4.0 */
 };
 
 static int mutation;
@@ -99,14 +101,48 @@ can_stream(const struct world *w, int i)
            wal_includes(w->nodes[!i].disk.records, w->nodes[i].disk.records);
 }
 
+static struct wal_view
+view_of(const struct world *w, int i, enum cluster_role role)
+{
+    struct wal_view v = {.self = i, .records = w->nodes[i].disk.records, .role = role};
+
+    if (!is(w, i, OFF) && !is(w, !i, OFF) && !w->is_cut) {
+        v.others[0] = w->nodes[!i].disk.marks;
+    }
+    return v;
+}
+
+static void
+review(struct world *w, int i, enum cluster_role role)
+{
+    const struct wal_view v = view_of(w, i, role);
+
+    wal_review(&w->wal, &v, &w->nodes[i].disk.marks);
+}
+
+static void
+record(struct world *w, int i)
+{
+    const struct wal_view v = view_of(w, i, CLUSTER_ROLE_UNKNOWN);
+
+    wal_record_promotion(&w->wal, &v, &w->nodes[i].disk.marks);
+}
+
+static bool
+is_known_stray(const struct world *w, int i)
+{
+    return w->nodes[i].disk.marks.state >= RECORD_OUTDATED;
+}
+
 /* --- the alert --- */
 
 static struct claim
-to_claim(const struct world *w, record_set end, bool was_alone, bool was_restored)
+to_claim(const struct world *w, int i, record_set end, bool was_alone, bool was_restored)
 {
     enum answer intact = mutation == NO_INTACT_IN_CLAIM ? ANSWER_UNKNOWN : ANSWER_NO;
 
     return (struct claim){.end = wal_position(&w->wal, end),
+                          .record = wal_record(&w->wal, w->nodes[i].disk.marks),
                           .was_alone = end != 0 && was_alone && mutation != NO_ALONE_IN_CLAIM,
                           .is_restored = was_restored ? ANSWER_YES : intact};
 }
@@ -116,7 +152,7 @@ published_by(const struct world *w, int i)
 {
     const struct memory *m = &w->nodes[i].memory;
 
-    return to_claim(w, m->claimed_end, m->claims_alone, m->claims_restored);
+    return to_claim(w, i, m->claimed_end, m->claims_alone, m->claims_restored);
 }
 
 static void
@@ -232,6 +268,8 @@ watch_standby(struct world *w, int i, enum notice notice, bool is_connected)
     }
 }
 
+static void change_state(struct world *w, int i, enum state state);
+
 static bool
 monitor(struct world *w, int i)
 {
@@ -239,6 +277,13 @@ monitor(struct world *w, int i)
 
     if (w->in_maintenance || n->memory.state < STANDBY) {
         return false;
+    }
+    review(w, i, is(w, i, ACTIVE) ? CLUSTER_ROLE_ACTIVE : CLUSTER_ROLE_STANDBY);
+    if (is(w, i, PROMOTED_BY_HAND)) {
+        if (!w->is_cut) {
+            change_state(w, i, STOPPED);
+        }
+        return true;
     }
     if (is(w, i, ACTIVE)) {
         watch_standby(w, i, NO_NOTICE, can_stream(w, !i));
@@ -289,12 +334,18 @@ change_state(struct world *w, int i, enum state state)
 static bool
 start(struct world *w, int i)
 {
-    const struct disk *d = &w->nodes[i].disk;
+    struct disk *d = &w->nodes[i].disk;
 
     if (!is(w, i, STOPPED) || d->is_locked || d->records == 0 || w->is_cut ||
         w->nodes[!i].memory.notice != NO_NOTICE) {
         return false;
     }
+    review(w, i, CLUSTER_ROLE_UNKNOWN);
+    if (is_known_stray(w, i)) {
+        d->is_locked = true;
+        return true;
+    }
+    d->marks.has_written = false;
     change_state(w, i, STANDBY);
     advance(w, &w->nodes[i].disk.recorded_end, d->records);
     return true;
@@ -310,15 +361,50 @@ promote(struct world *w, int i)
         (!n->memory.is_synchronous && n->memory.completeness == INCOMPLETE)) {
         return false;
     }
+    review(w, i, CLUSTER_ROLE_UNKNOWN);
+    if (is_known_stray(w, i)) {
+        return false;
+    }
+    record(w, i);
     w->violated |= active_of(w) == NONE ? 0 : NODES_TWO_ACTIVE;
     w->violated |= wal_includes(n->disk.records, w->wal.acknowledged) ? 0 : NODES_COMMIT_LOST;
     wal_promote(&w->wal, &n->disk.records);
-    n->disk.is_locked = true;
+    n->disk.marks.has_written = n->disk.is_locked = true;
     n->disk.is_replicated = false;
     w->nodes[!i].memory.is_synchronous = false;
     w->nodes[!i].memory.is_outdated = !is(w, !i, OFF);
     change_state(w, i, ACTIVE);
+    if (is(w, !i, STANDBY)) {
+        review(w, !i, CLUSTER_ROLE_UNKNOWN);
+    }
     return true;
+}
+
+/* --- the DBA --- */
+
+/* PostgreSQL runs recovery_end_command also then. */
+static bool
+write_by_hand(struct world *w, int i)
+{
+    struct node *n = &w->nodes[i];
+
+    if ((!is(w, i, STANDBY) && !is(w, i, PROMOTED_BY_HAND)) || !spend(&w->left.by_hand)) {
+        return false;
+    }
+    wal_write_by_hand(&w->wal, &n->disk.records, &n->disk.marks);
+    n->disk.is_replicated = false;
+    n->memory.state = PROMOTED_BY_HAND;
+    return true;
+}
+
+static bool
+restart_as_standby(struct world *w, int i)
+{
+    if (!is(w, i, PROMOTED_BY_HAND) || !spend(&w->left.undoings)) {
+        return false;
+    }
+    w->nodes[i].memory.state = STANDBY;
+    return wal_hide_writing(&w->wal, w->nodes[i].disk.records, &w->nodes[i].disk.marks);
 }
 
 /* --- the operator --- */
@@ -333,7 +419,8 @@ judge_rewind(const struct world *w, int i)
                                                             mutation != NO_FIRST_RECORD),
                                    .confirmed = wal_position(&w->wal, d->confirmed),
                                    .was_alone = !d->is_replicated && mutation != NO_ALONE_IN_REWIND,
-                                   .is_restored = w->nodes[i].is_restored};
+                                   .is_restored = w->nodes[i].is_restored,
+                                   .record = d->marks.state};
 
     return may_rewind(&f);
 }
@@ -360,6 +447,7 @@ boot(struct world *w, int i)
         n->disk.recorded_end = n->disk.records;
         n->disk.is_locked = false;
     }
+    review(w, i, CLUSTER_ROLE_UNKNOWN);
     alert(w, i);
     return true;
 }
@@ -374,12 +462,18 @@ rejoin(struct world *w, int i)
     if (!can_be_repaired(w, i)) {
         return false;
     }
+    review(w, i, CLUSTER_ROLE_UNKNOWN);
     enum rewind_verdict verdict = judge_rewind(w, i);
     record_set known = (n->disk.confirmed | n->disk.committed_alone) & w->wal.commits;
 
     w->violated |= verdict == REWIND_YES && !wal_includes(theirs, known) ? NODES_COMMIT_ERASED : 0;
+    if (verdict != REWIND_NO && (n->disk.records & w->wal.by_hand) != 0) {
+        w->violated |= NODES_STRAY_REWOUND;
+    }
     if (verdict != REWIND_NEEDLESS) {
         n->disk.records = theirs;
+        n->disk.marks = w->nodes[!i].disk.marks;
+        n->disk.marks.has_written = false;
     }
     w->violated |= wal_includes(theirs, n->disk.records) ? 0 : NODES_DIVERGED_FOLLOWS;
     if (verdict == REWIND_NO) {
@@ -400,6 +494,10 @@ unlock(struct world *w, int i)
 
     if (!is(w, i, STOPPED) || !n->disk.is_locked || n->disk.records == 0 || !is_managed(w)) {
         return false;
+    }
+    review(w, i, CLUSTER_ROLE_UNKNOWN);
+    if (is_known_stray(w, i) && !is(w, !i, ACTIVE)) {
+        return true;
     }
     if (is(w, !i, ACTIVE)) {
         if (judge_rewind(w, i) != REWIND_NEEDLESS && mutation != NO_COMPARISON_AT_START) {
@@ -423,17 +521,22 @@ resume_partly(struct world *w, int i, bool is_forced, int n_changes)
 {
     struct node *n = &w->nodes[i];
 
-    if (is(w, i, OFF) || active_of(w) != NONE || n->disk.records == 0 || w->is_cut) {
+    if (is(w, i, OFF) || is(w, i, PROMOTED_BY_HAND) || active_of(w) != NONE ||
+        n->disk.records == 0 || w->is_cut) {
         return false;
     }
-    struct claim ours = to_claim(w, n->disk.records, !n->disk.is_replicated, n->is_restored);
+    review(w, i, CLUSTER_ROLE_UNKNOWN);
+    struct claim ours = to_claim(w, i, n->disk.records, !n->disk.is_replicated, n->is_restored);
     struct claim theirs = published_by(w, !i);
 
     if (is_forced) {
         w->nodes[!i].is_given_up = true;
         w->wal.acknowledged &= n->disk.records;
+        if (is_known_stray(w, i)) {
+            record(w, i);
+        }
     } else if (may_resume(&ours, &theirs, n->memory.completeness != INCOMPLETE) != RESUME_YES ||
-               (n->is_given_up && is(w, !i, OFF))) {
+               (n->is_given_up && is(w, !i, OFF) && n->disk.marks.state != RECORD_SUPERSEDED)) {
         return false;
     }
     n->disk.recorded_end = n->disk.records;
@@ -600,13 +703,16 @@ static uint32_t
 follow_advice(const void *world)
 {
     struct world w = *(const struct world *)world;
-    bool is_intact = true;
+    bool is_intact = w.wal.by_hand == 0;
 
     w.is_cut = false;
     w.left = (struct budget){.commits = 1, .faults = 1};
     toggle_maintenance(&w, 0);
     for (int i = 0; i < 2; i++) {
         is_intact &= !w.nodes[i].is_restored && !w.nodes[i].is_given_up;
+        if (is(&w, i, PROMOTED_BY_HAND)) {
+            monitor(&w, i);
+        }
         if (is(&w, i, OFF)) {
             boot(&w, i);
         }
@@ -653,6 +759,8 @@ try_events(struct search *s, const void *world)
         {"runs rejoin, as at boot, and finds no active database", boot},
         {"resume", resume},
         {"resume --force", force},
+        {"is promoted by hand, or writes after that", write_by_hand},
+        {"is started by hand as a standby again", restart_as_standby},
         {"resume, forced if it refuses, ends after its first change", interrupt_resume_early},
         {"resume, forced if it refuses, ends after its second change", interrupt_resume_late},
         {"begins or ends maintenance mode", toggle_maintenance},
@@ -687,7 +795,9 @@ search(const struct nodes_run *r)
 
     mutation = r->mutation;
     for (int i = 0; i < 2; i++) {
-        w.nodes[i].disk = (struct disk){.records = 1, .is_replicated = i == 1};
+        w.nodes[i].disk =
+            (struct disk){.records = 1, .marks = MARKS_FIRST(i), .is_replicated = i == 1};
+        w.nodes[i].disk.marks.state = mutation == NO_RECORDS ? RECORD_MISSING : RECORD_VALID;
         w.nodes[i].memory.state = i == 0 ? ACTIVE : STANDBY;
     }
     on_each(&w, monitor);
@@ -703,6 +813,9 @@ static const struct budget faults = {.commits = 1, .faults = 3, .pauses = 1};
 static const struct budget one_restore = {.commits = 1, .faults = 2, .snapshots = 1, .restores = 1};
 static const struct budget restores = {.commits = 1, .faults = 2, .pauses = 1, .restores = 2};
 static const struct budget forced = {.commits = 1, .faults = 3, .forces = 1};
+static const struct budget dba = {
+    .commits = 1, .faults = 2, .pauses = 1, .by_hand = 1, .undoings = 1};
+static const struct budget dba_forces = {.commits = 1, .faults = 1, .forces = 1, .by_hand = 1};
 
 static void
 two_nodes_violate_no_property(void **state)
@@ -712,6 +825,8 @@ two_nodes_violate_no_property(void **state)
         {.name = "two nodes, one restore", .budget = one_restore},
         {.name = "two nodes, both restored", .budget = restores},
         {.name = "two nodes, --force", .budget = forced},
+        {.name = "two nodes, a DBA", .budget = dba},
+        {.name = "two nodes, a DBA and --force", .budget = dba_forces},
     };
     uint32_t violated = 0;
 
@@ -737,6 +852,7 @@ each_mutation_violates_its_property(void **state)
         {"with a start that compares nothing", faults, NO_COMPARISON_AT_START,
          NODES_DIVERGED_FOLLOWS},
         {"with a resume that accepts no volume", restores, NO_ACCEPTANCE, NODES_NOT_SERVED},
+        {"with a DBA, and the order of 0.4.0", dba, NO_RECORDS, NODES_COMMIT_LOST},
     };
     uint32_t missed = 0;
 

@@ -60,6 +60,21 @@
     <remedy-ja>待機系として追い付くのを待つ。テーブル空間のボリュームだけをリストアした場合は、そのノードで "ocf-aws discard {service}" を実行する</remedy-ja>
     <page>operate/postgresql.md#a-restored-volume</page>
   </finding>
+  <finding id="database-stray" scope="resource" severity="warning" failover="impossible">
+    <cause>{resource} on {node} was promoted outside the cluster, and may lack commits</cause>
+    <cause-ja>{node} の {resource} はクラスターの外で昇格されており、コミットが欠けているおそれがあります</cause-ja>
+    <remedy>save what was written there; then run this on {node}, which erases its data and copies the active database</remedy>
+    <remedy-ja>そのノードに書き込まれたデータを退避してから、{node} で次のコマンドを実行する。このノードのデータは消去され、稼働系のデータベースから複製される</remedy-ja>
+    <command>ocf-aws discard {service}</command>
+    <page>operate/postgresql.md#a-standby-was-promoted-by-hand</page>
+  </finding>
+  <finding id="rewound-records-saved" scope="resource" severity="note">
+    <cause>{database} keeps the records that rewinds have removed from {resource}, in {pattern} (directories: {count})</cause>
+    <cause-ja>{database} は、巻き戻しで {resource} から除かれたレコードを {pattern} に保持しています (ディレクトリ数: {count})</cause-ja>
+    <remedy>delete these directories when you no longer need them</remedy>
+    <remedy-ja>不要になったら、これらのディレクトリを削除する</remedy-ja>
+    <page>operate/postgresql.md#a-fenced-node-comes-back</page>
+  </finding>
   <finding id="replication-role-broken" scope="resource" severity="error" failover="impossible">
     <cause>{resource} on {node} could not connect again, because the role replicator does not work: {error}</cause>
     <cause-ja>ロール replicator を使えないため、{node} の {resource} は再接続できません: {error}</cause-ja>

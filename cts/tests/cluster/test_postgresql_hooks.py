@@ -130,6 +130,7 @@ def test_start_leaves_the_lock_of_a_database_that_may_need_a_rewind(pair: Lab) -
         return shell(pair, "n1", f"{start} || true; test -e {OWN}/PGSQL.lock")
 
     shell(pair, "n1", "echo 'cat /srv/shown' >/srv/crm_mon; chmod 755 /srv/crm_mon")
+    shell(pair, "n1", "echo 'exit 78' >/srv/attrd_updater; chmod 755 /srv/attrd_updater")
     shell(pair, "n2", f"{PG_CTL} stop")
     sql(pair, "n1", "SET synchronous_commit = local; CREATE TABLE later ()")
     shell(pair, "n1", f"{PG_CTL} -m immediate stop")
@@ -281,6 +282,33 @@ def test_restored_data_is_saved_before_a_rewind(pair: Lab) -> None:
     assert ("the data is saved" in said, "is not repaired" in said) == (True, False), said
     shell(pair, "n1", f"{PG_CTL} -D {DATA}-before-rewind-* start")
     assert sql(pair, "n1", "TABLE later") == "7\n"
+
+
+@pytest.mark.parametrize("has_room", [True, False])
+def test_rewind_saves_the_wal_that_it_removes_or_asks(pair: Lab, has_room: bool) -> None:
+    with stalled(pair, "n2"):
+        sql(pair, "n1", "SET synchronous_commit = local; CREATE TABLE only_here ()")
+        shell(pair, "n1", f"{PG_CTL} -m immediate stop")
+        shell(pair, "n2", f"{PG_CTL} promote")
+    saved = f"{DATA}-wal-before-rewind-*"
+    if not has_room:
+        # The data keeps its own file system, and the directory above it gets a small one.
+        small = "mkdir /run/old; mount --rbind /srv /run/old; mount -t tmpfs -o size=32m small /srv"
+        each = 'mkdir "/srv/${d##*/}"; mount --bind "$d" "/srv/${d##*/}"'
+        shell(pair, "n1", f"{small}; for d in /run/old/*/; do d=${{d%/}}; {each}; done")
+    said = shell(pair, "n1", f"{SCRIPT} rejoin")
+    has_table = f"grep -qr only_here {DATA}/pg_wal"
+    if has_room:
+        shell(pair, "n1", f"! {has_table} && grep -q only_here {saved}/*")
+        shell(pair, "n1", f"{programs()}/pg_waldump --limit=1 $(ls {saved}/* | head -n 1)")
+    else:
+        assert "there is no room" in said
+        shell(pair, "n1", f"{has_table}; test -e {OWN}/PGSQL.lock; ! ls -d {DATA}-wal*")
+        asking = f"OCF_AWS_SERVICE=db OCF_AWS_GRANTED=$granted {SCRIPT} rejoin 5>/run/asked"
+        shell(
+            pair, "n1", f"granted=; {asking}; grep -x consent:unsaved-wal /run/asked; {has_table}"
+        )
+        shell(pair, "n1", f"granted=consent:unsaved-wal; {asking}; ! {has_table}")
 
 
 def test_socket_returns_after_the_restore_of_one_volume(pair: Lab) -> None:

@@ -152,6 +152,22 @@ def test_active_node_is_lost_while_the_other_region_is_ahead_of_its_standby(scen
     scene.wait_well()
     assert scene.home.active() == standby
     assert [sql(lab, node, has_table) for node in scene.far.nodes] == ["f\n"] * 2
+    for node in scene.far.nodes:
+        lab.exec(node, "sh", "-c", "grep -q ahead /srv/postgresql-wal-before-rewind-*/*")
+
+
+def test_copy_that_was_promoted_by_hand_does_not_take_over(scene):
+    lab, (stray, intact) = scene.lab, scene.far.nodes
+    assert sql(lab, stray, "SELECT pg_promote()") == "t\n"
+    scene.writers[scene.home.region].wait_write()
+    kept = status.wait_for(lab, stray, "database-stray")
+    assert "promoted by hand" in scene.home.refusal("release")
+    scene.home.run("release", "--force")
+    assert "each have commits that the other lacks" in scene.far.refusal("take-over")
+    lab.exec(intact, SCRIPT, "take-over", "--force", timeout_s=WAIT_S)
+    assert scene.missing(intact) == scene.given_up
+    (command,) = (one["command"] for one in kept.findings if one["id"] == "database-stray")
+    lab.exec(stray, "sh", "-c", f"{command} --yes", timeout_s=WAIT_S)
 
 
 def test_nodes_with_empty_volumes_join_and_one_becomes_active(scene, system):

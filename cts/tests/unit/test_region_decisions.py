@@ -16,8 +16,8 @@ FORCED = f"{FIRST},{at(2, 50)}:o1:2000"
 AGAIN = f"{FIRST},{at(2, 50)}:t1:2000"
 
 
-def database(end, lineage, epoch, written, role="passive"):
-    return f"10.0.0.1 {role} {end} {lineage} {epoch} {written}"
+def database(end, lineage, epoch, written, role="passive", record="-"):
+    return f"10.0.0.1 {role} {end} {lineage} {record} {epoch} {written}"
 
 
 OLD = database(at(2, 60), FIRST, 1000, 1900)
@@ -58,6 +58,13 @@ def standing(own, other):
         ),
         pytest.param(
             NEW, database(at(3, 55), FIRST, 2000, 2100), "covered", "covered", id="file lags"
+        ),
+        pytest.param(
+            OLD,
+            database(at(3, 55), FIRST, 1000, 1800, record="stray:0::"),
+            "diverged",
+            "diverged",
+            id="promoted by hand",
         ),
         pytest.param(NEW, database(at(1, 5), "8", 0, 1), "diverged", "diverged", id="foreign"),
     ],

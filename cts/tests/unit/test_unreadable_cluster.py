@@ -16,7 +16,7 @@ PROGRAMS = REPOSITORY / "agents"
 CONFIG, NO_SUCH, NOT_CONNECTED = 78, 105, 102
 CHANGED = "changed"
 DECIDE = f"{BUILD}/libexec/decide"
-ALONE = "review_volumes() { restored=no; }; own_claim() { echo 00000001-0000000003000148 alone; }"
+ALONE = "record=; review_volumes() { restored=no; }; own_claim() { echo 00000001-0000000003000148 alone; }"
 
 
 def run(folder: Path, script: str, **tools: str) -> subprocess.CompletedProcess[str]:
@@ -57,7 +57,7 @@ def postgresql(commands: str) -> str:
     [
         *(
             pytest.param(attribute, "judge >/dev/null; :", id=f"promotion, {attribute}")
-            for attribute in ("db-seen", "db-position", "db-restored", "db-forced")
+            for attribute in ("db-seen", "db-position", "db-promotion", "db-restored", "db-forced")
         ),
         pytest.param("db-position", "withdraw db-position n1", id="withdrawal"),
         pytest.param("aws-copy-db-copy", "has_promoted() { false; }; is_released", id="release"),
@@ -98,10 +98,24 @@ def test_postgresql_decides_nothing_without_the_cib(commands: str, tmp_path: Pat
 
 @pytest.mark.parametrize("function", ["judge", "require_all_commits", "compare_with_primary"])
 def test_postgresql_takes_no_failure_of_decide_for_a_verdict(function: str, tmp_path: Path) -> None:
-    facts = f"{ALONE}; wal_end() {{ :; }}; decide_program=./decide"
+    facts = f"{ALONE}; wal_end() {{ :; }}; exchange_records() {{ :; }}; decide_program=./decide"
     script = postgresql(f"{facts}; if {function}; then echo yes; else echo no; fi")
     done = run(tmp_path, script, attrd_updater=attrd("none", CONFIG), decide="echo yes; exit 9")
     assert (done.returncode, done.stdout) == (9, "")
+
+
+@pytest.mark.parametrize(
+    ("shown", "verdict"),
+    [("0/0", "yes"), ("0/00000000", "yes"), ("0/3000028", "no"), ("0/03000028", "no")],
+)
+def test_data_is_recoverable_unless_a_backup_has_begun(shown, verdict, tmp_path):
+    """PostgreSQL 19 prints an LSN with leading zeros."""
+    (tmp_path / "passive").touch()
+    given = f"""passive=passive own_lineage=7 data=. rewinding=none
+        control() {{ case $1 in Backup*) echo {shown} ;; *timeline) echo 1 ;; *) echo 0/100 ;; esac; }}
+        wal_end() {{ echo 00000001-0000000003000148; }}"""
+    done = run(tmp_path, postgresql(f"{given}; whether is_recoverable"))
+    assert (done.stdout, done.stderr) == (f"{verdict}\n", "")
 
 
 def test_node_with_capitals_has_the_attributes_of_its_agent(tmp_path: Path) -> None:
@@ -115,6 +129,7 @@ def test_node_with_capitals_has_the_attributes_of_its_agent(tmp_path: Path) -> N
 def test_force_outlasts_a_restart_but_no_promotion(tmp_path: Path) -> None:
     """The cluster restarts a database whose promotion was refused, perhaps just after the force."""
     steps = ("report_position", "judge", "publish_seen", "move_spare_wal", "admit_if_following")
+    steps += ("has_written", "wal_end", "exchange_records", "record_promotion")
     given = "".join(f"{step}() {{ :; }}; " for step in steps)
     given += "verdict=yes restored=no positions=n1 end='' permit=p diverged=d admission=a"
     given += "; forces=$(values db-forced)"

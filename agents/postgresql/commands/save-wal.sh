@@ -1,0 +1,38 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+# --- the WAL that a rewind removes ----------------------------------------------------------------
+
+# segment_name POSITION SIZE
+segment_name() {
+    printf '%s%08X%08X\n' "${1%-*}" $((0x${1#*-} >> 32)) $(((0x${1#*-} & 0xFFFFFFFF) / $2))
+}
+
+# Copies the segments from $shared to $end. Fails if they would not leave the database room for four more.
+save_wal() {
+    size=$(control 'Bytes per WAL segment')
+    first=$(segment_name "$shared" "$size") && last=$(segment_name "$end" "$size") || return 1
+    segments=$(wal_segments | LC_ALL=C awk -v first="$first" -v last="$last" '$0 "" >= first "" && $0 "" <= last ""')
+    unfinished=$data-wal.$staging saved=$data-wal-before-rewind-$(date -u +%Y%m%dT%H%M%SZ)
+    rm -rf --one-file-system "$unfinished"
+    free=$(df -B 1 --output=avail "$(dirname "$data")" | tail -n 1)
+    if [ "$free" -ge $((($(echo "$segments" | wc -l) + 4) * size)) ] && make_directory "$unfinished" &&
+        echo "$segments" | as_postgres env --chdir="$data/pg_wal" xargs cp --reflink=auto -t "$unfinished" &&
+        as_postgres find "$unfinished" -exec sync {} + && mv -T "$unfinished" "$saved" && sync "$(dirname "$data")"; then
+        echo "the records that the active database lacks are saved in $saved"
+    else
+        rm -rf --one-file-system "$unfinished"
+        return 1
+    fi
+}
+
+name_unsaved_wal() {
+    echo "There is no room beside $data for the WAL that the rewind removes. As far as this node knows, no client was" \
+        "told that these records are committed. If you go on, they are erased without a copy."
+}
+
+# Only an operator can do without the copy.
+save_wal_or_ask() {
+    ! save_wal || return 0
+    is_verb || fail "The data is not rewound, because there is no room beside $data for the WAL that this would remove." \
+        "Make room, or agree to erase it, and run: $(verb rejoin)"
+    need consent:unsaved-wal name_unsaved_wal
+}

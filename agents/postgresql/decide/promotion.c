@@ -1,0 +1,164 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#include "promotion.h"
+
+#include "regions.h"
+
+#include <sys/param.h>
+
+/*
+ * Whether a timeline is the one of a promotion. PostgreSQL may still replay archived records after
+ * the base. If it has fetched the history of a timeline that it cannot follow, it names that one as
+ * the parent.
+ */
+static bool
+began_at(struct position end, struct position base)
+{
+    if (end.origin == NULL) {
+        return end.timeline > base.timeline;
+    }
+    if (end.origin->timeline == base.timeline) {
+        return includes(*end.origin, base);
+    }
+    return end.origin->lsn == base.lsn && includes(*end.origin, base);
+}
+
+/* Like recorded_end(), whatever the state of the record is. */
+static struct position
+explain(struct position end, const struct promotion *p)
+{
+    struct position found = shared_end(p->base, end);
+
+    if (!position_exists(found) && position_exists(end) && began_at(end, p->base)) {
+        found = (struct position){.timeline = end.timeline,
+                                  .epoch = p->epoch,
+                                  .origin = position_exists(p->base) ? &p->base : NULL};
+    }
+    found.lsn = position_exists(found) ? end.lsn : 0;
+    return found;
+}
+
+struct position
+recorded_end(struct position end, const struct promotion *p)
+{
+    if (p->state == RECORD_MISSING) {
+        return end;
+    }
+    return is_stray(p) ? (struct position){0} : explain(end, p);
+}
+
+static bool
+explains(const struct promotion *p, struct position end)
+{
+    return p->state != RECORD_MISSING && position_exists(explain(end, p));
+}
+
+/* A primary must have written under a promotion of its node, or before the recorded one. */
+static bool
+may_have_written(const struct record_facts *f)
+{
+    const struct promotion *own = f->own;
+
+    if (own->state == RECORD_MISSING) {
+        return f->role == CLUSTER_ROLE_UNKNOWN;
+    }
+    return own->state != RECORD_STRAY &&
+           (includes(own->base, f->end) ||
+            (strcmp(own->node, f->self) == 0 && explains(own, f->end)));
+}
+
+/*
+ * A node takes the record of a promotion before it follows that timeline. Afterwards its own
+ * timeline could be another one with the same number and origin: that of a stray, or of a node that
+ * --force has given up.
+ */
+static bool
+takes(const struct record_facts *f, const struct promotion *other)
+{
+    const struct promotion *held = f->own;
+
+    if (other->state == RECORD_MISSING || is_stray(other)) {
+        return false;
+    }
+    if (held->state == RECORD_MISSING) {
+        return f->has_written ? includes(other->base, f->end) : explains(other, f->end);
+    }
+    return other->epoch > held->epoch && explains(held, f->end) &&
+           includes(other->base, explain(f->end, held));
+}
+
+static const struct promotion *
+latest_taken(const struct record_facts *f)
+{
+    const struct promotion *latest = f->own;
+
+    for (const struct promotion *other = f->others; other < f->others + f->n_others; other++) {
+        if (takes(f, other) && (latest == f->own || other->epoch > latest->epoch)) {
+            latest = other;
+        }
+    }
+    return latest;
+}
+
+static enum record_state
+state_of(const struct record_facts *f, const struct promotion *p)
+{
+    if (!explains(p, f->end)) {
+        return RECORD_OUTDATED;
+    }
+    for (size_t i = 0; i < f->n_others; i++) {
+        if (f->others[i].epoch > p->epoch) {
+            return RECORD_SUPERSEDED;
+        }
+    }
+    return p->epoch == f->own->epoch && f->own->state == RECORD_SUPERSEDED ? RECORD_SUPERSEDED
+                                                                           : RECORD_VALID;
+}
+
+struct promotion
+review_record(const struct record_facts *f)
+{
+    const struct position *origin = f->end.origin;
+    struct promotion p = *f->own;
+
+    if (f->has_written && !may_have_written(f)) {
+        p = (struct promotion){.state = RECORD_STRAY, .node = f->self};
+        /* The active database of the cluster is never a stray. */
+        if (f->role == CLUSTER_ROLE_ACTIVE) {
+            p.state = RECORD_VALID;
+            p.base = origin == NULL ? (struct position){0} : *origin;
+        }
+        return p;
+    }
+    if (p.state == RECORD_STRAY) {
+        return p;
+    }
+    p = *latest_taken(f);
+    if (p.state == RECORD_MISSING) {
+        return p;
+    }
+    p.state = state_of(f, &p);
+    /* Later records are compared with the real beginning of this timeline. */
+    if (origin != NULL && began_at(f->end, p.base) && !includes(p.base, *origin)) {
+        p.base = *origin;
+    }
+    return p;
+}
+
+struct promotion
+record_promotion(const struct record_facts *f, uint64_t now_s)
+{
+    struct promotion p = {
+        .state = RECORD_VALID, .node = f->self, .base = recorded_end(f->end, f->own)};
+    uint64_t highest = f->own->epoch;
+
+    for (size_t i = 0; i < f->n_others; i++) {
+        highest = MAX(highest, f->others[i].epoch);
+    }
+    p.epoch = next_epoch(highest, now_s);
+    /* The epoch tells the timeline of a stray from a recorded one with its number and origin. */
+    if (is_stray(f->own)) {
+        p.base = f->end;
+        p.base.epoch = p.epoch;
+    }
+    return p;
+}

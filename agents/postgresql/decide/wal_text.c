@@ -1,0 +1,139 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#include "wal_text.h"
+
+#include "base/memory.h"
+#include "base/parse.h"
+
+#include <inttypes.h>
+
+#define TIMELINE_DIGITS 8
+#define LSN_DIGITS      16
+
+/* A record is an attribute, so it must not grow with each promotion. */
+#define TIMELINES_KEPT 16
+
+static const char *const states[] = {[RECORD_VALID] = "valid",
+                                     [RECORD_SUPERSEDED] = "superseded",
+                                     [RECORD_OUTDATED] = "outdated",
+                                     [RECORD_STRAY] = "stray"};
+
+struct wal_memory {
+    struct wal_memory *next;
+    void *block;
+};
+
+static void *
+keep(struct wal_memory **memory, void *block)
+{
+    struct wal_memory *first = NEW(struct wal_memory, 1);
+
+    *first = (struct wal_memory){.next = *memory, .block = must_have(block)};
+    *memory = first;
+    return first->block;
+}
+
+void
+wal_memory_free(struct wal_memory *memory)
+{
+    while (memory != NULL) {
+        struct wal_memory *next = memory->next;
+
+        free(memory->block);
+        free(memory);
+        memory = next;
+    }
+}
+
+static bool
+parse_hex(const char *text, size_t n_digits, uint64_t *ret)
+{
+    if (text == NULL || strlen(text) != n_digits || strspn(text, "0123456789ABCDEF") != n_digits) {
+        return false;
+    }
+    *ret = 0;
+    for (size_t i = 0; i < n_digits; i++) {
+        *ret = *ret * 16 + (uint64_t)(text[i] <= '9' ? text[i] - '0' : text[i] - 'A' + 10);
+    }
+    return true;
+}
+
+static bool
+parse_place(char *text, struct position *ret)
+{
+    uint64_t timeline = 0;
+
+    if (!parse_hex(strsep(&text, "-"), TIMELINE_DIGITS, &timeline) ||
+        !parse_hex(strsep(&text, "@"), LSN_DIGITS, &ret->lsn)) {
+        return false;
+    }
+    ret->timeline = (uint32_t)timeline;
+    return text == NULL || parse_number(text, &ret->epoch);
+}
+
+bool
+position_parse(const char *text, struct wal_memory **memory, struct position *ret)
+{
+    OCF_FREE char *copy = must_have(strdup(text));
+    struct position first = {0};
+    struct position *p = &first;
+
+    for (char *rest = text[0] == '\0' ? NULL : copy; rest != NULL;) {
+        if (!parse_place(strsep(&rest, "/"), p)) {
+            return false;
+        }
+        if (rest != NULL) {
+            struct position *origin = keep(memory, NEW(struct position, 1));
+
+            p->origin = origin;
+            p = origin;
+        }
+    }
+    *ret = first;
+    return true;
+}
+
+bool
+promotion_parse(const char *text, struct wal_memory **memory, struct promotion *ret)
+{
+    char *rest = keep(memory, strdup(text));
+    const char *state = strsep(&rest, ":");
+    const char *epoch = strsep(&rest, ":");
+    struct promotion p = {.node = strsep(&rest, ":")};
+
+    for (enum record_state s = RECORD_VALID; s <= RECORD_STRAY; s++) {
+        p.state = strcmp(state, states[s]) == 0 ? s : p.state;
+    }
+    if (text[0] != '\0' &&
+        (p.state == RECORD_MISSING || rest == NULL || !parse_number(epoch, &p.epoch) ||
+         !position_parse(rest, memory, &p.base))) {
+        return false;
+    }
+    *ret = p;
+    return true;
+}
+
+void
+position_format(struct buf *b, struct position p)
+{
+    if (position_exists(p)) {
+        buf_addf(b, "%08" PRIX32 "-%016" PRIX64, p.timeline, p.lsn);
+    }
+}
+
+void
+promotion_format(struct buf *b, const struct promotion *p)
+{
+    const struct position *place = &p->base;
+
+    if (p->state == RECORD_MISSING) {
+        return;
+    }
+    buf_addf(b, "%s:%" PRIu64 ":%s:", states[p->state], p->epoch, p->node);
+    for (size_t i = 0; i < TIMELINES_KEPT && place != NULL; i++, place = place->origin) {
+        buf_adds(b, i == 0 ? "" : "/");
+        position_format(b, *place);
+        if (place->epoch != 0) {
+            buf_addf(b, "@%" PRIu64, place->epoch);
+        }
+    }
+}

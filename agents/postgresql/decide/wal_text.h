@@ -1,0 +1,34 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#ifndef OCF_AWS_WAL_TEXT_H
+#define OCF_AWS_WAL_TEXT_H
+
+#include "base/buffer.h"
+#include "promotion.h"
+
+/*
+ * Positions and records of promotions, as files and attributes have them:
+ *
+ *   position  TIMELINE-LSN[@EPOCH][/ORIGIN], as in 00000002-0000000003000148; ORIGIN is a position
+ *   record    valid|superseded|outdated|stray:EPOCH:NODE:BASE
+ *
+ * An empty text is no position, or a missing record.
+ */
+
+/* The memory to which parsed values point. It begins as NULL. */
+struct wal_memory;
+
+void wal_memory_free(struct wal_memory *memory);
+
+bool position_parse(const char *text, struct wal_memory **memory,
+                    struct position *ret) OCF_MUST_CHECK;
+
+bool promotion_parse(const char *text, struct wal_memory **memory,
+                     struct promotion *ret) OCF_MUST_CHECK;
+
+/*! \brief Append only the timeline and the LSN. */
+void position_format(struct buf *b, struct position p);
+
+/*! \brief Append a record, with the latest few origins of its base. */
+void promotion_format(struct buf *b, const struct promotion *p);
+
+#endif
