@@ -123,15 +123,36 @@ explains(const struct account *a, const struct xml_node *cause)
            cib_is(cause, "towards", a->tried);
 }
 
+/* Find the cause and the beginning of an event in which the service itself has not failed. */
+static void
+find_reason(struct account *a, bool has_stop)
+{
+    const struct xml_node *intent = xml_find(a->open, "cause");
+    uint64_t decided_ms = cib_number(a->open, "decided");
+
+    a->cause = explains(a, intent) ? intent : NULL;
+    if (a->cause == NULL && (has_stop || (decided_ms > 0 && strcmp(a->from, a->to) == 0))) {
+        a->cause = causes_add_dependency(
+            a->cib, a->s, a->service, decided_ms > 0 ? MIN(decided_ms, a->began_ms) : a->began_ms,
+            a->ended_ms);
+    }
+    a->is_accident = cib_is(a->cause, "id", "no-quorum") || (a->cause == NULL && !has_stop);
+    a->outage = has_stop ? "about" : "";
+    /* In a restart, the record of the start replaces that of the stop. */
+    if (!has_stop && decided_ms > 0 &&
+        (cib_is(a->cause, "id", "parameters") || cib_is(a->cause, "id", "dependency"))) {
+        a->began_ms = MIN(a->began_ms, decided_ms);
+        a->outage = "about";
+    }
+}
+
 /* The first thing that happened on the old node tells the cause, and when the outage began. */
 static void
 find_beginning(struct account *a)
 {
     const struct xml_node *trouble = xml_select(a->open, "trouble[@node='%s']", a->from);
-    const struct xml_node *intent = xml_find(a->open, "cause");
     const struct xml_node *first = a->ops[0];
     uint64_t silent_ms = cib_number(trouble, "at") - cib_number(trouble, "silence");
-    uint64_t decided_ms = cib_number(a->open, "decided");
     bool has_stop = first != NULL && !is_start(first) && cib_is(first, "node", a->from);
 
     if (trouble != NULL && silent_ms < a->began_ms &&
@@ -145,20 +166,7 @@ find_beginning(struct account *a)
         a->is_accident = true;
         a->outage = "at-least";
     } else {
-        a->cause = explains(a, intent) ? intent : NULL;
-        if (a->cause == NULL && (has_stop || (decided_ms > 0 && strcmp(a->from, a->to) == 0))) {
-            a->cause = causes_add_dependency(
-                a->cib, a->s, a->service,
-                decided_ms > 0 ? MIN(decided_ms, a->began_ms) : a->began_ms, a->ended_ms);
-        }
-        a->is_accident = cib_is(a->cause, "id", "no-quorum") || (a->cause == NULL && !has_stop);
-        a->outage = has_stop ? "about" : "";
-        /* In a restart, the record of the start replaces that of the stop. */
-        if (!has_stop && decided_ms > 0 &&
-            (cib_is(a->cause, "id", "parameters") || cib_is(a->cause, "id", "dependency"))) {
-            a->began_ms = MIN(a->began_ms, decided_ms);
-            a->outage = "about";
-        }
+        find_reason(a, has_stop);
     }
     if (a->from[0] == '\0' || a->to[0] == '\0' || a->key[0] == '\0') {
         a->outage = "";
