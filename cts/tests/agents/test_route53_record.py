@@ -348,7 +348,7 @@ def test_name_is_not_confused_with_a_similar_one(name: Runner, cloud: HostedZone
 
 
 def test_zone_with_the_other_visibility_is_not_changed(name: Runner, cloud: HostedZones) -> None:
-    assert name.start("n2", zone_visibility="public").code == OK
+    assert name.start("n2", zone_visibility="public", create_aaaa="true").code == OK
     assert cloud.values(private=False) == cloud.ours("n2")
     assert cloud.values() == cloud.ours("n1")
 
@@ -356,7 +356,7 @@ def test_zone_with_the_other_visibility_is_not_changed(name: Runner, cloud: Host
 @pytest.mark.parametrize("form", ["{}", "/hostedzone/{}"])
 def test_zone_by_id(name: Runner, cloud: HostedZones, form: str) -> None:
     by_id = {"zone": None, "hosted_zone_id": form.format(cloud.zone(private=False))}
-    started = name.start("n2", **by_id)
+    started = name.start("n2", create_aaaa="true", **by_id)
     assert (started.code, FIND in calls(started)) == (OK, False)
     assert cloud.values(private=False) == cloud.ours("n2")
     assert cloud.values() == cloud.ours("n1")
@@ -364,7 +364,7 @@ def test_zone_by_id(name: Runner, cloud: HostedZones, form: str) -> None:
 
 def test_both_zones_of_the_name(name: Runner, cloud: HostedZones) -> None:
     both = {"zone_visibility": "both"}
-    started = name.start("n2", **both)
+    started = name.start("n2", create_aaaa="true", **both)
     assert (started.code, writes(started)) == (OK, 2)
     for private in (True, False):
         assert cloud.values(private) == cloud.ours("n2")
@@ -784,7 +784,7 @@ def test_one_zone_of_two_refuses(name: Runner, cloud: HostedZones) -> None:
     ]
     policy = {"Version": "2012-10-17", "Statement": allowed}
     cloud.lab.control.set_policy(ROLE, [policy])
-    failed = name.start("n2", zone_visibility="both")
+    failed = name.start("n2", zone_visibility="both", create_aaaa="true")
     assert failed.code == DENIED
     assert f"route53:{CHANGE}" in failed.reason
     assert (cloud.values(), cloud.values(private=False)) == (cloud.ours("n1"), cloud.ours("n2"))

@@ -271,6 +271,8 @@ def test_cidr_routes_move_without_an_address(vip: Runner, cloud: Ec2) -> None:
     routes = {"cidr_routes": network, "route_tables": cloud.table("private-a")}
     cloud.set_route("private-a", cloud.eni("n1"), network)
     try:
+        checked = vip("n2", "validate-all", depth=10, cidr_routes=network)
+        assert (checked.code, "set route_tables" in checked.reason) == (FAILED, True)
         refused = vip.start("n2", cidr_routes=network)
         assert (refused.code, cloud.writes(refused)) == (FAILED, []), "n1 is no known node"
         assert vip.start("n2").code == OK

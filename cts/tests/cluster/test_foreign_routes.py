@@ -97,15 +97,6 @@ def test_ticket_makes_no_stranger_a_node(gateway: Runner, cloud: Ec2) -> None:
     assert [found[table] for table in PRIVATE] == [cloud.eni("n2"), cloud.eni("client")]
 
 
-def test_validation_says_if_the_active_node_is_not_recognized(gateway: Runner, cloud: Ec2) -> None:
-    no_record = ("crm_attribute", "--node", "n1", "--name", "ec2-instance", "--delete")
-    cloud.lab.exec("n2", *no_record)
-    cloud.lab.fault("ec2", "denied", action="DescribeNetworkInterfaces")
-    checked = gateway("n2", "validate-all", depth=10)
-    errors = [line for line in checked.stderr.splitlines() if line.startswith("ERROR: ")]
-    assert any("to no cluster node" in line and "set route_tables" in line for line in errors)
-
-
 def test_route_that_is_given_away_is_reported_and_not_repaired(gateway: Runner, cloud: Ec2) -> None:
     assert gateway.start("n1").code == OK
     cloud.set_route("private-c", cloud.eni("client"), DEFAULT)
