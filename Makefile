@@ -395,6 +395,7 @@ AGENT_DIR := $(DESTDIR)$(OCF_ROOT)/resource.d/aws
 FENCE_DIR := $(DESTDIR)$(SBINDIR)
 WRAPPER_DIR := $(DESTDIR)$(OCF_ROOT)/resource.d/ocf-aws
 PROGRAM_DIR := $(DESTDIR)$(LIBEXECDIR)/ocf-aws
+DROP_IN   := $(DESTDIR)$(PREFIX)/lib/systemd/system/pacemaker.service.d/10-ocf-aws.conf
 EXAMPLES  := $(filter-out xml/parts/% xml/scenarios/%,$(wildcard xml/*/*)) xml/parts/README.md
 ACCEPTANCE := ocf-aws-acceptance
 COMPLETION := $(DESTDIR)$(DATADIR)/bash-completion/completions/$(COMMAND)
@@ -422,6 +423,7 @@ install: all man
 	install -D -m 644 agents/$(COMMAND)/$(COMMAND).1 $(DESTDIR)$(MANDIR)/man1/$(COMMAND).1
 	install -D -m 644 agents/$(COMMAND)/$(COMMAND).ja.1 $(DESTDIR)$(MANDIR)/ja/man1/$(COMMAND).1
 	install -D -m 644 agents/$(COMMAND)/$(COMMAND).bash $(COMPLETION)
+	install -D -m 644 agents/systemd/$(notdir $(DROP_IN)) $(DROP_IN)
 	install -m 644 $(filter $(B)/man/ocf_%,$(MANS)) $(DESTDIR)$(MANDIR)/man7
 	install -m 644 $(filter $(B)/man/ja/ocf_%,$(MANS)) $(DESTDIR)$(MANDIR)/ja/man7
 	install -m 644 $(filter $(B)/man/fence_%,$(MANS)) $(DESTDIR)$(MANDIR)/man8
@@ -445,7 +447,7 @@ uninstall:
 	    $(AGENTS:%=$(DESTDIR)$(MANDIR)/ja/man7/ocf_aws_%.7)
 	rm -f $(DESTDIR)$(BINDIR)/$(COMMAND) $(COMPLETION) $(DESTDIR)$(MANDIR)/man1/$(COMMAND).1 \
 	    $(DESTDIR)$(MANDIR)/ja/man1/$(COMMAND).1
-	rm -f $(DESTDIR)$(BINDIR)/$(ACCEPTANCE) $(DESTDIR)$(MANDIR)/man1/$(ACCEPTANCE).1
+	rm -f $(DESTDIR)$(BINDIR)/$(ACCEPTANCE) $(DESTDIR)$(MANDIR)/man1/$(ACCEPTANCE).1 $(DROP_IN)
 	rm -rf $(DESTDIR)$(DATADIR)/ocf-aws $(DESTDIR)$(DOCDIR)/ocf-aws $(PROGRAM_DIR) $(WRAPPER_DIR)
 	-rmdir $(AGENT_DIR)
 

@@ -68,12 +68,19 @@ All are native programs and need no AWS CLI.
 %make_build CFLAGS="%{optflags}" LDFLAGS="%{?build_ldflags}" check-unit
 %endif
 
+%post
+# The package has a drop-in for pacemaker.service. A reload restarts nothing.
+if [ -d /run/systemd/system ]; then
+    systemctl --system daemon-reload || :
+fi
+
 %files
 %license COPYING
 %doc %{_docdir}/%{name}
 %dir %{_prefix}/lib/ocf/resource.d/aws
 %{_prefix}/lib/ocf/resource.d/aws/*
 %{_prefix}/lib/ocf/resource.d/ocf-aws
+%{_prefix}/lib/systemd/system/pacemaker.service.d
 %{_prefix}/libexec/%{name}
 %{_bindir}/ocf-aws
 %{_bindir}/ocf-aws-acceptance
