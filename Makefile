@@ -244,6 +244,7 @@ LIBEXEC   := $(addprefix $(B)/libexec/,postgresql postgresql-psql postgresql-ale
 LIBEXEC   += $(addprefix $(B)/libexec/,postgresql-query postgresql-closed postgresql-reserve.conf drbd-secret import)
 # The agents of the provider ocf-aws, which wrap other agents and programs.
 WRAPPERS  := $(B)/provider/pgsql $(B)/provider/pgsqlms $(B)/provider/remote-copy $(B)/provider/drbd
+WRAPPERS  += $(B)/provider/Filesystem
 # The same programs for operators who copy them to /srv and edit them.
 COPIES    := $(addprefix $(B)/scenarios/,postgresql-node.sh postgresql-two-nodes-psql.sh \
              postgresql-two-nodes-alert.sh postgresql-rejoin.conf watchdog-node.sh)
@@ -275,6 +276,7 @@ $(B)/libexec/postgresql-reserve.conf: $(HOOKS)/postgresql-reserve.conf
 $(B)/libexec/ocf-shellfuncs: $(HOOKS)/ocf-shellfuncs
 $(B)/provider/pgsql $(B)/provider/pgsqlms: $(B)/provider/%: $(HOOKS)/%
 $(B)/provider/remote-copy: agents/remote-copy/remote-copy
+$(B)/provider/Filesystem: agents/volume/Filesystem
 $(B)/libexec/watchdog $(B)/scenarios/watchdog-node.sh: agents/watchdog/watchdog
 $(B)/libexec/import: agents/import/import
 $(B)/libexec/mirror: $(B)/joined/mirror

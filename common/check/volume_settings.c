@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
  * Check that a node is fenced when a data volume hangs. Other monitors succeed on
- * such a node, and a stop hangs, too. So each volume needs a check: an ocf:heartbeat:Filesystem
+ * such a node, and a stop hangs, too. So each volume needs a check: a Filesystem
  * whose monitor reaches the disk and has on-fail=fence. See docs/set-up/volumes.md.
  */
 #include "base/text.h"
@@ -49,30 +49,31 @@ is_bind_mount(const struct cib *c, const struct xml_node *filesystem)
 
 /* --- checks ----------------------------------------------------------------------------------- */
 
-/* Level 20 writes a file. Level 10 reads the device, and does nothing for a bind mount. */
+/* Check whether a resource is a Filesystem with a monitor of this level that fences. */
 static bool
-fences_on_hang(const struct cib *c, const struct xml_node *filesystem, const struct xml_node *op)
+fences_at_level(const struct cib *c, const struct xml_node *resource, const char *level)
 {
-    const char *level = resource_op_setting(
-        c, op, "OCF_CHECK_LEVEL", resource_parameter(c, filesystem, "OCF_CHECK_LEVEL", "0"));
-
-    return resource_op_interval_ms(c, op) > 0 &&
-           strcmp(resource_op_setting(c, op, "on-fail", ""), "fence") == 0 &&
-           (strcmp(level, "20") == 0 ||
-            (strcmp(level, "10") == 0 && !is_bind_mount(c, filesystem)));
-}
-
-static bool
-is_check(const struct cib *c, const struct xml_node *resource)
-{
+    const char *otherwise = resource_parameter(c, resource, "OCF_CHECK_LEVEL", "0");
     OCF_FREE const struct xml_node **monitors = resource_operations(resource, "monitor");
 
     for (size_t i = 0; resource_has_type(c, resource, "Filesystem") && monitors[i] != NULL; i++) {
-        if (fences_on_hang(c, resource, monitors[i])) {
+        const struct xml_node *op = monitors[i];
+
+        if (resource_op_interval_ms(c, op) > 0 &&
+            strcmp(resource_op_setting(c, op, "on-fail", ""), "fence") == 0 &&
+            strcmp(resource_op_setting(c, op, "OCF_CHECK_LEVEL", otherwise), level) == 0) {
             return true;
         }
     }
     return false;
+}
+
+/* Level 20 writes a file. Level 10 reads the device, and does nothing for a bind mount. */
+static bool
+is_check(const struct cib *c, const struct xml_node *resource)
+{
+    return fences_at_level(c, resource, "20") ||
+           (fences_at_level(c, resource, "10") && !is_bind_mount(c, resource));
 }
 
 static bool
@@ -232,6 +233,22 @@ check_filesystem_on_drbd(const struct cib *c, const struct xml_node *const *all,
     }
 }
 
+/* The original agent fails for lack of room. Nothing fills the check's own partition beside DRBD.
+ */
+static void
+check_provider(const struct cib *c, const struct xml_node *resource, bool has_drbd,
+               struct findings *ret)
+{
+    bool has_own_partition =
+        has_drbd && is_check_on_each_node(c, resource) && !is_bind_mount(c, resource);
+
+    if (fences_at_level(c, resource, "20") && !has_own_partition &&
+        strcmp(resource_agent(c, resource, "provider"), "heartbeat") == 0) {
+        FINDING(ret, "check-fences-when-full", "resource", resource_id(resource), "directory",
+                checked_directory(c, resource));
+    }
+}
+
 void
 volume_settings_check(const struct cib *c, struct findings *ret)
 {
@@ -240,6 +257,7 @@ volume_settings_check(const struct cib *c, struct findings *ret)
     bool has_drbd = xml_select(c->resources, ".//*[@type='drbd']") != NULL;
 
     for (size_t i = 0; all[i] != NULL; i++) {
+        check_provider(c, all[i], has_drbd, ret);
         if (resource_has_type(c, all[i], "drbd")) {
             check_drbd(c, all, all[i], ret);
         } else if (resource_has_type(c, all[i], "Filesystem") && !has_drbd) {

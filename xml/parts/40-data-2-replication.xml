@@ -36,7 +36,7 @@
   <set name="unverified" value=" sslrootcert=/nonexistent sslcert=/nonexistent" if="remote_nodes"/>
   <password name="password" if="!replica"/>
 
-  <resource id="{prefix}volume" agent="ocf:heartbeat:Filesystem" like="volume-check" clone="yes" rank="20"
+  <resource id="{prefix}volume" agent="ocf:ocf-aws:Filesystem" like="volume-check" clone="yes" rank="20"
     en="Fences a node whose volume hangs, which the monitor of the database notices late or never."
     ja="ボリュームが応答しないノードをフェンシングする。データベースの監視では、検知できないか、検知が遅れる。">
     <param name="device" value="{volume}" own="yes"

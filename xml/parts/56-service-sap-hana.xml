@@ -104,7 +104,7 @@
       en="The values of SUSE's example. Pacemaker needs different intervals for the two roles."
       ja="SUSE の設定例の値。Pacemaker では、ロールごとに異なる監視間隔が必要である。"/>
   </resource>
-  <resource each="v in hana_volumes" id="{prefix}{v}-check" agent="ocf:heartbeat:Filesystem" like="volume-check" clone="yes" rank="90"
+  <resource each="v in hana_volumes" id="{prefix}{v}-check" agent="ocf:ocf-aws:Filesystem" like="volume-check" clone="yes" rank="90"
     en="Fences a node whose volume hangs, which the monitor of the database notices late or never."
     ja="ボリュームが応答しないノードをフェンシングする。データベースの監視では、検知できないか、検知が遅れる。">
     <param name="device" value="/hana/{v}" own="yes"

@@ -191,9 +191,9 @@
   <finding id="filesystem-unchecked" scope="resource" severity="warning">
     <cause>a hanging volume is not noticed at {directory} of {resource}</cause>
     <cause-ja>{resource} の {directory} では、ボリュームのハングを検出できません</cause-ja>
-    <remedy>let the monitor write to the volume</remedy>
-    <remedy-ja>ボリュームに書き込む監視を設定する</remedy-ja>
-    <command>pcs resource update {resource} op monitor interval=5s timeout=40s OCF_CHECK_LEVEL=20 on-fail=fence</command>
+    <remedy>let the monitor write to the volume; a change of the provider restarts the service</remedy>
+    <remedy-ja>ボリュームに書き込む監視を設定する (プロバイダーが変わる場合は、サービスが再起動する)</remedy-ja>
+    <command>cibadmin --modify --xml-text '&lt;primitive id="{resource}" provider="ocf-aws"/>' &amp;&amp; pcs resource update {resource} op monitor interval=5s timeout=40s OCF_CHECK_LEVEL=20 on-fail=fence</command>
     <page>set-up/volumes.md</page>
   </finding>
   <finding id="volume-unchecked" scope="resource" severity="warning">
@@ -201,7 +201,7 @@
     <cause-ja>{resource} の {directory} では、ボリュームのハングを検出できません</cause-ja>
     <remedy>add a resource that writes to the volume</remedy>
     <remedy-ja>ボリュームに書き込むリソースを追加する</remedy-ja>
-    <command>pcs resource create {name}-check ocf:heartbeat:Filesystem device={mount} directory=/run/{name}-check fstype=none options=bind force_unmount=safe op monitor interval=5s timeout=40s OCF_CHECK_LEVEL=20 on-fail=fence clone</command>
+    <command>pcs resource create {name}-check ocf:ocf-aws:Filesystem device={mount} directory=/run/{name}-check fstype=none options=bind force_unmount=safe op monitor interval=5s timeout=40s OCF_CHECK_LEVEL=20 on-fail=fence clone</command>
     <page>set-up/volumes.md</page>
   </finding>
   <finding id="drbd-volume-unchecked" scope="resource" severity="warning">
@@ -308,6 +308,16 @@
     <remedy-ja>各ノードで、DRBD の設定のハンドラーの前に /usr/libexec/ocf-aws/drbd-fence-peer を追加する。DRBD の再起動は不要</remedy-ja>
     <command>sed -i 's|"/usr/lib/drbd/crm-fence-peer|"/usr/libexec/ocf-aws/drbd-fence-peer /usr/lib/drbd/crm-fence-peer|' /etc/drbd.d/*</command>
     <page>set-up/drbd.md#the-fence-peer-handler</page>
+  </finding>
+  <finding id="check-fences-when-full" scope="resource" severity="warning">
+    <cause>{resource} fences a healthy node when the volume of {directory} is full</cause>
+    <cause-ja>{directory} のボリュームが満杯になると、{resource} が正常なノードをフェンシングします</cause-ja>
+    <remedy>when all nodes have this version of ocf-aws, change the provider; that restarts {resource} and what depends on it</remedy>
+    <remedy-ja>全ノードの ocf-aws をこのバージョンにしてから、プロバイダーを変更する ({resource} と、それに依存するリソースが再起動する)</remedy-ja>
+    <command>cibadmin --modify --xml-text '&lt;primitive id="{resource}" provider="ocf-aws"/>'</command>
+    <details>No resource depends on the checks that ocf-aws setup has created, so their service goes on.</details>
+    <details-ja>ocf-aws setup が作成した監視に依存するリソースはないため、サービスは中断しません。</details-ja>
+    <page>set-up/volumes.md#a-full-volume</page>
   </finding>
   <finding id="check-on-drbd" scope="resource" severity="warning">
     <cause>the monitor of {check} can fence the surviving node, because DRBD suspends I/O when the other node is lost</cause>

@@ -26,8 +26,9 @@
 #define CHECK(source)    CLONE(BIND(source, FENCES("20")))
 #define POSTGRESQL(data) PROMOTABLE(RESOURCE("db", "pgsqlms", PAIR("pgdata", data), ""))
 
-#define UNNOTICED "WARNING: a hanging volume is not noticed "
-#define ADVICE    "op monitor interval=5s timeout=40s OCF_CHECK_LEVEL=20 on-fail=fence"
+#define UNNOTICED  "WARNING: a hanging volume is not noticed "
+#define ADVICE     "op monitor interval=5s timeout=40s OCF_CHECK_LEVEL=20 on-fail=fence"
+#define MODIFY(id) "cibadmin --modify --xml-text '<primitive id=\"" id "\" provider=\"ocf-aws\"/>'"
 
 /* Return what the check prints for resources and for the pairs of op_defaults. */
 static const char *
@@ -74,8 +75,9 @@ a_mounted_volume_needs_a_monitor_that_reaches_the_disk_and_fences(void **state)
 
     (void)state;
     for (size_t i = 0; i < ARRAY_LEN(wrong); i++) {
-        assert_string_equal(check(wrong[i]),
-                            UNNOTICED "at /none/a of disk: pcs resource update disk " ADVICE "\n");
+        assert_string_equal(
+            check(wrong[i]), UNNOTICED
+            "at /none/a of disk: " MODIFY("disk") " && pcs resource update disk " ADVICE "\n");
     }
 }
 
@@ -129,7 +131,7 @@ a_replicated_database_needs_a_check_of_its_volume_on_each_node(void **state)
     for (size_t i = 0; i < ARRAY_LEN(wrong); i++) {
         assert_string_equal(check(wrong[i]), UNNOTICED
                             "at /none/a/db of db: pcs resource create data-check "
-                            "ocf:heartbeat:Filesystem device=/none/a directory=/run/data-check "
+                            "ocf:ocf-aws:Filesystem device=/none/a directory=/run/data-check "
                             "fstype=none options=bind force_unmount=safe " ADVICE " clone\n");
     }
     assert_string_equal(check(DB CHECK("/none/a")), "");
@@ -163,7 +165,7 @@ hana_has_two_volumes(void **state)
     assert_string_equal(check(HANA CHECK("/hana/data") CHECK("/hana/log")), "");
     assert_string_equal(check(HANA CHECK("/hana/data")), UNNOTICED
                         "at /hana/log/XX0 of hana: pcs resource create log-check "
-                        "ocf:heartbeat:Filesystem device=/hana/log/XX0 directory=/run/log-check "
+                        "ocf:ocf-aws:Filesystem device=/hana/log/XX0 directory=/run/log-check "
                         "fstype=none options=bind force_unmount=safe " ADVICE " clone\n");
 }
 
@@ -192,6 +194,24 @@ a_check_on_top_of_drbd_is_reported(void **state)
     assert_string_equal(check(MIRROR DISK(PAIR("device", "/dev/sdf"), FENCES("20"))), "");
 }
 
+static void
+a_check_that_fails_on_a_full_volume_is_reported(void **state)
+{
+#define BY(provider, pairs, level)                                                                 \
+    CLONE("<primitive id='check' type='Filesystem' provider='" provider "'>" PARAMETERS(pairs)     \
+              FENCES(level) "</primitive>")
+#define BOUND PAIR("device", "/none/a") PAIR("options", "bind")
+    (void)state;
+    assert_string_equal(
+        check(BY("heartbeat", BOUND, "20")),
+        "WARNING: check fences a healthy node when the volume of /none/a is full: " MODIFY(
+            "check") "\n");
+    assert_non_null(strstr(check(DRBD BY("heartbeat", BOUND, "20")), "is full"));
+    assert_string_equal(check(BY("ocf-aws", BOUND, "20")), "");
+    assert_string_equal(check(BY("heartbeat", PAIR("device", "/dev/sdf"), "10")), "");
+    assert_string_equal(check(DRBD BY("heartbeat", PAIR("device", "/dev/sdf2"), "20")), "");
+}
+
 int
 main(void)
 {
@@ -205,6 +225,7 @@ main(void)
         cmocka_unit_test(hana_has_two_volumes),
         cmocka_unit_test(drbd_needs_a_check_beside_it_and_none_on_top),
         cmocka_unit_test(a_check_on_top_of_drbd_is_reported),
+        cmocka_unit_test(a_check_that_fails_on_a_full_volume_is_reported),
     };
 
     return cmocka_run_group_tests(tests, fake_program_setup, fake_program_teardown);

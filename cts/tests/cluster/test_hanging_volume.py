@@ -14,7 +14,7 @@ from pathlib import Path
 
 import pytest
 from harness import manual, ready_configurations, replicated_postgresql, services, web_group
-from harness.clusters import logged_lab, started_on
+from harness.clusters import idle, logged_lab, started_on
 from harness.lab_names import lab_name
 from harness.replicated_postgresql import SETTLE_S, Writer, three_zones, until_it_boots
 from harness.volumes import contents, device, lose_power, needs_volumes
@@ -138,6 +138,35 @@ def test_volume_that_the_cluster_mounts(agents: Path) -> None:
         (heir,) = set(lab.topology.nodes) - {victim}
         until(lambda: last_check(lab, heir, DISK), SETTLE_S, f"{heir} to check the volume", 0.5)
         assert list(powered_off(lab, began)) == [victim]
+
+
+@pytest.mark.long
+def test_check_of_an_earlier_release_is_mended_and_spares_full_volumes(agents: Path) -> None:
+    (create,) = manual.commands("docs/set-up/volumes.md", "A volume on each node")
+    with logged_lab(lab_name("hangfull"), agents=agents, volumes=["data"]) as lab:
+        create_valid_group(lab)
+        manual.run(lab, "n1", create.replace("ocf:ocf-aws:", "ocf:heartbeat:"))
+        wait_checked(lab, "volume")
+        began = time.monotonic()
+        first, _second = ready_configurations.findings(lab)
+        manual.run(lab, "n1", first.partition("when the volume of /srv is full: ")[2])
+        idle(lab)
+        wait_checked(lab, "volume")
+        assert ready_configurations.findings(lab) == []
+
+        # The file of the check gives its block back at each write, so it must go too.
+        fill = """while rm -rf .Filesystem_status; fallocate -l 16M big$$.$((i += 1)); do :; done
+            while rm -rf .Filesystem_status; mkdir small$((i += 1)); do :; done"""
+        for name in lab.topology.nodes:
+            lab.exec(name, "sh", "-c", f"cd /srv; {fill}; touch -a -d @0 .")
+        for name in lab.topology.nodes:
+            top = node.path_in(lab.files, name, "/srv")
+            until(lambda top=top: top.stat().st_atime > 0, SETTLE_S, f"a check on {name}", 0.5)
+        assert [failure for failure in history.failures(lab) if failure.t > began] == []
+        assert powered_off(lab, began) == {}
+
+        lab.hang_volume("n2")
+        assert list(until(lambda: powered_off(lab, began), SETTLE_S, "fencing", 0.5)) == ["n2"]
 
 
 @pytest.mark.long
