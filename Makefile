@@ -65,12 +65,15 @@ ALL_CFLAGS   = $(STANDARD) $(CFLAGS) $(WARNINGS) $(WERROR) $(HARDEN) $(SANITIZER
 # glibc before 2.34 has the thread functions in a separate library.
 ALL_LDFLAGS  = -pie -pthread -Wl,-z,relro,-z,now -Wl,--as-needed $(LDFLAGS)
 
-SOURCES  := $(filter-out common/tests/%,$(wildcard common/*/*.c agents/*/*.c agents/*/decide/*.c))
+SOURCES  := $(filter-out common/tests/%,$(wildcard common/*/*.c agents/*/*.c agents/*/decide/*.c \
+            agents/nginx/accepts/*.c))
 LIB      := $(B)/libocf-aws.a
 LIB_OBJ  := $(patsubst %.c,$(B)/obj/%.o,$(filter common/%,$(SOURCES))) $(B)/version.o $(B)/catalogue.o
 PROGRAMS := $(AGENTS:%=$(B)/agents/%) $(FENCE_AGENTS:%=$(B)/fence/%) $(B)/bin/$(COMMAND)
 # The decisions about replicated data, which the shell programs ask.
 DECIDE   := $(B)/libexec/decide
+# The check that the agent of nginx runs.
+ACCEPTS  := $(B)/libexec/nginx-accepts
 # The checker of xml/parts, which only the build runs.
 CHECKER  := $(B)/check-parts
 CHECKER_SOURCES := $(wildcard agents/$(COMMAND)/checker*.c)
@@ -99,7 +102,7 @@ endif
 .SECONDARY:
 .PHONY: all deps install uninstall check check-unit check-quick check-long check-manual valgrind lint demo bench faults crash clean tests man
 
-all: $(PROGRAMS) $(DECIDE)
+all: $(PROGRAMS) $(DECIDE) $(ACCEPTS)
 
 define HELP
 make deps         install what is needed to build, test and run the lab (root)
@@ -204,7 +207,7 @@ $(LIB) $(TEST_LIB):
 objects_of = $(patsubst %.c,$(B)/obj/%.o,$1)
 
 # Renamed into place: a cluster may be running the old one.
-$(PROGRAMS) $(DECIDE) $(CHECKER): $(LIB)
+$(PROGRAMS) $(DECIDE) $(ACCEPTS) $(CHECKER): $(LIB)
 	@mkdir -p $(@D)
 	$(QUIET) LD $@
 	$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@.new $(filter %.o,$^) $(LIB) $(PKG_LIBS)
@@ -212,6 +215,7 @@ $(PROGRAMS) $(DECIDE) $(CHECKER): $(LIB)
 
 $(foreach p,$(PROGRAMS),$(eval $p: $(call objects_of,$(call sources_of,$(notdir $p)))))
 $(DECIDE): $(call objects_of,$(call sources_of,postgresql))
+$(ACCEPTS): $(call objects_of,$(call sources_of,nginx))
 $(CHECKER): $(call objects_of,$(CHECKER_SOURCES) $(addprefix agents/$(COMMAND)/,kinds.c pool.c))
 
 # The source of a test program, the helpers beside it, and the agent that it tests without its main().
@@ -417,7 +421,7 @@ install: all man
 	    mv -f $(AGENT_DIR)/.$$a.new $(AGENT_DIR)/$$a || exit; done
 	for a in $(FENCE_AGENTS); do install -m 755 $(B)/fence/$$a $(FENCE_DIR)/.$$a.new && \
 	    mv -f $(FENCE_DIR)/.$$a.new $(FENCE_DIR)/$$a || exit; done
-	$(call install_renamed,$(DECIDE) $(LIBEXEC),$(PROGRAM_DIR))
+	$(call install_renamed,$(DECIDE) $(ACCEPTS) $(LIBEXEC),$(PROGRAM_DIR))
 	$(call install_renamed,$(WRAPPERS),$(WRAPPER_DIR))
 	$(call install_renamed,$(B)/scenarios/*,$(DESTDIR)$(DATADIR)/ocf-aws/scenarios)
 	install -m 755 $(B)/bin/$(COMMAND) $(DESTDIR)$(BINDIR)/.$(COMMAND).new

@@ -67,9 +67,10 @@ read_table(const char *path, struct listeners *ret, struct err *e)
         if (strcmp(state, STATE_LISTEN) != 0) {
             break; /* the listeners come before the connections, which may be many */
         }
-        if (hexadecimal(port, strlen(port)) == ret->port) {
+        l.port = (uint16_t)hexadecimal(port, strlen(port));
+        if (l.port == ret->port || ret->port == LISTENERS_ANY_PORT) {
             l.address = address_of(address);
-            l.has_backlog = hexadecimal(backlog, strlen(backlog)) > 0;
+            l.backlog = hexadecimal(backlog, strlen(backlog));
             ARRAY_PUSH(&ret->items, &ret->n, &l);
         }
     }

@@ -7,11 +7,14 @@
 
 struct listener {
     struct addr address; /* all zeros for any address; IPv4 on an IPv6 socket is given as IPv4 */
+    uint16_t port;
     uint64_t inode;
-    bool has_backlog; /* connections wait to be accepted */
+    uint32_t backlog; /* the number of connections that wait to be accepted */
 };
 
-/* The listening TCP sockets of one port. */
+#define LISTENERS_ANY_PORT 0
+
+/* The listening TCP sockets of one port, or of all. */
 struct listeners {
     uint16_t port;
     struct listener *items;

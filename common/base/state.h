@@ -57,6 +57,7 @@
  *                                  monotonic time in ms of the first answer without an address
  *   zone-asked AGENT RESOURCE      monotonic time in ms of the last GetHostedZone of a monitor
  *   zone-shown AGENT RESOURCE      see visibility.c of route53-record
+ *   accepts nginx FILE             the configuration on which nginx-accepts has passed
  *   event-since AGENT RESOURCE     monotonic time in ms when instance-health last saw an event
  *   report AGENT RESOURCE          see check/report.h
  *   report-seen-2 AGENT RESOURCE   see reporting.c of instance-health

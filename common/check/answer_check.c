@@ -125,7 +125,7 @@ has_backlog(uint16_t port)
 
     (void)!listeners_find(port, &all, NULL);
     for (size_t i = 0; i < all.n; i++) {
-        has_one = has_one || all.items[i].has_backlog;
+        has_one = has_one || all.items[i].backlog > 0;
     }
     return has_one;
 }

@@ -94,7 +94,7 @@ def check(files: dict[str, str]) -> Iterator[Finding]:
         path = PurePosixPath(name)
         if not is_c(name) or path.parts[0] not in ("common", "agents") or "tests" in path.parts:
             continue
-        depth = 4 if name.startswith("agents/postgresql/decide/") else 3
+        depth = 4 if name.startswith(("agents/postgresql/decide/", "agents/nginx/accepts/")) else 3
         if len(path.parts) != depth or (path.parts[0] == "common" and path.parts[1] not in LAYERS):
             yield Finding(name, 1, "C source must be in common/LAYER/ or agents/AGENT/")
             continue

@@ -42,6 +42,7 @@ ha_cluster_resource_primitives:
     instance_attrs:
       - attrs:
           - {name: configfile, value: /etc/nginx/cluster.conf}
+          - {name: external_monitor30_cmd, value: /usr/libexec/ocf-aws/nginx-accepts}
     meta_attrs:
       - attrs:
           - {name: failure-timeout, value: 5min}
@@ -50,6 +51,7 @@ ha_cluster_resource_primitives:
         attrs:
           - {name: interval, value: 10s}
           - {name: timeout, value: 30s}
+          - {name: OCF_CHECK_LEVEL, value: "30"}
   - id: health
     agent: ocf:aws:instance-health
 

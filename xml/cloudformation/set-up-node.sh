@@ -98,7 +98,8 @@ create_resources() {
     pcs -f "$cib" resource create vip ocf:aws:route-table-vip ip="$virtual_ip" \
         op monitor interval=10s timeout=30s --group web
     pcs -f "$cib" resource create server ocf:heartbeat:nginx configfile="$NGINX_CONF" \
-        op monitor interval=10s timeout=30s --group web
+        external_monitor30_cmd=/usr/libexec/ocf-aws/nginx-accepts \
+        op monitor interval=10s timeout=30s OCF_CHECK_LEVEL=30 --group web
     pcs -f "$cib" resource meta server failure-timeout="${service_failure_timeout:?}"
     pcs -f "$cib" constraint location server rule score=5000 \
         not_defined 'fail-count-server#monitor_10000' \

@@ -8,9 +8,12 @@
   <add name="restarted" value="{prefix}service"/>
   <resource id="{prefix}service" agent="ocf:heartbeat:nginx" group="{group}" own="yes" en="The cluster starts nginx instead of systemd." ja="systemd に代わり、クラスターが nginx を起動する。">
     <param name="configfile" value="{nginx_config}" own="yes" en="This file must be the same on all nodes." ja="全ノードで同じ内容にする。"/>
+    <param name="external_monitor30_cmd" value="/usr/libexec/ocf-aws/nginx-accepts"
+      en="The monitor fails if the workers stop accepting connections. It sends no request, so it depends on no backend."
+      ja="ワーカーが接続を受け付けなくなると、監視が失敗する。リクエストは送らないため、バックエンドには依存しない。"/>
     <op name="start" timeout="40s"/>
     <op name="stop" timeout="60s"/>
-    <op name="monitor" interval="{interval}s" timeout="30s"/>
+    <op name="monitor" interval="{interval}s" timeout="30s" level="30"/>
     <op name="reload" timeout="40s"/>
   </resource>
   <step of="node" file="nginx.sh" rank="7" uses="nginx_config"/>

@@ -58,6 +58,17 @@ def test_nginx(operator, drawn, form):
     wait_recovered(operator, active)
 
 
+@pytest.mark.parametrize("nodes", [2])
+def test_hanging_nginx_is_recovered(operator, drawn):
+    lab, url = operator.lab, f"http://{drawn.ip}:{WEB_PORT}/"
+    services.nginx(lab)
+    options = f"--service nginx --nginx-config /srv/nginx.conf --port {WEB_PORT}"
+    protect(operator, drawn, "pcs", options)
+    active = served_by(lab, "client", url)
+    lab.exec(active, "sh", "-ec", "pkill -STOP -P $(cat /run/nginx.pid)")
+    assert served_by(lab, "client", url) == active
+
+
 @pytest.mark.parametrize(("nodes", "form"), CASES)
 def test_postgresql(operator, drawn, form):
     lab, vip = operator.lab, f"{drawn.name}-vip"

@@ -71,7 +71,8 @@ class TestCompleteStack:
             assert in_variables(wanted.get("meta_attrs", [])) == in_cib(found, "meta_attributes")
             for operation in wanted.get("operations", []):
                 (op,) = found.findall(f"operations/op[@name='{operation['action']}']")
-                assert in_variables([operation]).items() <= op.attrib.items()
+                settings = op.attrib | in_cib(op, "instance_attributes")
+                assert in_variables([operation]).items() <= settings.items()
         assert primitives == {}
         (location,) = role["constraints_location"]
         (rule,) = cib.findall(f"constraints/*[@rsc='{location['resource']['id']}']/rule")

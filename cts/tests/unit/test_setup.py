@@ -221,6 +221,10 @@ LATE_ADDRESS = [
     ".//rsc_order",
 ]
 # What has changed on purpose since 0.2.0: the elements to take out of both versions.
+CHECK_OF_NGINX = [
+    ".//nvpair[@name='external_monitor30_cmd']",
+    ".//primitive[@type='nginx']//op/instance_attributes",
+]
 CHANGED = {
     "": [
         ".//clone[@id='health-clone']",
@@ -248,7 +252,7 @@ def meaning(text, name):
     configuration = ET.fromstring(re.sub('"(ocf-aws|linbit)"', '"heartbeat"', text)).find(
         "configuration"
     )
-    for path in CHANGED[""] + CHANGED.get(name, []):
+    for path in CHANGED[""] + CHECK_OF_NGINX + CHANGED.get(name, []):
         changed = configuration.findall(path)
         for parent in configuration.iter():
             parent[:] = [child for child in parent if child not in changed]
