@@ -63,8 +63,11 @@ BOOTHD = Path(__file__).with_name("boothd")
 # Where the node's own directories are mounted. Those on disk survive a reboot of the node. A
 # directory that the host does not have is not mounted.
 ON_DISK = {
+    "etc-apt": "/etc/apt/apt.conf.d",
     "etc-booth": "/etc/booth",
     "etc-corosync": "/etc/corosync",
+    "etc-dnf": "/etc/dnf",
+    "etc-needrestart": "/etc/needrestart/conf.d",
     "etc-ocf-aws": str(SETTINGS),
     "etc-pacemaker": "/etc/pacemaker",
     "etc-swanctl": "/etc/swanctl",

@@ -54,7 +54,8 @@ prepare_system() {
         printf '[Network]\nKeepConfiguration=yes\n' >"/etc/systemd/network/$file.d/ocf-aws.conf"
         networkctl reload
     done
-    echo 'APT::Periodic::Unattended-Upgrade "0";' >/etc/apt/apt.conf.d/99-cluster
+    echo "${cluster_packages:?},nginx,libnginx" | tr , '\n' |
+        sed 's/.*/Unattended-Upgrade::Package-Blacklist:: "&";/' >/etc/apt/apt.conf.d/52ocf-aws-web
 }
 
 prepare_web_server() {

@@ -12,6 +12,7 @@
   <refuse each="n,a in nodes" if="!disk.{n}" en="--disk lacks the node {n}." ja="--disk にノード {n} がありません。"/>
   <refuse if="ticket" en="The disk is replicated inside one cluster, so the other region would lack the data; leave out --ticket."
     ja="ディスクは 1 つのクラスター内でだけ複製され、他のリージョンにはデータがありません。--ticket を外してください。"/>
+  <add name="packages" value="drbd kmod-drbd kernel"/>
   <set name="directory" value="/srv/{name}"/>
   <!-- The lowest number that no other disk has, with its port. node.sh looks for disks that the cluster does not show. -->
   <set name="minors" value="7=7796 6=7795 5=7794 4=7793 3=7792 2=7791 1=7790 0=7789"/>

@@ -14,6 +14,7 @@
   <notice if="!ready !without.ready !example"
     en="With --ready COMMAND, ocf-aws check also runs your own test of whether a standby could start the service."
     ja="--ready COMMAND を指定すると、待機系でサービスを起動できるかどうかを、ocf-aws check がそのコマンドでも確認します。"/>
+  <add name="packages" value="containerd docker moby podman"/>
   <set name="other_database" cib="resources//primitive[@type='pgsql' or @type='pgsqlms' or @type='mysql']"/>
   <notice if="other_database !installed"
     en="If {name} cannot start without the database of this cluster, add the order in docs/set-up/service.md after cluster.sh."

@@ -1,6 +1,7 @@
 <!-- SPDX-License-Identifier: GPL-2.0-or-later -->
 <part option="service" value="nginx" en="The web server nginx" ja="Web サーバー nginx">
   <option name="nginx_config" kind="path" argument="PATH" en="Its configuration on each node. Default: /etc/nginx/nginx.conf" ja="各ノードの設定ファイル。既定値は /etc/nginx/nginx.conf。"/>
+  <add name="packages" value="nginx libnginx"/>
   <set name="nginx_config" value="/etc/nginx/nginx.conf"/>
   <set name="port" value="80"/>
   <add name="labels" value="httpd_config_t={nginx_config}"/>

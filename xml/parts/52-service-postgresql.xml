@@ -3,6 +3,7 @@
   <option name="programs" kind="path" argument="PATH" en="The directory of pg_ctl. Default: the newest that is installed." ja="pg_ctl のあるディレクトリ。既定値はインストール済みの最新版。"/>
   <require name="programs" en="PostgreSQL is not installed here; install it, or name the directory of pg_ctl."
     ja="PostgreSQL が見つかりません。インストールするか、pg_ctl のあるディレクトリを指定してください。"/>
+  <add name="packages" value="postgresql"/>
   <set name="programs" directory-of="/usr/lib/postgresql/*/bin/pg_ctl /usr/pgsql-*/bin/pg_ctl /usr/lib/postgresql*/bin/pg_ctl /usr/bin/pg_ctl"/>
   <set name="needs_data" value="yes"/>
   <set name="data" value="disk"/>

@@ -1,5 +1,6 @@
 <!-- SPDX-License-Identifier: GPL-2.0-or-later -->
 <part option="service" value="mariadb" en="MariaDB" ja="MariaDB">
+  <add name="packages" value="mariadb MariaDB"/>
   <set name="needs_data" value="yes"/>
   <set name="data" value="disk"/>
   <set name="port" value="3306"/>

@@ -1,5 +1,6 @@
 <!-- SPDX-License-Identifier: GPL-2.0-or-later -->
 <part option="service" value="nfs" en="An NFS server" ja="NFS サーバー">
+  <add name="packages" value="nfs rpcbind rpc-statd"/>
   <set name="needs_data" value="yes"/>
   <set name="data" value="disk"/>
   <set name="port" value="2049"/>

@@ -2,6 +2,7 @@
 <part option="service" value="samba" en="A share of Samba, without a domain" ja="Samba の共有 (ドメインなし)">
   <option name="samba_user" kind="name" argument="USER" en="A user of all nodes. Clients log in with the generated password." ja="全ノードに存在するユーザー。クライアントは、生成されるパスワードでログインする。"/>
   <require name="samba_user"/>
+  <add name="packages" value="samba"/>
   <set name="other_server" cib="resources//primitive[@id!='{prefix}samba'][*/nvpair[@name='start'][starts-with(@value, 'smbd ')]]"/>
   <refuse if="other_server" en="A cluster can have only one Samba; add a share to the smb.conf of {other_server}."
     ja="Samba はクラスターに 1 つだけです。{other_server} の smb.conf に共有を追加してください。"/>

@@ -11,6 +11,7 @@
   <refuse if="typed.automated_register !automated_register=true|false" en="--automated-register {automated_register}: allowed are true and false."
     ja="--automated-register {automated_register}: true または false を指定してください。"/>
   <notice en="HANA stays in maintenance. docs/set-up/sap-hana.md has the hook and the last steps." ja="HANA はメンテナンス状態で登録されます。フックと残りの手順は docs/ja/set-up/sap-hana.md にあります。"/>
+  <add name="packages" value="SAPHanaSR sap-hana-ha"/>
   <set name="hana_agent" value="SAPHana"/>
   <set name="automated_register" value="false"/>
   <set name="refuses_disk" value="yes"/>

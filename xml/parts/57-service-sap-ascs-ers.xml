@@ -10,6 +10,7 @@
   <refuse if="ip.{ers_ip}" en="ASCS and ERS need different addresses." ja="ASCS と ERS には別のアドレスが必要です。"/>
   <refuse if="ers_ip@vpc_networks" en="--ers-ip {ers_ip} is inside the VPC ({vpc_networks}); choose an address outside." ja="--ers-ip {ers_ip} は VPC ({vpc_networks}) の範囲内です。範囲外のアドレスを指定してください。"/>
   <refuse if="has_sites" en="--service sap-ascs-ers is for one region." ja="--service sap-ascs-ers は単一リージョン用です。"/>
+  <add name="packages" value="sap-cluster-connector sap-suse-cluster-connector sapstartsrv"/>
   <set name="refuses_disk" value="yes"/>
   <set name="group" value="{prefix}ascs"/>
   <set name="vip" value="{prefix}ascs-vip"/>

@@ -3,6 +3,7 @@
   <require name="route_tables" en="The tables of the subnets that use the gateway. The nodes' own subnets must not be among them."
     ja="ゲートウェイを使うサブネットのルートテーブル。ノード自身のサブネットのものは含めないでください。"/>
   <require name="clients"/>
+  <add name="packages" value="nftables"/>
   <set name="refuses_disk" value="yes"/>
   <set name="routes" value="0.0.0.0/0"/>
   <set name="routes_group" value="{group}"/>

@@ -14,6 +14,7 @@
   <refuse if="service=nat" en="--service nat and --vpn-connection need a set-up each." ja="--service nat と --vpn-connection は、別々にセットアップしてください。"/>
   <refuse if="gateways promoted" en="--gateways cannot keep {service} with its own replication off the gateways; give them a cluster of their own."
     ja="独自に複製する {service} と --gateways は併用できません。ゲートウェイは別のクラスターにしてください。"/>
+  <add name="packages" value="strongswan charon libstrongswan libcharon libreswan ipsec"/>
   <set name="routes" value="{vpn_networks}"/>
   <set name="vpn_local_networks" value="vpc {addresses}"/>
   <!-- An Elastic IP is a NAT, so ESP travels in UDP. -->

@@ -56,6 +56,7 @@ for data in /srv/old /srv/postgresql; do
     [ ! -e $data/postmaster.pid ] || runuser -u postgres -- "$0/pg_ctl" -D $data -m immediate stop
 done
 rm -rf /run/test /srv/* /tmp/.s.PGSQL.* /etc/ocf-aws/* /etc/sysctl.d/* /etc/tmpfiles.d/ocf-aws-*
+rm -f /etc/apt/apt.conf.d/52ocf-aws-*
 rm -f /etc/systemd/system/corosync.service.d/postgresql.conf /sys/dev/block/$(mountpoint -d /srv)/device/model
 mkdir -p /run/test/bin
 truncate --size=0 /run/test/calls /run/test/units /run/test/rules
@@ -91,7 +92,9 @@ class Node:
         return self.run(*arguments)
 
     def files(self):
-        places = "/etc/ocf-aws /etc/sysctl.d /etc/tmpfiles.d /etc/systemd/system"
+        places = (
+            "/etc/apt/apt.conf.d /etc/ocf-aws /etc/sysctl.d /etc/tmpfiles.d /etc/systemd/system"
+        )
         return self.sh(f"find {places} -type f ! -path '*/removed/*' -printf '%p %C@\\n'")
 
     def run(self, *arguments):

@@ -22,6 +22,7 @@ SETTINGS = {
     "fencing_delay": r"""(?:priority-fencing-delay=|pcmk_delay_base(?:=|, value: )"?n1:)(\w+)""",
     "stonith_max_attempts": f"(?:stonith|fencing)-max-attempts{VALUE}",
     "node_health_strategy": f"node-health-strategy{VALUE}",
+    "cluster_packages": r"cluster_packages=([\w,-]+)",
 }
 # The cluster of SAP HANA has no default failure-timeout, so its addresses get that value themselves.
 EXCEPTIONS = {("sap-hana.md", "service_failure_timeout"): "failure_timeout"}

@@ -4,7 +4,10 @@
 cluster/test_setup_disk_script.py has the whole scripts.
 """
 
+import configparser
+import fnmatch
 import os
+import re
 import subprocess
 
 import pytest
@@ -281,34 +284,120 @@ def test_removed_database_keeps_its_password_and_names_its_settings(steps):
     assert steps.run("cat etc/postgresql.password; ls kept", after="") == "first\n"
 
 
-def plan_upgrades(steps, enabled=""):
-    systemctl = f'systemctl() {{ [ "$1" = disable ] || [ "$2" = "{enabled}" ]; }}'
+APT = "export APT_CONFIG=$PWD/apt.conf"
+DNF = "etc/dnf/automatic.conf"
+
+
+def plan_upgrades(steps, enabled="", more=""):
+    """Run the step for PostgreSQL on a node with some enabled timers."""
+    steps.write("apt.conf", f'Dir::Etc "{steps.directory}/etc/apt";')
+    facts = f"""{APT}; . {REPOSITORY}/xml/defaults/recommended.conf
+        packages=postgresql service_argument='' configured=''
+        systemctl() {{ case $1 in show) echo "$fragment" ;; is-enabled) [ "$2" = "{enabled}" ] ;; esac; }}"""
     script = step("node/upgrades").replace("/etc/", "./etc/")
-    return steps.run("\n".join([systemctl, step("node/helpers"), script]))
+    return steps.run("\n".join([facts, step("node/helpers"), more, script]))
+
+
+def skipped_by_apt(steps, *packages):
+    """unattended-upgrades matches the beginning of each name with the expressions of this list."""
+    dump = "apt-config dump --no-empty --format %v%n Unattended-Upgrade::Package-Blacklist"
+    listed = steps.run(APT, after=dump).split()
+    return [name for name in packages if any(re.match(one, name) for one in listed)]
+
+
+def skipped_by_dnf(steps, *packages):
+    settings = configparser.ConfigParser()
+    settings.read(steps.directory / DNF)
+    listed = re.split(r"[,\s]+", settings.get("base", "excludepkgs", fallback=""))
+    return [name for name in packages if any(fnmatch.fnmatch(name, one) for one in listed)]
+
+
+def test_apt_goes_on_without_the_cluster_and_the_service(steps):
+    steps.write("etc/apt/apt.conf.d/50own", 'Unattended-Upgrade::Package-Blacklist { "vim"; };')
+    assert "disabled" not in plan_upgrades(steps, "apt-daily-upgrade.timer")
+    spared = ["pacemaker", "libknet1", "postgresql-17", "vim"]
+    assert skipped_by_apt(steps, *spared, "openssl", "openssh-server", "libc6") == spared
+    assert "nothing to change" in plan_upgrades(steps, "apt-daily-upgrade.timer")
+    plan_upgrades(steps, more="removing=yes")
+    assert skipped_by_apt(steps, *spared) == ["vim"]
+
+
+def test_package_of_an_own_unit_is_skipped(steps):
+    steps.write("etc/apt/apt.conf.d/empty")
+    plan_upgrades(steps, more="service_argument=web fragment=/usr/lib/systemd/system/nginx.service")
+    assert skipped_by_apt(steps, "nginx-common", "systemd") == ["nginx-common"]
 
 
 @pytest.mark.parametrize(
-    ("timer", "setting", "installs"),
+    ("before", "own"),
     [
-        ("apt-daily-upgrade", "", True),
-        ("dnf-automatic-install", "apply_updates = no", True),
-        ("dnf-automatic", "apply_updates = yes", True),
-        ("dnf5-automatic", "apply_updates=True", True),
-        ("dnf-automatic", "# apply_updates = yes\napply_updates = no", False),
-        ("dnf-automatic-download", "apply_updates = yes", False),
+        ("[base]\ndebuglevel = 1\n[email]\nemail_to = root\n", []),
+        ("[base]\nexcludepkgs=vim,pacemaker*\n", ["pacemaker", "vim"]),
+        ("[base]\nexcludepkgs =\n  vim\n", ["vim"]),
+        ("[commands]\napply_updates = yes\n", []),
     ],
 )
-def test_only_timers_that_install_upgrades_are_disabled(steps, timer, setting, installs):
-    steps.write("etc/dnf/automatic.conf", f"[commands]\n{setting}\n")
-    expected = f"~ unit {timer}.timer: disabled" if installs else "nothing to change"
-    assert plan_upgrades(steps, f"{timer}.timer").strip() == expected
+def test_dnf_goes_on_without_the_cluster_and_its_services(steps, before, own):
+    file, every = steps.write(DNF, before), ["pacemaker", "postgresql", "nginx", "vim", "openssl"]
+    file.chmod(0o600)
+    services = ["", "name=web packages=nginx"]
+    for service in services:
+        assert "disabled" not in plan_upgrades(steps, "dnf-automatic-install.timer", service)
+    for service in services:
+        assert "nothing to change" in plan_upgrades(steps, more=service)
+    assert set(skipped_by_dnf(steps, *every)) == {"pacemaker", "postgresql", "nginx", *own}
+    plan_upgrades(steps, more="removing=yes")
+    assert set(skipped_by_dnf(steps, *every)) == {"pacemaker", "nginx", *own}
+    plan_upgrades(steps, more="removing=yes name=web")
+    assert skipped_by_dnf(steps, *every) == own
+    assert ("excludepkgs" in file.read_text(), file.stat().st_mode & 0o777) == (bool(own), 0o600)
 
 
-def test_needrestart_leaves_the_cluster_alone(steps):
-    file = steps.write("etc/needrestart/conf.d/README").with_name("ocf-aws.conf")
+@pytest.mark.parametrize(
+    ("timer", "file", "settings", "reboots"),
+    [
+        (
+            "apt-daily-upgrade",
+            "etc/apt/apt.conf.d/50own",
+            'Unattended-Upgrade::Automatic-Reboot "yes";',
+            True,
+        ),
+        ("dnf-automatic-install", DNF, "reboot = when-needed", True),
+        ("dnf5-automatic", DNF, "apply_updates=True\nreboot=when-changed", True),
+        ("dnf-automatic", DNF, "apply_updates = yes\nreboot = never", False),
+        ("dnf-automatic", DNF, "apply_updates = no\nreboot = when-needed", False),
+        ("os-update", "etc/os-update.conf", "", True),
+        ("transactional-update", "etc/transactional-update.conf", "", True),
+    ],
+)
+def test_only_updaters_that_reboot_are_disabled(steps, timer, file, settings, reboots):
+    steps.write(file, settings + "\n")
+    assert (f"~ unit {timer}.timer: disabled" in plan_upgrades(steps, f"{timer}.timer")) == reboots
+
+
+def test_online_update_of_yast_is_turned_off(steps):
+    job = steps.write("etc/cron.weekly/other").with_name("opensuse.org-online_update")
+    job.symlink_to("/usr/lib/YaST2/bin/online_update")
     plan_upgrades(steps)
-    assert file.read_text() == "$nrconf{override_rc}{qr(^(corosync|pacemaker))} = 0;\n"
-    assert "nothing to change" in plan_upgrades(steps)
+    assert [path.name for path in job.parent.iterdir()] == ["other"]
+
+
+def test_updater_that_is_off_is_named_and_left_off(steps):
+    steps.write(DNF, "[commands]\n")
+    said = plan_upgrades(steps)
+    assert "systemctl enable --now dnf-automatic-install.timer" in said
+    assert "~ unit" not in said
+    assert "note:" not in plan_upgrades(steps, "dnf-automatic-install.timer")
+
+
+def test_needrestart_leaves_the_cluster_and_the_service_alone(steps):
+    directory = steps.write("etc/needrestart/conf.d/README").parent
+    plan_upgrades(steps, more="service_argument=shop@1.service fragment=''")
+    (file,) = directory.glob("*.conf")
+    spared = ["pacemaker.service", "sbd.service", "shop@1.service"]
+    ask = "do shift; for $u (@ARGV) { print qq($u\\n) if grep { $u =~ $_ } keys %{$nrconf{override_rc}} }"
+    argv = ["perl", "-e", ask, file, *spared, "ssh.service"]
+    assert subprocess.check_output(argv, text=True).split() == spared
 
 
 @pytest.mark.parametrize(
