@@ -19,6 +19,7 @@ PROGRAM = BUILD / "bin" / "ocf-aws"
 NODES = "a=10.0.2.10 b=10.0.4.10"
 NET = "--clients 10.0.0.0/16"
 DISK = "--disk a=vol-1,b=vol-2"
+GROUP = "--target-group arn:aws:elasticloadbalancing:eu-west-1:111111111111:targetgroup/web/0a1b"
 OWN = """--service scripts --start "run 'a b'" --stop true"""
 WEB = f"--name web {OWN} --check-port 8080 --ip 10.1.0.10 --more-ports 443 {NET}"
 SECOND = f"--name web-2 {NET} --ip 10.1.0.20"
@@ -282,7 +283,7 @@ def test_removal_passes_the_marker_of_the_quorum_device_on(web):
         (SHOP.replace("9000", "8080"), "Port 8080 belongs to another service"),
         (f"{SHOP} --check-url http://localhost:8080/", "Port 8080 belongs"),
         (f"{SECOND} --service nginx --port 8080", "Port 8080 belongs"),
-        (f"{SHOP} --probe-port 8080", "Port 8080 belongs"),
+        (f"{SHOP} --probe-port 8080 {GROUP}", "Port 8080 belongs"),
         (SHOP.replace("shop", "erp.service"), "the resource erp runs this unit"),
         (SHOP.replace("0.20", "0.10"), "10.1.0.10 belongs to another resource"),
     ],
