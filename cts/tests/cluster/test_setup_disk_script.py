@@ -9,7 +9,7 @@ import re
 import subprocess
 
 import pytest
-from harness import release, setup
+from harness import release, sap, setup
 from harness.clusters import logged_lab
 from harness.lab_names import lab_name
 from lab.topology import VIP
@@ -104,6 +104,8 @@ def first(agents, tmp_path_factory):
             setup.form_all(lab)
             setup.wait_formed(lab)
             node, name = Node(lab), loop.removeprefix("/dev/")
+            # A node shares /var/lib with the host.
+            node.sh(f"mkdir records; {sap.STAND_INS}/add-directory /var/lib/ocf-aws $PWD/records")
             for tool, commands in TOOLS.items():
                 node.tool(tool, commands)
             node.sh(f"""mknod {loop} b $(tr : ' ' </sys/class/block/{name}/dev); ln -s {name} /dev/xvdf

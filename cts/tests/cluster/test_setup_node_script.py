@@ -143,6 +143,7 @@ def test_only_units_of_the_service_are_left_to_the_cluster(node):
 def test_old_postgresql_is_refused_before_any_change(node, version):
     node.sh("echo postgresql 0 >/run/test/units")
     node.install("pg_ctl", f"echo 'pg_ctl (PostgreSQL) {version}.9'")
+    node.sh(f"cp --symbolic-link --update {node.programs}/* /run/test/bin")
     node.assert_refuses(f"{REPLICATION} --programs /run/test/bin", f"has PostgreSQL {version}, but")
 
 
