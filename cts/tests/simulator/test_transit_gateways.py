@@ -273,7 +273,7 @@ def test_a_region_has_addresses_of_its_own(aws: Aws) -> None:
     assert len(set(addresses)) == len(addresses)
     for region in NETS:
         mine = {item["service"] for item in services if item["region"] == region}
-        assert mine == {"ec2", "sts", "sns", "elasticloadbalancing"}
+        assert mine == {"ec2", "sts", "sns", "elasticloadbalancing", "autoscaling"}
 
 
 @pytest.fixture
