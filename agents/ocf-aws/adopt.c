@@ -84,8 +84,11 @@ adopt(struct operation *op)
     STEP(operation_look(op));
     STEP(look_for_original(op, &is_copy));
     if (!is_copy) {
-        TELL(op, "This cluster is no copy, so there is nothing to adopt.",
-             "このクラスターはコピーではないため、操作は不要です。");
+        TELL(op,
+             "This cluster is no copy, so there is nothing to adopt. If a start has failed, see: "
+             "ocf-aws status",
+             "このクラスターはコピーではないため、操作は不要です。起動が失敗している場合の確認: "
+             "ocf-aws status");
         return STATUS_OK;
     }
     STEP(refuse_if_incomplete(op));

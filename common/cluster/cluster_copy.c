@@ -8,12 +8,13 @@
 
 #define LIMIT_MS 5000
 
-/* The entry has the instance of the original that EC2 has last shown running. */
+/* The entry has the instance of the original by which this node has found itself a copy. */
 #define CACHE_KEY "copy-of"
 
 struct facts {
     const struct cluster_nodes *nodes;
     const struct cluster_node *own;
+    const struct cluster_node *known;  /* the last result of find_original(), or NULL */
     char vpc_id[AWS_ID_MAX];           /* in which this node runs */
     struct ec2_instance_list recorded; /* the recorded instances that EC2 lists */
 };
@@ -68,8 +69,9 @@ find_original(const struct facts *f)
     for (const struct cluster_node *n = f->nodes->items; n < f->nodes->items + f->nodes->n; n++) {
         const struct ec2_listed_instance *i = ec2_find_instance(&f->recorded, n->instance);
         bool is_running = i != NULL && i->state == EC2_INSTANCE_RUNNING;
+        bool may_return = i != NULL && n == f->known && i->state != EC2_INSTANCE_TERMINATED;
 
-        if (is_running && is_outside(f, n, i)) {
+        if ((is_running || may_return) && is_outside(f, n, i)) {
             ret = ret == NULL ? n : ret;
         } else if (n->is_member && n->instance[0] != '\0' &&
                    (i == NULL ? may_be_hidden(f, n) : is_running)) {
@@ -116,18 +118,19 @@ read_recorded(struct aws_client *client, struct deadline d, struct facts *f, str
     return ec2_describe_instances(session, &query, &f->recorded, d, e);
 }
 
+/* `original` is the last result, and is replaced if EC2 answers. */
 static int
 ask(struct aws_client *client, const struct cluster_nodes *nodes, const struct own_instance *own,
-    struct deadline d, const struct cluster_node **ret_original, struct err *e)
+    struct deadline d, const struct cluster_node **original, struct err *e)
 {
-    struct facts f = {.nodes = nodes, .own = own->node};
+    struct facts f = {.nodes = nodes, .own = own->node, .known = *original};
 
     if (own->id[0] == '\0' || !nodes->is_complete) {
         return err_set(e, ERR_SYSTEM, "the instance of this node or the members are not known");
     }
     TRY(read_vpc(client, own, d, &f, e));
     TRY(read_recorded(client, d, &f, e));
-    *ret_original = find_original(&f);
+    *original = find_original(&f);
     ec2_instance_list_done(&f.recorded);
     return 0;
 }
@@ -167,12 +170,12 @@ cluster_copy_check(struct aws_client *client, struct cluster_nodes *nodes,
     if (own->node == NULL || strcmp(own->node->instance, own->id) == 0) {
         return CLUSTER_IS_ORIGINAL;
     }
+    original = recall_original(client, nodes);
     rc = cluster_copy_has_records(nodes)
              ? ask(client, nodes, own, deadline_cap(d, LIMIT_MS), &original, e)
              : 0;
     if (rc < 0) {
         log_info("it is not known whether this cluster is a copy: %s", e->text);
-        original = recall_original(client, nodes);
     }
     nodes->keeps_records = rc < 0 || original != NULL;
     if (original == NULL && rc < 0) {
@@ -183,7 +186,7 @@ cluster_copy_check(struct aws_client *client, struct cluster_nodes *nodes,
         return CLUSTER_IS_ORIGINAL;
     }
     cache_put(client->cache, CACHE_KEY, original->instance, strlen(original->instance));
-    (void)err_set(e, ERR_CONFLICT, "this cluster is a copy, and the original %s runs on %s",
+    (void)err_set(e, ERR_CONFLICT, "this cluster is a copy, and the original %s is %s",
                   original->name, original->instance);
     (void)err_advise(e, "to let the copy take over, run ocf-aws adopt");
     return CLUSTER_IS_COPY;

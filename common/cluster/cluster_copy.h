@@ -17,6 +17,9 @@
  *
  * The words "outside of this cluster" matter to a new node whose peer hangs. That peer is no
  * member and its instance runs, but the new node must fence it.
+ *
+ * A node that has found itself a copy since its boot remains one while that instance is only
+ * stopped, or EC2 does not answer. Otherwise a drill would take over during a maintenance.
  */
 
 enum cluster_origin {
@@ -29,8 +32,7 @@ enum cluster_origin {
  * \brief Find out whether this cluster is a copy
  *
  * A node on its recorded instance sends no request. Any other node asks EC2, for a few seconds at
- * most. Without an answer, a node that has found itself a copy since its boot remains one. Unless
- * the cluster is the original, the function sets `keeps_records` in \p nodes.
+ * most. Unless the cluster is the original, the function sets `keeps_records` in \p nodes.
  *
  * \param[in]  own  after own_instance_identify() or own_instance_guess(), even if that has failed
  * \param[out] e    for a copy, -ERR_CONFLICT with the remedy; else why there is no answer

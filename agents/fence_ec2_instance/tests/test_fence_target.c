@@ -187,7 +187,7 @@ copy_in_the_vpc_of_its_original_neither_fences_nor_records(void **state)
     SHOWS("Action=DescribeInstances", N1 N2 INSTANCE(OLD, old, HAS(FAKE_VPC, "10.0.2.10", "")))
     static const struct fence_case cases[] = {
         {"off", OFF("n2"), IN(restored), .script = {OWN_ID, {SHOWS_ALL("running"), ALWAYS}}, FAILED,
-         .says = {"this cluster is a copy, and the original n1 runs on " OLD, "ocf-aws adopt"}},
+         .says = {"this cluster is a copy, and the original n1 is " OLD, "ocf-aws adopt"}},
         {"on", "action=on\nnodename=n2\nplug=n2", IN(restored),
          .script = {OWN_ID, {SHOWS_ALL("running"), ALWAYS}}, FAILED, .says = {"is a copy"}},
         {"monitor", "action=monitor", IN(restored),

@@ -153,7 +153,7 @@
   <finding id="cluster-is-copy" scope="fencing" severity="error" exit="1">
     <cause>{error}, so it starts no address and fences no node</cause>
     <cause-ja>アドレスの起動もフェンシングも行いません: {error}</cause-ja>
-    <short>this cluster is a copy, and its original runs; see ocf-aws check</short>
+    <short>this cluster is a copy, and its original exists; see ocf-aws check</short>
     <remedy>in a drill, do nothing; if the copy is to take the addresses of the original, stop the original and adopt the copy</remedy>
     <remedy-ja>訓練であれば対処は不要。コピー元のアドレスを引き継ぐ場合は、コピー元を停止してから、コピーを正式なクラスターにする</remedy-ja>
     <command>ocf-aws adopt</command>

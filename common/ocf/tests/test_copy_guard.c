@@ -186,6 +186,8 @@ known_copy_stays_one_until_ec2_shows_its_original_gone(void **state)
                  .status = 403,
                  .answer = FAKE_EC2_ERROR("UnauthorizedOperation", "m")},
          .original = I1},
+        {"the original is stopped", WERE_IN(OTHER_VPC),
+         SHOWS(INSTANCE(I1, "stopped", OTHER_VPC, A1)), .original = I1},
         {"the original is gone", WERE_IN(OTHER_VPC), SHOWS("")},
         {"no answer again", WERE_IN(OTHER_VPC), FAILS(503, "Unavailable")},
     };

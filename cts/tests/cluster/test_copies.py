@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 from harness import owners
 from harness.clusters import logged_lab
+from harness.ec2 import Ec2
 from harness.lab_names import lab_name
 from harness.service_watch import SETTLE_S
 from lab.handle import Lab
@@ -47,11 +48,22 @@ def writes(lab: Lab) -> list[str]:
     ]
 
 
+def remove_fencing(lab: Lab) -> None:
+    """Delete the fence devices, and what they have recorded."""
+    lab.exec("n1", "pcs", "property", "set", "stonith-enabled=false")
+    for node in lab.topology.nodes:
+        lab.exec("n1", "pcs", "stonith", "delete", f"fence-{node}")
+    recorded = "//nodes//nvpair[starts-with(@name, 'ec2-')]"
+    lab.exec("n1", "cibadmin", "--delete-all", "--force", "--xpath", recorded)
+
+
 @contextmanager
-def production(name: str, agents: Path, *resources: str, **options) -> Iterator[Lab]:
-    options |= {"agents": agents, "scenario": "complete", "nodes": 2, "with_copies": True}
+def production(name: str, agents: Path, *resources: str, has_devices: bool = True) -> Iterator[Lab]:
+    options = {"agents": agents, "scenario": "complete", "nodes": 2, "with_copies": True}
     with logged_lab(lab_name(name), **options) as lab:
         lab.control.settings(insync_delay_s=1)
+        if not has_devices:
+            remove_fencing(lab)
         for resource in resources:
             lab.exec("n1", "pcs", "resource", "create", resource, *RESOURCES[resource])
         until(lambda: are_started(lab, "n1", *resources), SETTLE_S, "the resources")
@@ -101,7 +113,15 @@ def test_copy_takes_nothing_until_it_is_adopted(agents: Path) -> None:
 
 
 def test_copy_without_a_fence_device_takes_nothing(agents: Path) -> None:
-    with production("copiesnf", agents, "name", fence_agent="none") as lab:
+    with production("copiesnf", agents, "name", has_devices=False) as lab:
         lab.clear_requests()
         copy, _other = lab.start_copy("n1"), lab.start_copy("n2")
         wait_for_refusals(lab, copy, 2)
+
+        # A maintenance of the original does not end the drill.
+        for node in lab.topology.nodes.values():
+            Ec2(lab).call("StopInstances", InstanceIds=[node.instance])
+        until(lambda: lab.instance_state("n1") == "stopped", SETTLE_S, "the original to stop")
+        assert "[cluster-is-copy]" in lab.exec(copy, "ocf-aws", "check", check=False).stdout
+        lab.exec(copy, "ocf-aws", "adopt")
+        until(lambda: are_started(lab, copy, "name"), SETTLE_S, "the copy to serve")
