@@ -131,6 +131,9 @@ add_link(struct ocf_ctx *ctx, size_t index)
             if (fit != LINK_RIGHT && problem.len == 0) {
                 describe(r, z, f, &problem);
             }
+            if (fit == LINK_ELSEWHERE && z->of[f]->values.n == 1 && l.shown_address.family == 0) {
+                l.shown_address = z->of[f]->values.items[0];
+            }
             if (fit > LINK_DRIFTED) { /* a record with a wrong TTL still leads clients here */
                 l.clients = CLIENTS_SOME_LOST;
             }

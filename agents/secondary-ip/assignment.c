@@ -73,6 +73,10 @@ add_link(struct ocf_ctx *ctx, const struct secondary *s, size_t i)
         return;
     }
     l.fit = strcmp(owner, s->nic.eni_id) == 0 ? LINK_RIGHT : LINK_ELSEWHERE;
+    if (!s->owners[i].primary) { /* a primary address cannot be moved */
+        memcpy(l.shown, s->owners[i].instance_id[0] == '\0' ? owner : s->owners[i].instance_id,
+               sizeof(l.shown));
+    }
     l.evict_first = l.fit == LINK_ELSEWHERE && a->family == AF_INET6;
     link_add(ctx, &l, "%s is assigned to %s, not to this node", ADDR_TEXT(a), owner);
 }

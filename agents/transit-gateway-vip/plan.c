@@ -527,7 +527,7 @@ plan_is_own_region_right(const struct ocf_ctx *ctx)
     for (size_t i = 0; i < ctx->links.n; i++) {
         const struct link *l = &ctx->links.items[i];
 
-        if (l->fit != LINK_RIGHT && !l->deferrable && !(l->manual && l->indirect)) {
+        if (l->fit != LINK_RIGHT && !l->deferrable && !l->is_left && !(l->manual && l->indirect)) {
             return false;
         }
     }

@@ -32,9 +32,16 @@ read_links(struct ocf_ctx *ctx, struct err *e)
     return 0;
 }
 
+static int
+check_repair(const struct ocf_ctx *ctx, struct err *e)
+{
+    return lost_regions_check_no_takeover(ctx, ctx->params, e);
+}
+
 const struct link_ops takeover_links = {.read = read_links,
                                         .call = route_call,
                                         .settle = plan_settle,
+                                        .check_repair = check_repair,
                                         .is_held = route_is_held,
                                         .plural = "routes"};
 

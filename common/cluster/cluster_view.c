@@ -34,3 +34,28 @@ cluster_view_is_unmanaged(const struct xml_document *view, const char *resource,
                       "[@managed='false'][not(node) or node/@name='%s']",
                       node, ID(resource), node) != NULL;
 }
+
+bool
+cluster_view_is_active(const struct xml_document *view, const char *resource)
+{
+    return xml_select(xml_root(view, NULL), INSTANCES "/node", ID(resource)) != NULL;
+}
+
+bool
+cluster_view_is_only_on(const struct xml_document *view, const char *resource, const char *node)
+{
+    const struct xml_node *root = xml_root(view, NULL);
+
+    return xml_select(root, "summary/current_dc[@with_quorum='true']") != NULL &&
+           xml_select(root, INSTANCES "/node[@name='%s']", ID(resource), node) != NULL &&
+           xml_select(root, INSTANCES "/node[@name!='%s']", ID(resource), node) == NULL;
+}
+
+bool
+cluster_view_is_online(const struct xml_document *view, const char *node)
+{
+    return xml_select(xml_root(view, NULL),
+                      "nodes/node[@name='%s'][@online='true']"
+                      "[not(@pending='true' or @maintenance='true' or @unclean='true')]",
+                      node) != NULL;
+}

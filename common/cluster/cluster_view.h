@@ -23,4 +23,14 @@ int cluster_view_read(struct deadline d, struct xml_document **ret, struct err *
 bool cluster_view_is_unmanaged(const struct xml_document *view, const char *resource,
                                const char *node);
 
+/*! \brief Whether a resource is active, or is being started, on any node. */
+bool cluster_view_is_active(const struct xml_document *view, const char *resource);
+
+/*! \brief Whether the cluster has quorum, and a resource is active on \p node and on no other. */
+bool cluster_view_is_only_on(const struct xml_document *view, const char *resource,
+                             const char *node);
+
+/*! \brief Whether a node is online, and neither joining, in maintenance nor about to be fenced. */
+bool cluster_view_is_online(const struct xml_document *view, const char *node);
+
 #endif

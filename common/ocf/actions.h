@@ -2,6 +2,7 @@
 #ifndef OCF_AWS_ACTIONS_H
 #define OCF_AWS_ACTIONS_H
 
+#include "cluster/lease.h"
 #include "ocf/agent.h"
 
 /* For the framework only: the actions, and the functions that they share. */
@@ -107,6 +108,30 @@ void ocf_print_findings(const struct ocf_ctx *ctx);
 
 /*! \brief Run the agent's probe. */
 void ocf_probe(struct ocf_ctx *ctx, struct ocf_probe *ret);
+
+/*! \brief If AWS no longer shows an active resource here, probe again until that is certain. */
+void ocf_confirm_loss(struct ocf_ctx *ctx, struct ocf_probe *p);
+
+/*! \brief Ask the cluster whether this start belongs to a switchover or a drain. */
+enum lease_move ocf_planned_move(const struct ocf_ctx *ctx);
+
+/* The state entry with ctx->left_links of the last start. Never rename it; see base/state.h. */
+#define OCF_LEFT_KEY "left-links"
+
+/*! \brief In a monitor of the active node: restore what is missing on this host, if allowed. */
+void ocf_repair_local(struct ocf_ctx *ctx, struct ocf_probe *p);
+
+/*! \brief In such a monitor: point wrong links here again, as far as allowed, and update \p p. */
+void ocf_repair_links(struct ocf_ctx *ctx, struct ocf_probe *p);
+
+/*!
+ * \brief Choose the links that lead to a standby node by mistake; see strays.c
+ *
+ * \param[out] ret  has an element for each link, which must be false
+ *
+ * \return whether there are any
+ */
+bool ocf_choose_strays(struct ocf_ctx *ctx, bool *ret);
 
 static inline void
 ocf_follow_connections(struct ocf_ctx *ctx)

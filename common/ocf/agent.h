@@ -146,7 +146,8 @@ struct ocf_ctx {
     struct cache cache;
     struct aws_client client;
     struct links links;
-    struct err list_error; /* why this start has read by id, or code 0; see vip/known_ids.h */
+    struct buf *left_links; /* the links that this start goes on without; NULL in other actions */
+    struct err list_error;  /* why this start has read by id, or code 0; see vip/known_ids.h */
     uint64_t list_error_ms;
     enum ocf_state monitored;  /* the state that ocf_monitor() has found */
     uint64_t grace_ms;         /* how long after its deadline a monitor may set a node attribute */
@@ -156,6 +157,7 @@ struct ocf_ctx {
 };
 
 #define OCF_REWRITE_FAILED "active according to AWS; writing it again failed"
+#define OCF_NOT_COMPLETED  "takeover not completed"
 
 /*! \brief Run the action that argv[1] names, and return its exit code. Called by main(). */
 int ocf_main(const struct ocf_agent *agent, int argc, char **argv);

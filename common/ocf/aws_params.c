@@ -168,22 +168,29 @@ const struct param aws_params_drift_rows[] = {
     {.name = "on_drift",
      .type = PARAM_CHOICE,
      .flags = PARAM_RELOADABLE | PARAM_TUNING,
-     .default_text = "report",
-     .allowed = "report|repair",
+     .default_text = "auto",
+     .allowed = "report|repair|auto",
      .offset = offsetof(struct aws_params, on_drift),
      .shortdesc = {"Reaction to a part that others have changed",
                    "一部が外部から変更された時の動作"},
-     .longdesc = {"Reaction of a recurring monitor if a part of the resource, such as one "
-                  "route, points to another node although the service is active here. "
-                  "report: return degraded (190). repair: change it back. If all parts "
-                  "point to another node, that node has taken over, and nothing is "
-                  "repaired. repair also adds a virtual address again that another program has "
-                  "removed, if all parts point here.",
-                  "サービスがこのノードで稼働しているのに、ルートなどリソースの一部が"
-                  "別ノードを指している場合の定期監視の動作。report: degraded (190) を"
-                  "返します。repair: 元に戻します。すべてが別ノードを指す場合は、その"
-                  "ノードが引き継いだとみなし、修復しません。repair では、他のプログラムが削除した"
-                  "仮想 IP アドレスも、すべてがこのノードを指していれば付与し直します。"}},
+     .longdesc =
+         {"Reaction of a recurring monitor if a part of the resource, such as one "
+          "route, points to another node although the service is active here. "
+          "report: return degraded (190). repair: change it back. auto: change it back "
+          "only if it points to a node of this cluster that is online and does not run "
+          "the resource, the cluster has quorum, and no other resource claims it. If all "
+          "parts "
+          "point to another node, that node has taken over, and nothing is "
+          "repaired. repair also adds a virtual address again that another program has "
+          "removed, if all parts point here.",
+          "サービスがこのノードで稼働しているのに、ルートなどリソースの一部が"
+          "別ノードを指している場合の定期監視の動作。report: degraded (190) を"
+          "返します。repair: 元に戻します。auto: 指している先がこのクラスターのオンラインの"
+          "ノードで、そこでリソースが稼働しておらず、クォーラムがあり、他のリソースの対象でも"
+          "ない場合に限り、元に戻します。"
+          "すべてが別ノードを指す場合は、その"
+          "ノードが引き継いだとみなし、修復しません。repair では、他のプログラムが削除した"
+          "仮想 IP アドレスも、すべてがこのノードを指していれば付与し直します。"}},
     {0},
 };
 

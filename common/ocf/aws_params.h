@@ -15,7 +15,7 @@ enum on_unknown { ON_UNKNOWN_DEGRADED, ON_UNKNOWN_OK, ON_UNKNOWN_FAIL };
  * The values of the parameter on_drift, which sets how a recurring monitor reacts to a change made
  * outside the cluster. Keep them in the same order as the parameter's `allowed` list.
  */
-enum on_drift { ON_DRIFT_REPORT, ON_DRIFT_REPAIR };
+enum on_drift { ON_DRIFT_REPORT, ON_DRIFT_REPAIR, ON_DRIFT_AUTO };
 
 /* The parameters of all agents that call AWS. Each agent's struct contains this struct. */
 struct aws_params {

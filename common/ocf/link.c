@@ -33,17 +33,23 @@
  * When a resource is considered lost:
  *   9. A resource is lost only if no link leads here. Otherwise it is degraded. link_state()
  *  10. A loss must first be confirmed by OCF_CONFIRM_TIMES more reads. If the action runs out of
- *      time, one more read is enough. confirm_loss() in monitor.c
+ *      time, one more read is enough. ocf_confirm_loss() in monitor.c
  *  11. "AWS does not answer" is never a loss. report_unknown() in monitor.c
  *  12. A monitor repairs a degraded resource only, so it never takes back a resource whose links
  *      have all moved to another node. An address that is missing on this node is added again only
  *      if the API shows all links here. ocf_monitor(), vip_restore()
+ *
+ * When a start does without a link:
+ *  13. If IAM denies the change of some links, and another one can lead clients here, the start
+ *      leaves the denied ones to the monitors. A planned move fails instead, because the service
+ * can return to a node that all clients reach. leave_denied(), choose_left() in repair.c
  */
 #include "ocf/link.h"
 
 #include "aws/ec2.h"
 #include "base/array.h"
 #include "base/log.h"
+#include "ocf/actions.h"
 #include "ocf/rivals.h"
 
 #include <stdio.h>
@@ -51,6 +57,27 @@
 #define IMDS_HINT_MS 1000
 
 /* --- reading --------------------------------------------------------------------------------- */
+
+/* The line of a link in a list. A start stores such lines, so never change their format. */
+static void
+add_line(const struct link *l, struct buf *ret)
+{
+    buf_addf(ret, "(%s %s %zu %s %s)\n", l->container,
+             l->address.family == 0 ? "" : CIDR_TEXT(&l->address), l->index, l->shown,
+             l->shown_address.family == 0 ? "" : ADDR_TEXT(&l->shown_address));
+}
+
+bool
+link_is_listed(const struct buf *list, const struct link *l)
+{
+    OCF_BUF struct buf line = BUF_INIT(ERR_TEXT_MAX);
+
+    if (list == NULL || list->len == 0 || l->fit == LINK_RIGHT) {
+        return false;
+    }
+    add_line(l, &line);
+    return strstr(buf_str(list), buf_str(&line)) != NULL;
+}
 
 void
 link_add(struct ocf_ctx *ctx, const struct link *l, const char *format, ...)
@@ -63,6 +90,7 @@ link_add(struct ocf_ctx *ctx, const struct link *l, const char *format, ...)
         no_memory();
     }
     va_end(args);
+    copy.is_left = link_is_listed(ctx->left_links, l);
     ARRAY_PUSH(&ctx->links.items, &ctx->links.n, &copy);
 }
 
@@ -130,7 +158,7 @@ link_state(const struct ocf_ctx *ctx, struct err *why)
         } else if (l->fit == LINK_ELSEWHERE && !l->indirect && state == OCF_INACTIVE) {
             state = OCF_ELSEWHERE;
         }
-        if (l->fit == LINK_RIGHT) {
+        if (l->fit == LINK_RIGHT || l->is_left) {
             continue;
         }
         n_more += first != NULL;
@@ -318,7 +346,7 @@ send_changes(struct ocf_ctx *ctx, enum link_change change, bool all, bool dry_ru
         struct aws_call *c = &b.calls[b.n];
         bool is_rewrite = change == LINK_TAKE && l->fit == LINK_RIGHT && !dry_run;
 
-        if (l->manual || !is_due(l, change, all)) {
+        if (l->manual || l->is_left || !is_due(l, change, all)) {
             continue;
         }
         ctx->agent->links->call(ctx, l, change, dry_run, c);
@@ -338,21 +366,6 @@ send_changes(struct ocf_ctx *ctx, enum link_change change, bool all, bool dry_ru
         settle(ctx, b.links[i], change, &b.calls[i]);
     }
     return b;
-}
-
-/* Release or evict links. Returns the first error. */
-static int
-lead_away(struct ocf_ctx *ctx, enum link_change change, struct err *e)
-{
-    OCF_BATCH struct batch b = send_changes(ctx, change, false, false);
-
-    for (size_t i = 0; i < b.n; i++) {
-        if (b.calls[i].error.code < 0) {
-            *e = b.calls[i].error;
-            return e->code;
-        }
-    }
-    return 0;
 }
 
 /*
@@ -417,6 +430,78 @@ error_of(const struct ocf_ctx *ctx, const struct batch *b, size_t i)
     return e;
 }
 
+/* Whether a link can lead clients to this node, given the answers to the calls of a batch. */
+static bool
+may_serve(const struct batch *b, const struct link *l)
+{
+    for (size_t i = 0; i < b->n; i++) {
+        if (b->links[i] == l && ocf_write_result(b->calls[i].error.code) == OCF_ACQUIRE_FAILED) {
+            return false;
+        }
+    }
+    return !l->indirect && !l->is_left && (l->fit == LINK_RIGHT || !l->manual);
+}
+
+static bool
+is_denied(const struct batch *b, size_t i)
+{
+    return b->calls[i].error.code == -ERR_DENIED && b->links[i]->fit != LINK_RIGHT &&
+           !b->links[i]->deferrable;
+}
+
+/* Apply rule 13: mark the links whose calls IAM has denied, if the start can do without them. */
+static void
+leave_denied(struct ocf_ctx *ctx, const struct batch *b)
+{
+    bool may_any_serve = false;
+    size_t first = 0;
+    struct err why;
+
+    while (first < b->n && !is_denied(b, first)) {
+        first++;
+    }
+    if (first == b->n || ctx->left_links == NULL) {
+        return;
+    }
+    for (size_t i = 0; i < ctx->links.n; i++) {
+        may_any_serve = may_any_serve || may_serve(b, &ctx->links.items[i]);
+    }
+    if (!may_any_serve || ocf_planned_move(ctx) == LEASE_MOVE_AWAY) {
+        return;
+    }
+    for (size_t i = first; i < b->n; i++) {
+        struct link *l = &ctx->links.items[b->links[i] - ctx->links.items];
+
+        if (!is_denied(b, i)) {
+            continue;
+        }
+        l->is_left = true;
+        add_line(l, ctx->left_links);
+        if (l->evict_first) { /* once it is evicted, the link has no target */
+            add_line(&(struct link){.address = l->address, .index = l->index}, ctx->left_links);
+        }
+    }
+    why = error_of(ctx, b, first);
+    ocf_warn(ctx, OCF_NOT_COMPLETED, &why);
+}
+
+/* Release or evict links. Returns the first error. */
+static int
+lead_away(struct ocf_ctx *ctx, enum link_change change, struct err *e)
+{
+    OCF_BATCH struct batch b = send_changes(ctx, change, false, false);
+    int rc = 0;
+
+    leave_denied(ctx, &b);
+    for (size_t i = 0; i < b.n; i++) {
+        if (rc == 0 && b.calls[i].error.code < 0 && !b.links[i]->is_left) {
+            *e = b.calls[i].error;
+            rc = e->code;
+        }
+    }
+    return rc;
+}
+
 enum ocf_acquired
 link_take(struct ocf_ctx *ctx, bool rewrite, struct err *e)
 {
@@ -433,9 +518,13 @@ link_take(struct ocf_ctx *ctx, bool rewrite, struct err *e)
                                                     : ocf_write_result(e->code);
     }
     b = send_changes(ctx, LINK_TAKE, rewrite, false);
+    leave_denied(ctx, &b);
     for (size_t i = 0; i < b.n; i++) {
         enum ocf_acquired result = result_of(b.links[i], b.calls[i].error.code);
 
+        if (b.links[i]->is_left) {
+            continue;
+        }
         if (b.links[i]->deferrable && b.calls[i].error.code != -ERR_CANCELLED) {
             continue; /* the agent's settle() callback handles a failure of this link */
         }
@@ -453,6 +542,25 @@ link_take(struct ocf_ctx *ctx, bool rewrite, struct err *e)
         ocf_warn(ctx, OCF_REWRITE_FAILED, &why);
     }
     return worst;
+}
+
+enum ocf_acquired
+link_take_chosen(struct ocf_ctx *ctx, const bool *is_chosen, struct err *e)
+{
+    struct link *all = ctx->links.items;
+    const size_t n = ctx->links.n;
+    OCF_FREE bool *was_manual = NEW(bool, n);
+    enum ocf_acquired result = OCF_ACQUIRE_NOTHING;
+
+    for (size_t i = 0; i < n; i++) {
+        was_manual[i] = all[i].manual;
+        all[i].manual = all[i].manual || !is_chosen[i];
+    }
+    result = link_take(ctx, false, e);
+    for (size_t i = 0; i < n; i++) {
+        all[i].manual = was_manual[i];
+    }
+    return result;
 }
 
 int

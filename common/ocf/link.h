@@ -33,6 +33,7 @@ struct link {
     bool evict_first;   /* the link must be removed from the other node before it is taken */
     bool indirect;      /* leads to a VPC, so it does not show which node is active */
     bool deferrable;    /* in another region, so a failed call does not fail a start */
+    bool is_left;       /* IAM denies its change, and this start goes on without it; see rule 13 */
 
     /* How a wrong link affects clients. If it is not set, some clients count as lost. */
     enum clients clients;
@@ -42,7 +43,8 @@ struct link {
     char container[AWS_ID_MAX];  /* the route table or hosted zone that has the link */
     struct addr address;         /* the destination of a route */
     char target[AWS_ID_MAX];     /* the target that leads toward this node */
-    char shown[AWS_ID_MAX];      /* the instance to which a route leads now, or else its target */
+    char shown[AWS_ID_MAX];      /* the instance to which the link leads now, or else its target */
+    struct addr shown_address;   /* the address to which a record leads now */
     struct aws_session *session; /* set if the link is in another region or account */
     size_t index;                /* the agent's own number for the link */
 };
@@ -94,6 +96,9 @@ struct link_ops {
     /*! Returns whether a link is that of another resource (see rivals.h), and leads to it. */
     bool (*is_held)(struct ocf_ctx *ctx, const struct link *l, struct rival *r);
 
+    /*! Returns an error if a monitor must leave all links as they are. May be NULL. */
+    int (*check_repair)(const struct ocf_ctx *ctx, struct err *e);
+
     const char *plural;             /* what the links are called in messages, such as "routes" */
     const char *instead_of_dry_run; /* describes the call that replaces a dry run, or NULL */
 };
@@ -144,6 +149,12 @@ void link_probe(struct ocf_ctx *ctx, bool stop_releases, struct ocf_probe *p);
  *                      calls of an API action but accepted others
  */
 enum ocf_acquired link_take(struct ocf_ctx *ctx, bool rewrite, struct err *e);
+
+/*! \brief As link_take() without a rewrite, for each link i for which \p is_chosen[i] is true. */
+enum ocf_acquired link_take_chosen(struct ocf_ctx *ctx, const bool *is_chosen, struct err *e);
+
+/*! \brief Whether a list such as ctx->left_links has a link, with its present target. */
+bool link_is_listed(const struct buf *list, const struct link *l);
 
 /*! \brief Release the links that led to this node in the last read. For use in release_remote(). */
 int link_release(struct ocf_ctx *ctx, struct err *e) OCF_MUST_CHECK;

@@ -118,8 +118,8 @@ is_lost(const struct ocf_probe *p)
  * service. For this reason, the resource counts as lost only if several reads agree. If there is no
  * time for a second read, the state is UNKNOWN, and the next monitor decides.
  */
-static void
-confirm_loss(struct ocf_ctx *ctx, struct ocf_probe *p)
+void
+ocf_confirm_loss(struct ocf_ctx *ctx, struct ocf_probe *p)
 {
     for (unsigned i = 0; i < OCF_CONFIRM_TIMES && p->local != OCF_INACTIVE && is_lost(p); i++) {
         struct ocf_probe before = *p;
@@ -152,46 +152,6 @@ confirm_loss(struct ocf_ctx *ctx, struct ocf_probe *p)
 }
 
 /* --- monitor ---------------------------------------------------------------------------------- */
-
-/*
- * Implement on_drift=repair. Restore the parts of the resource that somebody has changed, and probe
- * again.
- */
-static void
-repair(struct ocf_ctx *ctx, struct ocf_probe *p)
-{
-    const struct err why = p->why;
-    struct err e = {0};
-
-    log_notice("monitor: %s; repairing it because of on_drift=repair", p->why.text);
-    if (ctx->agent->acquire(ctx, false, &e) == OCF_ACQUIRE_FAILED) {
-        log_warning("monitor: repair failed: %s", MESSAGE(&e));
-        return;
-    }
-    if (e.code < 0) {
-        log_info("monitor: %s; checking whether it was done", e.text);
-    }
-    ocf_probe(ctx, p);
-    confirm_loss(ctx, p);
-    if (p->state == OCF_ACTIVE || p->state == OCF_PROPAGATING) {
-        ocf_show_repair(ctx, &why);
-    }
-}
-
-/* Implement on_drift=repair for the part of the resource that is on this host. */
-static void
-repair_local(struct ocf_ctx *ctx, struct ocf_probe *p)
-{
-    const struct err why = p->why;
-
-    if (ctx->agent->restore_local == NULL || !ocf_may_change(ctx) ||
-        !ctx->agent->restore_local(ctx)) {
-        return;
-    }
-    log_notice("monitor: %s; added it again because of on_drift=repair", why.text);
-    ocf_show_repair(ctx, &why);
-    ocf_probe(ctx, p);
-}
 
 /*
  * Tell the operator that Pacemaker restarts a lost resource, unless the user has set on-fail to
@@ -236,15 +196,14 @@ int
 ocf_monitor(struct ocf_ctx *ctx)
 {
     bool is_active = ocf_is_active_monitor(ctx);
-    bool may_repair = is_active && ctx->aws_params->on_drift == ON_DRIFT_REPAIR;
     struct ocf_probe p;
 
     if (is_active) {
         ocf_follow_connections(ctx);
     }
     ocf_probe(ctx, &p);
-    if (may_repair && p.local == OCF_INACTIVE) {
-        repair_local(ctx, &p);
+    if (is_active && p.local == OCF_INACTIVE) {
+        ocf_repair_local(ctx, &p);
     }
     if (p.local == OCF_INACTIVE && p.state != OCF_INACTIVE) {
         /* The local state of this node takes precedence over the state that AWS shows. */
@@ -252,12 +211,12 @@ ocf_monitor(struct ocf_ctx *ctx)
         (void)err_set(&p.why, ERR_NOT_FOUND, "inactive on this node");
         p.state = OCF_INACTIVE;
     }
-    confirm_loss(ctx, &p);
+    ocf_confirm_loss(ctx, &p);
     if (is_active && ctx->agent->write_deferred != NULL) {
         ctx->agent->write_deferred(ctx, &p);
     }
-    if (may_repair && p.state == OCF_DEGRADED && ocf_may_change(ctx)) {
-        repair(ctx, &p);
+    if (is_active) {
+        ocf_repair_links(ctx, &p);
     }
     if (is_active && !is_lost(&p) && !p.unconfirmed && ctx->agent->check_traffic != NULL) {
         ctx->agent->check_traffic(ctx, &p);

@@ -18,7 +18,6 @@
  */
 #include "aws/http_retry.h"
 #include "base/log.h"
-#include "cluster/lease.h"
 #include "ocf/actions.h"
 #include "ocf/copy_guard.h"
 #include "ocf/region_guard.h"
@@ -58,8 +57,8 @@ struct start {
     unsigned n_confirmed; /* number of extra reads after an error that may be stale */
 };
 
-static enum lease_move
-planned_move(const struct ocf_ctx *ctx)
+enum lease_move
+ocf_planned_move(const struct ocf_ctx *ctx)
 {
     OCF_CIB struct cib c = {0};
 
@@ -86,7 +85,7 @@ note_error(void *arg, const struct err *e)
     if (w != NULL && e->code < 0 &&
         deadline_now_ms(w->ctx->deadline) - w->shown_ms >= SHOW_ERROR_MS) {
         ocf_show_awaited(w->ctx, e);
-        w->move = planned_move(w->ctx);
+        w->move = ocf_planned_move(w->ctx);
         w->shown_ms = deadline_now_ms(w->ctx->deadline);
     }
     return !may_end_move(w);
@@ -341,16 +340,24 @@ ocf_start(struct ocf_ctx *ctx)
     struct err why = {0};
     uint64_t begun_ms = deadline_now_ms(ctx->deadline);
     struct waiting w = {.ctx = ctx, .shown_ms = begun_ms};
+    OCF_BUF struct buf left = BUF_INIT(CACHE_ENTRY_MAX);
     int rc = 0;
 
     http_retry_watch(note_error, &w);
+    ctx->left_links = &left;
     rc = start_until_active(ctx, &w, &why);
+    ctx->left_links = NULL;
     http_retry_watch(NULL, NULL);
     if (rc < 0) {
         report_failure(ctx, rc == -ERR_DEADLINE && w.move != LEASE_MOVE_AWAY, &why);
         return result_exit_code_of_error(rc == -ERR_DEADLINE || why.code == 0 ? rc : why.code);
     }
     if (rc != STARTED_WITHOUT_AWS) {
+        if (left.len > 0) {
+            ocf_entry_put(ctx, OCF_LEFT_KEY, &left);
+        } else {
+            ocf_entry_drop(ctx, OCF_LEFT_KEY);
+        }
         check_traffic(ctx);
         ocf_forget_unknown(ctx); /* forget failures to reach AWS from before this start */
     }

@@ -47,21 +47,18 @@ is_owed(const struct link *l, const struct buf *seen)
 static enum ocf_acquired
 write_owed(struct ocf_ctx *ctx, const struct buf *seen, struct err *e)
 {
-    struct link *all = ctx->links.items;
     const size_t n = ctx->links.n;
-    OCF_FREE bool *was_manual = NEW(bool, n);
+    OCF_FREE bool *is_chosen = NEW(bool, n);
     enum ocf_acquired result = OCF_ACQUIRE_NOTHING;
 
     for (size_t i = 0; i < n; i++) {
-        was_manual[i] = all[i].manual;
-        all[i].manual = !is_owed(&all[i], seen);
+        is_chosen[i] = is_owed(&ctx->links.items[i], seen);
     }
-    result = link_take(ctx, false, e);
-    for (size_t i = 0; i < n; i++) {
-        if (result == OCF_ACQUIRE_ACCEPTED && !all[i].manual) {
-            all[i].fit = LINK_RIGHT;
+    result = link_take_chosen(ctx, is_chosen, e);
+    for (size_t i = 0; result == OCF_ACQUIRE_ACCEPTED && i < n; i++) {
+        if (is_chosen[i]) {
+            ctx->links.items[i].fit = LINK_RIGHT;
         }
-        all[i].manual = was_manual[i];
     }
     return result;
 }
@@ -83,7 +80,7 @@ unseen_routes_write(struct ocf_ctx *ctx, struct ocf_probe *p)
         result = write_owed(ctx, &seen, &e);
     }
     if (result > OCF_ACQUIRE_ACCEPTED) {
-        ocf_warn(ctx, "takeover not completed", &e);
+        ocf_warn(ctx, OCF_NOT_COMPLETED, &e);
         return;
     }
     if (result == OCF_ACQUIRE_ACCEPTED) {

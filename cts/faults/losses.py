@@ -14,7 +14,7 @@ from typing import Any
 from harness.agent_runner import Runner
 from harness.ec2 import END_TIMEOUT_S, ROUTE, Ec2
 from harness.ocf import DEGRADED, FAILED, NOT_RUNNING, OK, WRONG
-from harness.transit_gateways import OSAKA, TOKYO, Transit
+from harness.transit_gateways import TOKYO, Transit
 from lab.handle import Lab
 from lab.process import Process
 from lab.state import until
@@ -48,7 +48,10 @@ class Loss:
     # Exit code and texts of a start on the other node.
     start: int = OK
     start_says: tuple[str, ...] = ()
-    # The nodes that AWS leads clients to after a failed start; None: as before it.
+    # The start succeeds with a warning.
+    start_warns: bool = False
+    # The nodes that AWS leads clients to after the start; None: the other node after a success,
+    # else as before it.
     start_owners: frozenset[str | None] | None = None
     # Only a monitor with a higher depth detects the loss.
     deep_only: bool = False
@@ -462,8 +465,7 @@ ONE_REFUSES: dict[str, Loss | str] = {
         OK,
         (),
         _on(HOME),
-        start=FAILED,
-        start_says=("rtb-", "9 of 10 moved", "IAM denies ec2:ReplaceRoute"),
+        start_warns=True,
         start_writes=9,
         start_owners=_on(HOME, OTHER),
         undo=_delete_tables,
@@ -473,12 +475,10 @@ ONE_REFUSES: dict[str, Loss | str] = {
         OK,
         (),
         _on(HOME),
-        start=FAILED,
-        start_says=(OSAKA, "rtb-", "IAM denies"),
-        start_writes=3,
-        # From the table that refuses the write the way leads to a gateway that leads back. The next
-        # start repairs it.
-        start_owners=_on(HOME, FAR, None),
+        start_warns=True,
+        start_writes=11,
+        # From the table that refuses the write the way leads to a gateway that leads back.
+        start_owners=_on(FAR, None),
     ),
     **dict.fromkeys((ELASTIC, SECOND, RECORD), "what it changes is one object"),
     PORT: _NOT_AT_AWS,

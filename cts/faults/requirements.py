@@ -146,10 +146,10 @@ def _writes_after(agent: Agent, loss: Loss, action: str) -> int:
 
 
 def _owners_after(agent: Agent, loss: Loss, action: str) -> frozenset[str | None]:
-    if action == START and loss.start == OK:
-        return frozenset((agent.other,))
     if action == START and loss.start_owners is not None:
         return loss.start_owners
+    if action == START and loss.start == OK:
+        return frozenset((agent.other,))
     taken_away = action in (STOP, START) and not agent.stays_at_aws
     return loss.owners - {ACTIVE} if taken_away else loss.owners
 
@@ -184,7 +184,8 @@ def _required_of_loss(agent: Agent, row: Row, loss: Loss, action: str) -> Requir
         asks=_asks(agent, row, action),
         unreachable=False,
         refused=False,
-        warns=action in row.warns or (action == STOP and loss.stop_warns),
+        warns=action in row.warns
+        or {STOP: loss.stop_warns, START: loss.start_warns}.get(action, False),
         stopped=loss.stopped,
         heads=_heads(action, (SOME_LOST,) if loss.code == DEGRADED else (LOST,)),
         writes=_writes_after(agent, loss, action),

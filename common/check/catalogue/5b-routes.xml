@@ -25,8 +25,8 @@
     <cause-ja>ルートテーブル {table} に {address} へのルートがないため、{subnets} のクライアントは接続できません</cause-ja>
     <remedy>run the service's aws.sh again. Without one, let the IAM policy of the nodes change {table}, add it to route_tables if that is set, and then run: {creation}</remedy>
     <remedy-ja>サービスの aws.sh を再実行する。aws.sh がない場合は、ノードの IAM ポリシーで {table} の変更を許可し、route_tables を設定していればそこにも追加してから、次を実行する: {creation}</remedy-ja>
-    <details>These subnets have machines in the networks of the parameter clients. If none of them is a client, narrow that parameter, or --clients of setup. Create the route last: a failover fails if the nodes may not change a table that has it.</details>
-    <details-ja>これらのサブネットには、パラメーター clients のネットワークに属するマシンがあります。いずれもクライアントでない場合は、このパラメーターか setup の --clients の範囲を狭めてください。ルートのあるテーブルをノードが変更できないとフェイルオーバーが失敗するため、ルートは最後に作成します。</details-ja>
+    <details>These subnets have machines in the networks of the parameter clients. If none of them is a client, narrow that parameter, or --clients of setup. Create the route last: a failover moves only the tables that the nodes may change.</details>
+    <details-ja>これらのサブネットには、パラメーター clients のネットワークに属するマシンがあります。いずれもクライアントでない場合は、このパラメーターか setup の --clients の範囲を狭めてください。フェイルオーバーで切り替わるのはノードが変更できるテーブルだけのため、ルートは最後に作成します。</details-ja>
     <page>reference/route-table-vip.md#subnets-without-the-route</page>
   </finding>
   <finding id="clients-take-detour" scope="resource" severity="warning">
@@ -106,8 +106,8 @@
     <cause-ja>このノードには {table} を変更する権限がありません</cause-ja>
     <remedy>in the IAM policy, add arn:*:ec2:{region}:*:route-table/{table} to the Resource of ec2:{action}</remedy>
     <remedy-ja>IAM ポリシーで、ec2:{action} の Resource に arn:*:ec2:{region}:*:route-table/{table} を追加する</remedy-ja>
-    <details>A table belongs to the resource as soon as it has the route, and a start fails unless it can change all tables. The validation names up to 10 tables.</details>
-    <details-ja>ルートを持つテーブルはその時点でリソースの対象になり、すべてのテーブルを変更できなければ起動は失敗します。検証で表示されるテーブルは 10 個までです。</details-ja>
+    <details>A table belongs to the resource as soon as it has the route. A failover leaves the clients of this table without the service, and a switchover is refused. The validation names up to 10 tables.</details>
+    <details-ja>ルートを持つテーブルはその時点でリソースの対象になります。フェイルオーバー後はこのテーブルのクライアントが接続できず、スイッチオーバーは拒否されます。検証で表示されるテーブルは 10 個までです。</details-ja>
     <page>reference/security.md#iam-policies</page>
   </finding>
   <finding id="lookup-failed" scope="resource" severity="unknown">

@@ -611,7 +611,7 @@ param_load_wrong_value_leaves_the_default(void **state)
     fake_env("OCF_RESKEY_on_drift", "pray");
     assert_int_equal(param_load(shared, &p, &(struct err){0}), -ERR_PARAM);
     assert_int_equal(p.client.api_timeout_ms, 5000);
-    assert_int_equal(p.on_drift, ON_DRIFT_REPORT);
+    assert_int_equal(p.on_drift, ON_DRIFT_AUTO);
 }
 
 static void

@@ -784,10 +784,16 @@ def test_one_zone_of_two_refuses(name: Runner, cloud: HostedZones) -> None:
     ]
     policy = {"Version": "2012-10-17", "Statement": allowed}
     cloud.lab.control.set_policy(ROLE, [policy])
-    failed = name.start("n2", zone_visibility="both", create_aaaa="true")
-    assert failed.code == DENIED
-    assert f"route53:{CHANGE}" in failed.reason
+    for _ in ("failover", "restart"):
+        assert name.stop("n2", zone_visibility="both").code == OK
+        assert name.start("n2", zone_visibility="both", create_aaaa="true").code == OK
     assert (cloud.values(), cloud.values(private=False)) == (cloud.ours("n1"), cloud.ours("n2"))
+    seen = name.monitor("n2", zone_visibility="both")
+    assert seen.code == DEGRADED
+    assert f"IAM denies route53:{CHANGE} on {private}" in seen.reason
+    cloud.lab.control.set_policy(ROLE, None)
+    assert name.monitor("n2", zone_visibility="both").code == OK
+    assert cloud.values() == cloud.ours("n2")
 
 
 def test_start_elsewhere_after_a_killed_start(name: Runner, cloud: HostedZones) -> None:

@@ -792,20 +792,52 @@ def test_invalid_metadata_token_is_renewed(here: Runner, machines: Lab) -> None:
 # --- faults of writes ----------------------------------------------------------------------
 
 
-@pytest.mark.parametrize(
-    ("kind", "says"), [("denied", "IAM denies ec2:ReplaceRoute"), ("e500", "check AWS Health")]
-)
-def test_one_table_of_ten_refuses(
-    vip: Runner, cloud: Ec2, ten_tables: list[str], kind: str, says: str
-) -> None:
+def test_one_table_of_ten_does_not_answer(vip: Runner, cloud: Ec2, ten_tables: list[str]) -> None:
     bad = ten_tables[4]
-    cloud.lab.fault("ec2", kind, action="ReplaceRoute", match={"RouteTableId": cloud.table(bad)})
+    cloud.lab.fault("ec2", "e500", action="ReplaceRoute", match={"RouteTableId": cloud.table(bad)})
     failed = vip.start("n2", timeout_ms=SHORT_MS)
     assert failed.code == FAILED
     assert cloud.table(bad) in failed.reason
-    assert says in failed.reason
+    assert "check AWS Health" in failed.reason
     wanted = dict.fromkeys(ten_tables, cloud.eni("n2")) | {bad: cloud.eni("n1")}
     assert cloud.targets() == wanted
+
+
+def test_denied_table_is_left_to_the_monitor(vip: Runner, cloud: Ec2) -> None:
+    bad = cloud.table("private-c")
+    cloud.lab.fault("ec2", "denied", action="ReplaceRoute", match={"RouteTableId": bad})
+    for _ in ("failover", "restart"):
+        assert vip.stop("n2").code == OK
+        started = vip.start("n2")
+        assert started.code == OK
+        assert f"takeover not completed: IAM denies ec2:ReplaceRoute on {bad}" in started.stderr
+        assert cloud.targets() == {"private-a": cloud.eni("n2"), "private-c": cloud.eni("n1")}
+    seen = vip.monitor("n2")
+    assert seen.code == DEGRADED
+    assert seen.reason.startswith(f"some clients not served: IAM denies ec2:ReplaceRoute on {bad}")
+
+    cloud.lab.clear_faults()
+    assert vip.monitor("n2", on_drift="report").code == OK
+    assert cloud.owners() == {"n2"}
+    cloud.set_route("private-c", cloud.eni("n1"))
+    assert cloud.writes(vip.monitor("n2", on_drift="report")) == []
+
+
+def test_denied_table_that_somebody_has_changed_is_drift(vip: Runner, cloud: Ec2) -> None:
+    named = " ".join(map(cloud.table, TABLES))
+    bad = cloud.table("private-c")
+    cloud.lab.fault("ec2", "denied", action="ReplaceRoute", match={"RouteTableId": bad})
+    assert vip.start("n2", route_tables=named).code == OK
+    cloud.lab.clear_faults()
+    cloud.set_route("private-c", cloud.eni("client"))
+    seen = vip.monitor("n2", route_tables=named)
+    assert (seen.code, cloud.writes(seen)) == (DEGRADED, [])
+
+
+def test_start_that_may_change_nothing_fails_despite_a_right_route(vip: Runner, cloud: Ec2) -> None:
+    cloud.set_route("private-c", cloud.eni("n2"))
+    cloud.lab.fault("ec2", "denied", action="ReplaceRoute")
+    assert vip.start("n2").code == DENIED
 
 
 def test_writes_denied_names_the_action(vip: Runner, cloud: Ec2) -> None:

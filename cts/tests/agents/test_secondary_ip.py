@@ -294,6 +294,22 @@ def test_assign_address_false_does_not_change_the_interface(second: Runner, clou
 # --- drift and losses -----------------------------------------------------------------------
 
 
+@pytest.mark.parametrize("denied", [ASSIGN6, UNASSIGN6])
+def test_denied_address_is_left_to_the_monitor(second: Runner, cloud: Ec2, denied: str) -> None:
+    both = {"ip": f"{IP} {IP6}"}
+    for address in (IP, IP6):
+        cloud.assign(cloud.eni("n3"), address)
+    cloud.lab.fault("ec2", "denied", action=denied)
+    assert second.start("n1", **both).code == OK
+    assert holders(cloud, IP) == {cloud.eni("n1")}
+    seen = second.monitor("n1", **both)
+    assert seen.code == DEGRADED
+    assert f"IAM denies ec2:{denied}" in seen.reason
+    cloud.lab.clear_faults()
+    assert second.monitor("n1", **both).code == OK
+    assert holders(cloud, both["ip"]) == {cloud.eni("n1")}
+
+
 def test_one_of_two_elsewhere_is_drift(second: Runner, cloud: Ec2) -> None:
     both = {"ip": f"{IP} {LONGER}"}
     assert second.start("n1", **both).code == OK

@@ -569,6 +569,20 @@ def test_refused_in_another_region_is_a_warning(
     assert cloud.targets() == cloud.wanted("n2")
 
 
+def test_denied_table_of_the_own_region_is_left_to_the_monitor(vip: Runner, cloud: Transit) -> None:
+    table = f"{OSAKA}/main/private-a"
+    before = cloud.targets()
+    cloud.lab.fault("ec2", "denied", action="ReplaceRoute", match={"RouteTableId": cloud.id(table)})
+    assert vip.start("n2").code == OK
+    assert cloud.targets() == cloud.wanted("n2") | {table: before[table]}
+    seen = vip.monitor("n2")
+    assert seen.code == DEGRADED
+    assert f"IAM denies ec2:ReplaceRoute on {cloud.id(table)}" in seen.reason
+    cloud.lab.clear_faults()
+    assert vip.monitor("n2").code == OK
+    assert cloud.targets() == cloud.wanted("n2")
+
+
 def test_reads_of_another_region_are_denied(vip: Runner, cloud: Transit) -> None:
     cloud.lab.fault("ec2", "denied", region=SINGAPORE)
     started = vip.start("n2")

@@ -214,7 +214,7 @@ def test_route_table_is_added_and_removed(watch: Watch) -> None:
     lab, cloud = watch.lab, Ec2(watch.lab)
     (accept,) = commands("docs/reference/route-table-vip.md", "Removing a route table")
     cloud.set_route("public", cloud.eni("n1"))
-    cloud.set_route("public", cloud.eni("n2"))
+    cloud.set_route("public", cloud.eni("client"))
     wait_for_alert(lab, "n1", "some clients not served")
     cloud.set_route("public", cloud.eni("n1"))
     check_recovered(watch)

@@ -136,17 +136,16 @@ def test_ban_that_stays_is_critical(lab: Lab) -> None:
     shell(lab, shown(lab, "no-failover", CRITICAL, "up", "no").finding("ban-left")["command"])
 
 
-def test_table_that_the_role_may_not_change(lab: Lab) -> None:
+def test_tables_that_the_role_may_not_change(lab: Lab) -> None:
     """The failed start renews the results, and so does the repair, without `ocf-aws check`."""
     active, standby = roles(lab)
-    denied = f"arn:*:ec2:*:*:route-table/{Ec2(lab).table(next(iter(Ec2(lab).targets())))}"
-    policy = [allow("ec2:*"), allow("ec2:ReplaceRoute", resource=denied, effect="Deny")]
+    policy = [allow("ec2:*"), allow("ec2:ReplaceRoute", effect="Deny")]
     lab.control.set_policy(ROLE, policy)
     try:
         shell(lab, f"crm_resource --move -r {GROUP} -N {standby}")
         now = status.wait_for(lab, active, "iam-denied")
         assert now.code == CRITICAL
-        assert denied.rpartition("/")[2] in now.finding("iam-denied")["cause"]
+        assert "rtb-" in now.finding("iam-denied")["cause"]
         until(lambda: attribute(lab, standby, "ready-vip") != "1", SETTLE_S, "ready-vip", 1)
         status.record(lab, "n1", "iam-denied")
         shell(lab, status.wait_for(lab, active, "move-left").finding("move-left")["command"])
