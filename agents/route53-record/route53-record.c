@@ -58,13 +58,14 @@ acquire(struct ocf_ctx *ctx, bool rewrite, struct err *e)
     return result;
 }
 
-/* With delete_on_stop, only Route 53 knows whether the record still exists. */
+/* With delete_on_stop, the record may be gone, unless the stop is known to have left it. */
 static int
 acquire_local(struct ocf_ctx *ctx, struct err *e)
 {
     const struct record *r = ctx->params;
 
-    return r->delete_on_stop ? err_of(e, -ERR_NOT_FOUND) : active_marker_set(ctx, e);
+    return r->delete_on_stop && !ctx->is_restart ? err_of(e, -ERR_NOT_FOUND)
+                                                 : active_marker_set(ctx, e);
 }
 
 static int

@@ -31,6 +31,7 @@
  *   known-ids KIND PLACE AGENT RESOURCE
  *                                  see vip/known_ids.h
  *   started-by-id AGENT RESOURCE   see vip/unseen_routes.h
+ *   links-here AGENT RESOURCE      see ocf/restart.h
  *   left-links AGENT RESOURCE      the links that IAM has kept a start from taking; see ocf/link.c
  *   first-monitor AGENT RESOURCE   monotonic time in ms of such a start, until the next monitor
  *   lost-routes AGENT RESOURCE     see vip/known_routes.h

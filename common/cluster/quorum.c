@@ -6,6 +6,8 @@
 #include "base/parse.h"
 #include "cluster/cib.h"
 
+#include <stdio.h>
+
 static uint64_t
 number_after(const char *text, const char *label)
 {
@@ -27,16 +29,22 @@ quorum_read(struct deadline d)
     /* On a node without quorum, the program fails but still prints the state. */
     int rc = cib_ask(argv, d, &output, &e);
     const char *text = buf_str(&output);
+    const char *ring = strstr(text, "\nRing ID:");
+    struct quorum q;
 
     if (rc < 0 && output.len == 0) {
         log_info("quorum is not known: %s", e.text);
     }
-    return (struct quorum){.is_known = strstr(text, "Flags:") != NULL,
-                           .has_two_nodes = strstr(text, "2Node") != NULL,
-                           .has_device = strstr(text, "Qdevice") != NULL,
-                           .has_tie_breaker = strstr(text, "AutoTieBreaker") != NULL,
-                           .is_blocked = strstr(text, "Activity blocked") != NULL,
-                           .votes = number_after(text, "Total votes:"),
-                           .needed = number_after(text, "\nQuorum:"),
-                           .expected = number_after(text, "Expected votes:")};
+    q = (struct quorum){.is_known = strstr(text, "Flags:") != NULL,
+                        .has_two_nodes = strstr(text, "2Node") != NULL,
+                        .has_device = strstr(text, "Qdevice") != NULL,
+                        .has_tie_breaker = strstr(text, "AutoTieBreaker") != NULL,
+                        .is_blocked = strstr(text, "Activity blocked") != NULL,
+                        .votes = number_after(text, "Total votes:"),
+                        .needed = number_after(text, "\nQuorum:"),
+                        .expected = number_after(text, "Expected votes:")};
+    if (ring != NULL && sscanf(ring, " Ring ID: %47s", q.ring_id) != 1) {
+        q.ring_id[0] = '\0';
+    }
+    return q;
 }

@@ -15,6 +15,7 @@ struct quorum {
     uint64_t votes;
     uint64_t needed;
     uint64_t expected; /* the votes of all nodes in corosync.conf; 0 in a report of 0.3.0 */
+    char ring_id[48];  /* changes whenever a node joins or leaves; "" if unknown, or in a report */
 };
 
 /*! \brief Ask corosync-quorumtool. A failure is only logged. */

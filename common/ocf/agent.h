@@ -64,7 +64,8 @@ struct ocf_agent {
 
     /*!
      * Make only the changes of acquire() that are on this host, without an answer of the API. A
-     * start calls this when a planned move returns. NULL if the agent changes nothing at AWS.
+     * start calls this when a planned move returns, and in a restart. NULL if the agent changes
+     * nothing at AWS.
      */
     int (*acquire_local)(struct ocf_ctx *ctx, struct err *e);
 
@@ -147,6 +148,8 @@ struct ocf_ctx {
     struct aws_client client;
     struct links links;
     struct buf *left_links; /* the links that this start goes on without; NULL in other actions */
+    bool has_released;      /* this stop may have released a link */
+    bool is_restart;        /* this start has proof that the links still lead here; see restart.h */
     struct err list_error;  /* why this start has read by id, or code 0; see vip/known_ids.h */
     uint64_t list_error_ms;
     enum ocf_state monitored;  /* the state that ocf_monitor() has found */

@@ -494,6 +494,11 @@ lead_away(struct ocf_ctx *ctx, enum link_change change, struct err *e)
 
     leave_denied(ctx, &b);
     for (size_t i = 0; i < b.n; i++) {
+        if (change == LINK_RELEASE &&
+            (b.calls[i].error.code == -ERR_CANCELLED ||
+             ocf_write_result(b.calls[i].error.code) != OCF_ACQUIRE_FAILED)) {
+            ctx->has_released = true;
+        }
         if (rc == 0 && b.calls[i].error.code < 0 && !b.links[i]->is_left) {
             *e = b.calls[i].error;
             rc = e->code;

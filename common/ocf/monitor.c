@@ -6,6 +6,7 @@
 #include "base/log.h"
 #include "cluster/node_attribute.h"
 #include "ocf/actions.h"
+#include "ocf/restart.h"
 
 #include <crm/common/results.h>
 #include <stdio.h>
@@ -153,6 +154,20 @@ ocf_confirm_loss(struct ocf_ctx *ctx, struct ocf_probe *p)
 
 /* --- monitor ---------------------------------------------------------------------------------- */
 
+/* If the resource is missing on this host, the probe has not asked AWS. */
+static void
+note_links(const struct ocf_ctx *ctx, const struct ocf_probe *p)
+{
+    if (p->local == OCF_INACTIVE) {
+        return;
+    }
+    if (is_lost(p) || p->unconfirmed) {
+        restart_forget(ctx);
+    } else if (p->state != OCF_UNKNOWN) {
+        restart_note_here(ctx);
+    }
+}
+
 /*
  * Tell the operator that Pacemaker restarts a lost resource, unless the user has set on-fail to
  * something else. The advice is left out if the cause would have to be cut to make room for it.
@@ -217,6 +232,7 @@ ocf_monitor(struct ocf_ctx *ctx)
     }
     if (is_active) {
         ocf_repair_links(ctx, &p);
+        note_links(ctx, &p);
     }
     if (is_active && !is_lost(&p) && !p.unconfirmed && ctx->agent->check_traffic != NULL) {
         ctx->agent->check_traffic(ctx, &p);

@@ -14,13 +14,15 @@
  *
  * A failover has no better choice than to wait for AWS. A planned move has one, because AWS still
  * leads clients to the node that the service has just left. So after SHOW_ERROR_MS of errors, the
- * start on the target fails, and the start on that node succeeds without AWS: end_move().
+ * start on the target fails, and the start on that node succeeds without AWS: end_move(). A
+ * restart on the same node counts as such a return, if restart.h has the proof.
  */
 #include "aws/http_retry.h"
 #include "base/log.h"
 #include "ocf/actions.h"
 #include "ocf/copy_guard.h"
 #include "ocf/region_guard.h"
+#include "ocf/restart.h"
 #include "ocf/rivals.h"
 
 #include <crm/common/results.h>
@@ -39,9 +41,11 @@
 #define SHOW_ERROR_MS 10000
 
 struct waiting {
-    const struct ocf_ctx *ctx;
-    uint64_t shown_ms; /* at first, when the start began */
-    bool must_wait;    /* a move cannot return without AWS, for example after a read has worked */
+    struct ocf_ctx *ctx;
+    const struct buf *last_run; /* from restart_take() */
+    uint64_t shown_ms;          /* at first, when the start began */
+    bool has_read;  /* a read may be stale, so only a restart can then do without its writes */
+    bool must_wait; /* a move cannot return without AWS, as after a read of other targets */
     enum lease_move move;
 };
 
@@ -72,8 +76,10 @@ ocf_planned_move(const struct ocf_ctx *ctx)
 static bool
 may_end_move(const struct waiting *w)
 {
-    return w != NULL &&
-           (w->move == LEASE_MOVE_AWAY || (w->move == LEASE_MOVE_BACK && !w->must_wait));
+    if (w == NULL || w->move != LEASE_MOVE_BACK) {
+        return w != NULL && w->move == LEASE_MOVE_AWAY;
+    }
+    return !w->must_wait && (w->ctx->is_restart || !w->has_read);
 }
 
 /* Returns whether to retry. `arg` is a struct waiting, or NULL for a reload. */
@@ -85,7 +91,8 @@ note_error(void *arg, const struct err *e)
     if (w != NULL && e->code < 0 &&
         deadline_now_ms(w->ctx->deadline) - w->shown_ms >= SHOW_ERROR_MS) {
         ocf_show_awaited(w->ctx, e);
-        w->move = ocf_planned_move(w->ctx);
+        w->ctx->is_restart = !w->must_wait && restart_is_proven(w->ctx, w->last_run);
+        w->move = w->ctx->is_restart ? LEASE_MOVE_BACK : ocf_planned_move(w->ctx);
         w->shown_ms = deadline_now_ms(w->ctx->deadline);
     }
     return !may_end_move(w);
@@ -235,10 +242,28 @@ note_probe(const struct ocf_ctx *ctx, struct start *s, const struct ocf_probe *p
         p->state == OCF_PROPAGATING || (p->state == OCF_UNKNOWN && s->is_propagating);
 }
 
+static void
+note_read(const struct ocf_ctx *ctx, struct waiting *w, const struct ocf_probe *p)
+{
+    if (w != NULL && p->state != OCF_UNKNOWN) {
+        w->has_read = true;
+        w->must_wait = w->must_wait || link_state(ctx, &(struct err){0}) != OCF_ACTIVE;
+    }
+}
+
+/* Return the result of act_on(), or 0 if a restart can do without the write that has failed. */
+static int
+excuse_restart(const struct ocf_ctx *ctx, const struct waiting *w, int rc)
+{
+    bool is_outage = err_class(rc) == ERR_CLASS_TRANSIENT || err_class(rc) == ERR_CLASS_THROTTLED;
+
+    return is_outage && ctx->is_restart && may_end_move(w) ? 0 : rc;
+}
+
 /* Results of end_move() and start_until_active(), besides 0 and errors. */
 enum { STARTED_WITHOUT_AWS = 1, KEEP_WAITING };
 
-/* End a start of a planned move, whose last request has failed. */
+/* End a start of a planned move or a restart, whose last request has failed. */
 static int
 end_move(struct ocf_ctx *ctx, struct waiting *w, const struct start *s, struct err *why)
 {
@@ -286,10 +311,8 @@ start_until_active(struct ocf_ctx *ctx, struct waiting *w, struct err *why)
             /* The AWS client has already retried the throttled call until the time ran out. */
             return end_waiting(ctx, &s, -ERR_DEADLINE, why);
         }
-        if (w != NULL && p.state != OCF_UNKNOWN) {
-            w->must_wait = true;
-        }
-        TRY(act_on(ctx, &s, &p, why));
+        note_read(ctx, w, &p);
+        TRY(excuse_restart(ctx, w, act_on(ctx, &s, &p, why)));
         if (!note_error(w, p.state == OCF_UNKNOWN ? why : &s.last_error) &&
             (p.state == OCF_UNKNOWN || s.last_error.code < 0) &&
             (rc = end_move(ctx, w, &s, why)) != KEEP_WAITING) {
@@ -339,10 +362,12 @@ ocf_start(struct ocf_ctx *ctx)
 {
     struct err why = {0};
     uint64_t begun_ms = deadline_now_ms(ctx->deadline);
-    struct waiting w = {.ctx = ctx, .shown_ms = begun_ms};
+    OCF_BUF struct buf last_run = BUF_INIT(CACHE_ENTRY_MAX);
+    struct waiting w = {.ctx = ctx, .last_run = &last_run, .shown_ms = begun_ms};
     OCF_BUF struct buf left = BUF_INIT(CACHE_ENTRY_MAX);
     int rc = 0;
 
+    restart_take(ctx, &last_run);
     http_retry_watch(note_error, &w);
     ctx->left_links = &left;
     rc = start_until_active(ctx, &w, &why);
@@ -351,6 +376,9 @@ ocf_start(struct ocf_ctx *ctx)
     if (rc < 0) {
         report_failure(ctx, rc == -ERR_DEADLINE && w.move != LEASE_MOVE_AWAY, &why);
         return result_exit_code_of_error(rc == -ERR_DEADLINE || why.code == 0 ? rc : why.code);
+    }
+    if (rc != STARTED_WITHOUT_AWS || ctx->is_restart) {
+        restart_note_here(ctx);
     }
     if (rc != STARTED_WITHOUT_AWS) {
         if (left.len > 0) {

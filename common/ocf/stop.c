@@ -5,6 +5,7 @@
  */
 #include "base/log.h"
 #include "ocf/actions.h"
+#include "ocf/restart.h"
 
 #include <crm/common/results.h>
 
@@ -53,6 +54,7 @@ ocf_stop(struct ocf_ctx *ctx)
         ocf_warn(ctx, "stopped; next start updates AWS", &e);
     }
     ctx->deadline = whole;
+    restart_note_stop(ctx);
     ocf_follow_connections(ctx);
     ocf_entry_drop(ctx, OCF_PARAMS_KEY);
     if (is_blind) {

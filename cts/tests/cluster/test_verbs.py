@@ -202,6 +202,8 @@ def test_service_that_could_not_start_again_is_not_stopped(operator):
         status.wait_for(operator.lab, active, "monitor-cannot-tell")
         assert "may not start again" in operator.verb(active, "stop", "shop", code=REFUSED)
         operator.verb(active, "stop", "shop", "--force")
+        # New probes end the proof with which a restart on the same node does without AWS.
+        operator.run(active, "crm_resource", "--refresh", "--resource", "shop")
         start = operator.lab.command(active, "ocf-aws", "start", "shop")
         with subprocess.Popen(start, stdout=subprocess.PIPE, text=True) as starting:
             assert any("[start-waits]" in line for line in starting.stdout)
