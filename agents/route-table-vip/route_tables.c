@@ -12,15 +12,20 @@ enum fault { FAULT_NONE, FAULT_NO_ROUTE, FAULT_LOST_ROUTE, FAULT_NO_TABLE, FAULT
 
 #define FOREIGN_ADVICE "set route_tables"
 
-/* Add a link for a missing route. `table_id` is "" if no table of the VPC has the route. */
+/*
+ * Add a link for a missing route. `table_id` is "" if no table of the VPC has the route. A start
+ * does without the route if the destination has another one, whose clients can still be served.
+ */
 static void
-add_missing(struct ocf_ctx *ctx, const char *table_id, const struct addr *destination)
+add_missing(struct ocf_ctx *ctx, const char *table_id, const struct addr *destination,
+            bool has_other_route)
 {
     const struct route_table_vip *p = ctx->params;
     struct link l = route_link(table_id, destination, p->nic.eni_id);
 
     l.manual = !p->routes.create_routes || table_id[0] == '\0';
-    l.index = l.manual ? FAULT_NO_ROUTE : FAULT_NONE;
+    l.is_left = l.manual && has_other_route && ctx->left_links != NULL;
+    l.index = l.manual && !l.is_left ? FAULT_NO_ROUTE : FAULT_NONE;
     route_add_link(ctx, &l, NULL);
 }
 
@@ -59,7 +64,11 @@ add_routes(struct ocf_ctx *ctx, const struct ec2_route_tables *all, const struct
 {
     const struct route_table_vip *p = ctx->params;
     size_t n_before = ctx->links.n;
+    bool has_route = false;
 
+    for (size_t i = 0; i < all->n; i++) {
+        has_route = has_route || ec2_find_route(&all->tables[i], destination) != NULL;
+    }
     for (size_t i = 0; i < all->n; i++) {
         const struct ec2_route *route = ec2_find_route(&all->tables[i], destination);
         struct link l = route_link(all->tables[i].id, destination, p->nic.eni_id);
@@ -68,12 +77,12 @@ add_routes(struct ocf_ctx *ctx, const struct ec2_route_tables *all, const struct
             route_add_link(ctx, &l, route);
             known_routes_add(found, ctx->client.session.region, l.container, destination);
         } else if (p->route_tables.n > 0) {
-            add_missing(ctx, l.container, destination);
+            add_missing(ctx, l.container, destination, has_route);
         }
     }
     add_foreign(ctx, destination, ctx->links.n > n_before, found);
     if (ctx->links.n == n_before) {
-        add_missing(ctx, "", destination);
+        add_missing(ctx, "", destination, false);
     }
 }
 
@@ -106,8 +115,8 @@ add_lost_routes(struct ocf_ctx *ctx, const char *eni_id, const struct buf *found
 
 /*
  * Report that a table named in route_tables does not exist. A monitor merely reports the resource
- * as degraded, because clients that use the other tables still reach the service. A start reports a
- * configuration error for all nodes, because AWS never reuses the id of a deleted table.
+ * as degraded, because clients that use the other tables still reach the service. A start that has
+ * no table left reports a configuration error for all nodes, because AWS never reuses an id.
  */
 static int
 report_no_table(struct ocf_ctx *ctx, struct err *e)
@@ -121,6 +130,28 @@ report_no_table(struct ocf_ctx *ctx, struct err *e)
     e->code = -ERR_PARAM;
     e->may_be_stale = true;
     return err_prefix(e, "route_tables");
+}
+
+/* Read the tables that route_tables names. A start does without deleted ones, if any is left. */
+static int
+read_named_tables(struct ocf_ctx *ctx, struct ec2_table_query query, struct ec2_route_tables *ret,
+                  struct err *e)
+{
+    struct route_table_vip *p = ctx->params;
+    int rc = ec2_describe_route_tables(&ctx->client.session, &query, ret, ctx->deadline, e);
+
+    p->no_table = (struct err){0};
+    if (rc != -ERR_NOT_FOUND || query.n_ids == 1 || ctx->left_links == NULL) {
+        return rc;
+    }
+    p->no_table = *e;
+    *e = (struct err){0};
+    query.skips_deleted = true;
+    TRY(ec2_describe_route_tables(&ctx->client.session, &query, ret, ctx->deadline, e));
+    if (ret->n == 0) {
+        *e = p->no_table;
+    }
+    return e->code;
 }
 
 /* Search the VPC for the routes, and leave out foreign ones. Returns 0, READ_BY_ID or an error. */
@@ -159,7 +190,7 @@ read_routes(struct ocf_ctx *ctx, struct err *e)
     query.n_destinations = destinations.n;
     TRY(ocf_nic(ctx, p->vip.interface, &p->nic, e));
     TRY(ocf_aws(ctx, &aws, e));
-    rc = query.n_ids > 0 ? ec2_describe_route_tables(aws, &query, &tables, ctx->deadline, e)
+    rc = query.n_ids > 0 ? read_named_tables(ctx, query, &tables, e)
                          : find_own_routes(ctx, &query, &tables, e);
     if (rc < 0) {
         return rc == -ERR_NOT_FOUND ? report_no_table(ctx, e) : rc;
@@ -229,6 +260,17 @@ route_tables_warn(const struct ocf_ctx *ctx)
 {
     const struct route_table_vip *p = ctx->params;
 
+    if (p->no_table.code < 0) {
+        ocf_warn(ctx, OCF_NOT_COMPLETED, &p->no_table);
+    }
+    for (const struct link *l = ctx->links.items; l < ctx->links.items + ctx->links.n; l++) {
+        struct err e = {0};
+
+        if (l->is_left && l->manual) {
+            (void)report_no_route(l, &e);
+            ocf_warn(ctx, OCF_NOT_COMPLETED, &e);
+        }
+    }
     foreign_routes_warn(ctx, &p->foreign,
                         "set route_tables to only the tables that must lead to the active node");
 }

@@ -90,7 +90,7 @@ link_add(struct ocf_ctx *ctx, const struct link *l, const char *format, ...)
         no_memory();
     }
     va_end(args);
-    copy.is_left = link_is_listed(ctx->left_links, l);
+    copy.is_left = l->is_left || link_is_listed(ctx->left_links, l);
     ARRAY_PUSH(&ctx->links.items, &ctx->links.n, &copy);
 }
 

@@ -33,7 +33,7 @@ struct link {
     bool evict_first;   /* the link must be removed from the other node before it is taken */
     bool indirect;      /* leads to a VPC, so it does not show which node is active */
     bool deferrable;    /* in another region, so a failed call does not fail a start */
-    bool is_left;       /* IAM denies its change, and this start goes on without it; see rule 13 */
+    bool is_left;       /* this start cannot take the link, and goes on without it; see rule 13 */
 
     /* How a wrong link affects clients. If it is not set, some clients count as lost. */
     enum clients clients;

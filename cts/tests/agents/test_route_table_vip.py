@@ -328,6 +328,26 @@ def test_missing_route_names_the_command(vip: Runner, cloud: Ec2) -> None:
     assert (cloud.targets(), cloud.has("n2")) == ({"private-a": cloud.eni("n1")}, False)
 
 
+def test_start_does_without_a_named_table_that_lacks_the_route(vip: Runner, cloud: Ec2) -> None:
+    cloud.change_route("Delete", "private-c")
+    named = {"route_tables": " ".join(map(cloud.table, TABLES))}
+    started = vip.start("n2", **named)
+    assert started.code == OK
+    assert f"aws ec2 create-route --route-table-id {cloud.table('private-c')}" in started.stderr
+    assert (cloud.targets(), cloud.has("n2")) == ({"private-a": cloud.eni("n2")}, True)
+    assert vip.monitor("n2", **named).code == DEGRADED
+
+
+def test_start_does_without_a_named_table_that_was_deleted(vip: Runner, cloud: Ec2) -> None:
+    gone = "rtb-0123456789abcdef0"
+    assert vip.start("n2", route_tables=f"{gone} rtb-0fedcba9876543210").code == WRONG
+    named = {"route_tables": " ".join([gone, *map(cloud.table, TABLES)])}
+    started = vip.start("n2", **named)
+    assert (started.code, cloud.owners()) == (OK, {"n2"})
+    assert gone in started.stderr
+    assert vip.monitor("n2", **named).code == DEGRADED
+
+
 def test_no_route_anywhere_is_wrong_everywhere(vip: Runner, cloud: Ec2) -> None:
     _all_deleted(cloud)
     failed = vip.start("n1")
