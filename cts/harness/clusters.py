@@ -159,3 +159,12 @@ def wait_all_online(lab: Lab, cluster: str | None = None, seconds: float = IDLE_
             return False
 
     until(are_online, seconds, "all nodes to be online", 0.5)
+
+
+def in_maintenance(lab: Lab, node: str) -> dict[str, str]:
+    """Return the environment in which Pacemaker's tools on a node without a cluster see one in
+    maintenance mode.
+    """
+    script = "cibadmin --empty >$CIB_file; crm_attribute --name maintenance-mode --update true"
+    lab.exec(node, "env", "CIB_file=/tmp/maintenance.xml", "sh", "-ec", script)
+    return {"CIB_file": "/tmp/maintenance.xml"}

@@ -1310,6 +1310,22 @@ ocf_monitor_repairs_nothing_where_it_is_kept_stopped(void **state)
     assert_int_equal(the.n_acquires, 0);
 }
 
+static void
+ocf_monitor_repairs_nothing_while_the_cluster_does_not_answer(void **state)
+{
+    static const char *const scripts[] = {"exit 124", "echo no XML", "kill -9 $$"};
+
+    (void)state;
+    the.local = OCF_ACTIVE;
+    the.probes[0] = (struct answer){OCF_DEGRADED, -ERR_NOT_FOUND, "in part"};
+    assert_int_equal(setenv("OCF_RESKEY_on_drift", "repair", 1), 0);
+    for (size_t i = 0; i < ARRAY_LEN(scripts); i++) {
+        fake_program("crm_mon", scripts[i]);
+        assert_int_equal(run(&keeps_all, "monitor", "30000"), PCMK_OCF_DEGRADED);
+        assert_int_equal(the.n_acquires, 0);
+    }
+}
+
 /* A read that lags behind the repair is no loss, and an answer that was lost no failure of it. */
 static void
 ocf_monitor_looks_again_after_a_repair(void **state)
@@ -1690,6 +1706,7 @@ main(void)
         TEST(ocf_validation_ends_before_the_last_second),
         TEST(ocf_reload_does_not_wait_long_for_a_silent_aws),
         TEST(ocf_monitor_repairs_nothing_where_it_is_kept_stopped),
+        TEST(ocf_monitor_repairs_nothing_while_the_cluster_does_not_answer),
         TEST(ocf_monitor_looks_again_after_a_repair),
         TEST(ocf_warn_is_one_line_with_advice),
         TEST(ocf_aws_asks_for_the_region_once),

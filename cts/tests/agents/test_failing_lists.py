@@ -5,6 +5,7 @@ from collections.abc import Callable, Iterator
 
 import pytest
 from harness.agent_runner import INTERVAL_MS, Runner
+from harness.clusters import in_maintenance
 from harness.ec2 import ROUTE, Ec2
 from harness.lab_names import lab_name
 from harness.ocf import DEGRADED, FAILED, OK
@@ -91,6 +92,7 @@ def test_monitor_moves_only_the_route_that_the_start_has_missed(cloud: Ec2, agen
     take_over(vip)
     cloud.set_route("private-c", old)
 
+    assert cloud.writes(vip.monitor("n2", environment=in_maintenance(cloud.lab, "n2"))) == []
     cloud.lab.fault("ec2", "denied", action="ReplaceRoute", count=1)
     assert "takeover not completed" in vip.monitor("n2").stderr
     assert vip.monitor("n2").code == DEGRADED

@@ -9,6 +9,7 @@ from typing import Any
 
 import pytest
 from harness.agent_runner import RSCTMP, Outcome, Runner
+from harness.clusters import in_maintenance
 from harness.ec2 import ROUTE6
 from harness.lab_names import lab_name
 from harness.ocf import DEGRADED, FAILED, NOT_RUNNING, OK, SHORT_MS
@@ -219,6 +220,12 @@ def half_done(vip: Runner, cloud: Transit) -> Runner:
     check_warning(vip.start("n2"), SINGAPORE)
     cloud.lab.clear_faults()
     return vip
+
+
+def test_deferred_writes_wait_for_the_end_of_maintenance(half_done: Runner, cloud: Transit) -> None:
+    seen = half_done.monitor("n2", environment=in_maintenance(cloud.lab, "n2"))
+    assert (seen.code, cloud.writes(seen)) == (DEGRADED, [])
+    check_finished(half_done, cloud, "n2", 2)
 
 
 def test_failed_writes_are_repeated_later(half_done: Runner, cloud: Transit) -> None:
