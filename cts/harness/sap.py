@@ -67,10 +67,11 @@ def add_directory(lab: Lab, path: str) -> None:
 def add_hana_hook(lab: Lab) -> None:
     """Give each node a global.ini that names the hook for the replication."""
     add_directory(lab, "/usr/sap")
+    directory = f"/usr/sap/{SID}/SYS/global/hdb/custom/config"
+    script = 'mkdir -p "$0"; printf %s "$1" >"$0/global.ini"; sync -f "$0"'
+    hook = "[ha_dr_provider_saphanasr]\nprovider = SAPHanaSR\n"
     for node in lab.topology.nodes:
-        settings = lab.files.node(node) / f"srv/sap/{SID}/SYS/global/hdb/custom/config/global.ini"
-        settings.parent.mkdir(parents=True)
-        settings.write_text("[ha_dr_provider_saphanasr]\nprovider = SAPHanaSR\n")
+        lab.exec(node, "sh", "-ec", script, directory, hook)
 
 
 def install(lab: Lab) -> None:
