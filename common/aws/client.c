@@ -10,6 +10,9 @@
 
 #include <stdio.h>
 
+/* For programs without the parameter api_timeout, such as ocf-aws and instance-health. */
+#define AWS_API_TIMEOUT_MS 5000
+
 /* --- HTTP and instance metadata -------------------------------------------------------------- */
 
 int
@@ -109,7 +112,7 @@ aws_client_session(struct aws_client *c, struct deadline d, struct aws_session *
             .endpoint_url = p->endpoint_url,
             .cache = c->cache,
             .recorder = &c->recorder,
-            .attempt_ms = p->api_timeout_ms,
+            .attempt_ms = p->api_timeout_ms > 0 ? p->api_timeout_ms : AWS_API_TIMEOUT_MS,
             .skew_s = clock_skew_get(c->cache, d),
         };
         init_credentials(c, &c->credentials, aws_role_of(&p->role_arn, c->session.region));

@@ -8,9 +8,8 @@
 #include <limits.h>
 #include <stdio.h>
 
-#define API_TIMEOUT_MS 5000
-#define SECRET_MAX     4096
-#define SECRETS        "/var/lib/pacemaker/lrm/secrets"
+#define SECRET_MAX 4096
+#define SECRETS    "/var/lib/pacemaker/lrm/secrets"
 
 /* Return a parameter, or NULL if it is unset. Source: cibsecret(8). */
 static const char *
@@ -70,7 +69,6 @@ device_client_new(const struct xml_node *device, const struct aws_client *caller
 {
     struct device_client *c = NEW(struct device_client, 1);
     struct aws_options *o = &c->options;
-    uint64_t timeout_ms = cib_duration_ms(cib_parameter(device, "api_timeout"));
 
     c->device = device;
     c->region = parameter(c, "region");
@@ -85,7 +83,7 @@ device_client_new(const struct xml_node *device, const struct aws_client *caller
     o->metadata_url = parameter(c, "metadata_url");
     o->proxy = parameter(c, "proxy");
     o->ca_file = parameter(c, "ca_file");
-    o->api_timeout_ms = timeout_ms > 0 ? timeout_ms : API_TIMEOUT_MS;
+    o->api_timeout_ms = cib_duration_ms(cib_parameter(device, "api_timeout"));
     read_roles(c);
     if (cib_is(device, "type", "fence_aws")) {
         o->profile = o->profile == NULL && o->access_key == NULL ? profile_of_boto3() : o->profile;

@@ -58,6 +58,7 @@ static const char *record_of_n2 = "";
 static const char *
 try_devices(struct fake *f, const char *devices, bool is_fresh)
 {
+    static const struct aws_params of_ocf_aws = {.client.metadata_url = FAKE_IMDS};
     OCF_CLEANUP(cib_done) struct cib c;
     FAKE_INSTANCE ctx;
     struct err e = {0};
@@ -75,6 +76,8 @@ try_devices(struct fake *f, const char *devices, bool is_fresh)
     fake_program("crmadmin", "exit 0");
     fake_program("crm_attribute", "exit 0");
     fake_instance_init(f, &ctx, NULL);
+    fake_instance_set_params(&ctx, &of_ocf_aws);
+    ctx.client.session = (struct aws_session){0};
     fake_env("AWS_EC2_METADATA_SERVICE_ENDPOINT", FAKE_IMDS);
     fake_env("AWS_ACCESS_KEY_ID", FAKE_KEY_ID);
     fake_env("AWS_SECRET_ACCESS_KEY", FAKE_SECRET);
@@ -474,6 +477,7 @@ node_without_a_device_records_and_checks_itself(void **state)
     struct fake *f = *state;
 
     FAKE_SCRIPT(f, IMDS_GIVES_TOKEN, IMDS_GIVES("/latest/meta-data/instance-id", I2),
+                IMDS_GIVES("/latest/meta-data/placement/region", FAKE_REGION),
                 {.body = "Action=DescribeInstances",
                  .status = 403,
                  .answer = FAKE_EC2_ERROR("UnauthorizedOperation", "m")},
@@ -485,6 +489,7 @@ node_without_a_device_records_and_checks_itself(void **state)
     assert_string_equal(exit_reason, "");
     assert_non_null(strstr(try_devices(f, address, true), "WARNING: n2 can hibernate"));
     assert_non_null(strstr(fake_program_arguments(), "--name=ec2-instance\n--update=" I2));
+    assert_int_equal(f->requests[f->n_requests - 1].attempt_ms, 5000);
     cmap = CMAP;
 }
 
