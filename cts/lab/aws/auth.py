@@ -311,23 +311,20 @@ def _check_signed_headers(request: Request, signed: list[str]) -> None:
 
 _TGW_TABLE = {"TransitGatewayRouteTableId": "transit-gateway-route-table"}
 _TGW_ROUTE = {**_TGW_TABLE, "TransitGatewayAttachmentId": "transit-gateway-attachment"}
+_INTERFACE = {"NetworkInterfaceId": "network-interface", "InstanceId": "instance"}
 # EC2 actions with resource-level permissions: the parameters that name the resources.
 _EC2_RESOURCES = {
     "ReplaceRoute": {"RouteTableId": "route-table"},
     "CreateRoute": {"RouteTableId": "route-table"},
     "DeleteRoute": {"RouteTableId": "route-table"},
-    "ModifyNetworkInterfaceAttribute": {"NetworkInterfaceId": "network-interface"},
+    "ModifyNetworkInterfaceAttribute": _INTERFACE,
     "DescribeInstanceAttribute": {"InstanceId": "instance"},
     "ModifyInstanceAttribute": {"InstanceId": "instance"},
     "AssignPrivateIpAddresses": {"NetworkInterfaceId": "network-interface"},
     "UnassignPrivateIpAddresses": {"NetworkInterfaceId": "network-interface"},
     "AssignIpv6Addresses": {"NetworkInterfaceId": "network-interface"},
     "UnassignIpv6Addresses": {"NetworkInterfaceId": "network-interface"},
-    "AssociateAddress": {
-        "AllocationId": "elastic-ip",
-        "NetworkInterfaceId": "network-interface",
-        "InstanceId": "instance",
-    },
+    "AssociateAddress": {"AllocationId": "elastic-ip", **_INTERFACE},
     "DisassociateAddress": {"AllocationId": "elastic-ip"},
     "ReleaseAddress": {"AllocationId": "elastic-ip"},
     "StartInstances": {"InstanceId": "instance"},
@@ -405,6 +402,15 @@ class Authorizer:
             if service == "ec2":
                 params = addresses.named(self._cloud.backend("ec2", region), action, params)
             return _resources(service, region, action, params, path, owner)
+
+    def with_instance(self, region: str, params: dict[str, str]) -> dict[str, str]:
+        """Return the parameters of a request to EC2 with the instance of the interface they name."""
+        with self._cloud.lock:
+            interface = self._cloud.backend("ec2", region).enis.get(
+                params.get("NetworkInterfaceId")
+            )
+            instance = interface and interface.instance
+            return params | {"InstanceId": instance.id} if instance else params
 
     def require(
         self, principal: Principal, action: str, resources: list[str], context: policy.Context

@@ -335,8 +335,10 @@ class Gateway:
             keys |= records.condition_keys(batch)
         if "PermissionsBoundary" in call.params:
             keys["iam:permissionsboundary"] = call.params["PermissionsBoundary"]
-        authorizer, path = self._context.authorizer, call.request.path
-        resources = authorizer.resources(call.service, call.region, call.action, call.params, path)
+        authorizer, path, params = self._context.authorizer, call.request.path, call.params
+        if call.service == "ec2" and self._settings.checks_instances:
+            params = authorizer.with_instance(call.region, params)
+        resources = authorizer.resources(call.service, call.region, call.action, params, path)
         authorizer.require(caller, f"{call.service}:{call.action}", resources, keys)
 
     def _read(self, call: Call, account: str) -> tuple[int, list[tuple[str, str]], bytes]:

@@ -24,6 +24,9 @@ class Settings:
     association_delay_s: float = 0.0
     address_delay_s: float = 0.0
     balancer_delay_s: float = 0.0
+    # Whether a call that changes an interface needs the permission on its instance too. AWS's
+    # reference lists that type of resource, but does not say when EC2 checks it.
+    checks_instances: bool = True
     page_token_s: float = 3600.0  # lifetime of EC2's NextToken
     more_routes: int = 0  # see lab.aws.pages.with_more_routes()
     # How long an instance is "stopping", which is the time its OS has to shut down; the same with

@@ -30,6 +30,7 @@ NOTES = {"disk-restore-unnoticed", "disk-without-secret"}
 def operator():
     old, scenario = release.package(release.FOURTH), SCENARIOS["three-zones"](2)
     with formed(lab_name("olddisk"), scenario, DRAWN, machines=True, package=old) as lab:
+        lab.control.settings(checks_instances=False)  # the policy of that release names none
         operator = Operator(lab)
         operator.write_files("db", *OPTIONS)
         operator.run_aws("db")

@@ -35,6 +35,7 @@ def test_each_verb_after_an_upgrade(agents):
     drawn = setup.draw()
     with verbs.formed("verbsupgrade", drawn, agents=agents) as operator:
         lab = operator.lab
+        lab.control.settings(checks_instances=False)  # the policy of that release names none
         for node in operator.nodes:
             release.cover(lab, node, released)
         known = tuple(option for option in OWN.options if not option.startswith("--ready"))

@@ -269,11 +269,15 @@ def test_interface_shows_its_addresses(aws: Aws, ec2: Calls) -> None:
     assert ec2.interface("n2")["Association"]["PublicIp"] == OTHER
 
 
-def test_permission_is_by_address_and_interface(aws: Aws, ec2: Calls) -> None:
+def test_permission_is_by_address_interface_and_instance(aws: Aws, ec2: Calls) -> None:
     arn = f"arn:aws:ec2:{REGION}:{ACCOUNT}"
     web, eni = f"{arn}:elastic-ip/{ec2.ids[WEB]}", f"{arn}:network-interface/*"
     changes = ("ec2:AssociateAddress", "ec2:DisassociateAddress")
     aws.control.set_policy(ROLE, [allow("ec2:Describe*"), allow(*changes, resource=[web, eni])])
+    with refused("UnauthorizedOperation", 403, "instance/"):
+        ec2.associate(WEB, "n1")
+    allowed = allow(*changes, resource=[web, eni, f"{arn}:instance/*"])
+    aws.control.set_policy(ROLE, [allow("ec2:Describe*"), allowed])
     association = ec2.associate(WEB, "n1")
     ec2.client.associate_address(PublicIp=WEB, NetworkInterfaceId=aws.eni("n1"))
     other = ec2.address(OTHER)["AssociationId"]
