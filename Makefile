@@ -556,7 +556,8 @@ check-quick: deps
 	$(SUBMAKE) tests all
 	$(CHECK) --mark "not long" --only "$(QUICK)" $(PYTEST) $(TESTS)
 
-check-long: deps
+check-long:
+	cts/deps iam
 	$(SUBMAKE) tests all
 	$(MAKE) --no-print-directory fuzz-build
 	$(CHECK) --mark "long and not manual and not machines" $(PYTEST)

@@ -38,6 +38,11 @@ jobs:
       - run: |
           micromamba create -y -p /opt/python -c conda-forge "python=$(cat .python-version)"
           echo PYTHON=/opt/python/bin/python3 >>"$GITHUB_ENV"
+      # The slow tests have an evaluator of IAM policies from npm.
+      - if: github.event_name == 'schedule'
+        run: |
+          micromamba create -y -p /opt/node -c conda-forge nodejs=26
+          echo /opt/node/bin >>"$GITHUB_PATH"
       - if: github.event_name != 'schedule'
         run: .ci/run
       - if: github.event_name == 'schedule'

@@ -68,6 +68,7 @@ class Call:
     action: str = ""
     params: dict[str, str] = field(default_factory=dict)
     logged: dict[str, str] = field(default_factory=dict)  # as sent; checks may change `params`
+    conditions: dict[str, Any] = field(default_factory=dict)  # the condition keys for IAM
     authorization: auth.Authorization | None = None
     request_id: str = field(default_factory=lambda: str(uuid.uuid4()))
     code: str | None = None
@@ -139,6 +140,8 @@ class Gateway:
             service=call.service or None,
             action=call.action or None,
             parameters=call.logged,
+            path=request.path,
+            conditions=call.conditions,
             quota=call.quota if call.service else None,
             status=reply.status if reply.delivery in ("whole", "reset") else 0,
             code=call.code,
@@ -335,6 +338,7 @@ class Gateway:
             keys |= records.condition_keys(batch)
         if "PermissionsBoundary" in call.params:
             keys["iam:permissionsboundary"] = call.params["PermissionsBoundary"]
+        call.conditions = keys
         authorizer, path, params = self._context.authorizer, call.request.path, call.params
         if call.service == "ec2" and self._settings.checks_instances:
             params = authorizer.with_instance(call.region, params)

@@ -33,6 +33,7 @@ PROGRAMS = {
         *) mkdir -p "$4/bin" && cp "$STATE/pip" "$STATE/python" "$4/bin" ;;
         esac""",
     "pip": 'echo "$4" >>"$STATE/installed" && touch "${0%/*}/aws"',
+    "npm": 'echo "npm-$1" >>"$STATE/installed"',
 }
 
 
@@ -53,7 +54,7 @@ def top(tmp_path: Path) -> Path:
     return tmp_path
 
 
-def deps(top: Path, unknown: str = "", python: str = "python") -> str:
+def deps(top: Path, unknown: str = "", python: str = "python", argument: str = "") -> str:
     """Run the copy; returns its output."""
     # The script writes into /usr/sbin, so it gets an empty one.
     private = (
@@ -61,7 +62,7 @@ def deps(top: Path, unknown: str = "", python: str = "python") -> str:
     )
     variables = {"STATE": str(top), "UNKNOWN": unknown, "PYTHON": str(top / python)}
     return subprocess.check_output(
-        ["unshare", "--mount", "sh", "-c", private],
+        ["unshare", "--mount", "sh", "-c", f"{private} {argument}"],
         cwd=top,
         env=variables | {"PATH": f"{top}:{os.defpath}"},
         stderr=subprocess.STDOUT,
@@ -87,6 +88,17 @@ def test_packages_are_installed_once(top: Path, unknown: str, wanted: str) -> No
     assert "pacemaker" in installed
     assert (top / ".venv/awscli/for-nodes/aws").exists() == ("awscli" in unknown)
     assert deps(top, unknown) == "deps: complete\n"
+
+
+def test_iam_evaluator_is_installed_once_for_each_lock_file(top: Path) -> None:
+    folder = "cts/harness/iam_evaluator"
+    lock = shutil.copytree(REPOSITORY / folder, top / folder) / "package-lock.json"
+    assert "://" not in lock.read_text(), "the user's npm chooses the registry"
+    for installed in (1, 2):
+        deps(top, argument="iam")
+        assert deps(top, argument="iam") == "deps: complete\n"
+        assert (top / "installed").read_text().count("npm-ci") == installed
+        lock.write_text("{}")
 
 
 def test_environment_of_an_older_python_is_made_again(top: Path) -> None:
