@@ -260,8 +260,11 @@ def check_policy(operator, name):
     lab = operator.lab
     policy = json.loads(lab.exec(operator.desk, "cat", f"{setup.HOME}/{name}/policy.json").stdout)
     for statement in policy["Statement"]:
-        is_reading = all(action.startswith("ec2:Describe") for action in statement["Action"])
-        assert is_reading or "*" not in "".join(statement["Resource"])
+        is_reading = all(":Describe" in action for action in statement["Action"])
+        # EC2 may check these beside the instance. They allow the start of no other instance.
+        beside = ("arn:aws:license-manager:", "arn:aws:resource-groups:")
+        objects = [arn for arn in statement["Resource"] if not arn.startswith(beside)]
+        assert is_reading or "*" not in "".join(objects)
     stop = ["aws", "ec2", "stop-instances", "--dry-run", "--region", REGION, "--instance-ids"]
     first, other = operator.nodes
     for victim, answer in ((other, "DryRunOperation"), ("client", "UnauthorizedOperation")):
