@@ -43,6 +43,7 @@ def during(lab: Lab, begin: str, end: str) -> Iterator[None]:
 @pytest.fixture(scope="module")
 def lab(agents: Path) -> Iterator[Lab]:
     with logged_lab(lab_name("changes"), agents=agents) as lab:
+        Ec2(lab).set_check(Ec2(lab).eni("n1"), False)  # a monitor remembers it for a minute
         shell(
             lab,
             f"""pcs resource create vip ocf:aws:route-table-vip ip={VIP} {RARELY} \\
@@ -213,6 +214,7 @@ def test_route_of_another_resource_stays(cloud: Ec2, vip: Runner) -> None:
     create = f"""pcs resource create other ocf:aws:route-table-vip {routes} {RARELY} --disabled --force
                  pcs constraint location other avoids n1
                  pcs resource enable other"""
+    cloud.set_route(TABLE, cloud.eni("n2"))  # its start would not take the route from n1
     with during(lab, create, "pcs resource delete other"):
         assert started_on(lab, "other") == "n2"
         assert_only_reported(cloud, vip)

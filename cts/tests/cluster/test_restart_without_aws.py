@@ -39,7 +39,13 @@ def lab(agents: Path) -> Iterator[Lab]:
             cloud.set_check(cloud.eni(node), False)
         vpc = {"VPCRegion": REGION, "VPCId": cloud.vpc()}
         lab.control.aws(
-            REGION, "route53", "CreateHostedZone", Name=ZONE, CallerReference="1", VPC=vpc
+            REGION,
+            "route53",
+            "CreateHostedZone",
+            Name=ZONE,
+            CallerReference="1",
+            VPC=vpc,
+            HostedZoneConfig={"PrivateZone": True},
         )
         yield lab
 
