@@ -67,6 +67,7 @@ wal_end_from() {
 # Prints the end of the last record on disk. A database that has been restarted does not report it, and
 # a stopped one cannot. The WAL has no gap after the last checkpoint, but a rewind may not have copied that.
 wal_end() {
+    [ -x "$programs/pg_waldump" ] || fail "There is no $programs/pg_waldump. Install it; Red Hat has it in postgresql-contrib."
     _end=$(wal_end_from "$(control "Latest checkpoint's REDO WAL file")") || exit
     [ -n "$_end" ] || _end=$(wal_end_from '') || exit
     [ -n "$_end" ] || fail "$programs/pg_waldump finds no record in $data/pg_wal"
