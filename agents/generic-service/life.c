@@ -21,7 +21,8 @@ enum {
     IS_DELEGATED = 4,
     WAS_OPEN = 8,
     IS_DOUBTFUL = 64,
-    HAD_CLIENT = 128,
+    IS_IN_ENGINE = 128,
+    HAS_LEFT_CLIENT = 256,
 };
 
 /* --- the record ------------------------------------------------------------------------------- */
@@ -68,7 +69,8 @@ life_load(const struct ocf_ctx *ctx, struct life *ret)
         *ret = (struct life){.phase = n[0] == LIFE_STARTING ? LIFE_STARTING : LIFE_RUNNING,
                              .had_own = (n[1] & HAD_OWN) != 0,
                              .had_outside = (n[1] & HAD_OUTSIDE) != 0,
-                             .had_client = (n[1] & HAD_CLIENT) != 0,
+                             .is_in_engine = (n[1] & IS_IN_ENGINE) != 0,
+                             .has_left_client = (n[1] & HAS_LEFT_CLIENT) != 0,
                              .is_delegated = (n[1] & IS_DELEGATED) != 0,
                              .is_doubtful = (n[1] & IS_DOUBTFUL) != 0,
                              .trial = (enum life_trial)(n[1] & (TRIAL_FAILED | TRIAL_PASSED)),
@@ -99,8 +101,8 @@ life_save(const struct ocf_ctx *ctx, const struct life *l)
     OCF_BUF struct buf text = BUF_INIT(CACHE_ENTRY_MAX);
     int flags = (l->had_own ? HAD_OWN : 0) | (l->had_outside ? HAD_OUTSIDE : 0) |
                 (l->is_delegated ? IS_DELEGATED : 0) | (l->was_open ? WAS_OPEN : 0) |
-                (l->is_doubtful ? IS_DOUBTFUL : 0) | (l->had_client ? HAD_CLIENT : 0) |
-                (int)l->trial;
+                (l->is_doubtful ? IS_DOUBTFUL : 0) | (l->is_in_engine ? IS_IN_ENGINE : 0) |
+                (l->has_left_client ? HAS_LEFT_CLIENT : 0) | (int)l->trial;
 
     write_line(&text, (const uint64_t[]){l->phase, (uint64_t)flags, l->start_ticks, l->sockets});
     for (size_t i = 0; i < l->n_known; i++) {
@@ -164,7 +166,20 @@ life_has_only_others(const struct life *l)
 bool
 life_is_own(const struct life *l)
 {
-    return l->had_own && !l->had_outside && !l->had_client;
+    return l->had_own && !l->had_outside && !l->is_in_engine;
+}
+
+bool
+life_shows_engine(const struct life *l)
+{
+    bool has_client = false;
+
+    for (size_t i = 0; i < l->n_known; i++) {
+        has_client = has_client || (l->known[i].role == ROLE_OLDEST_OWN &&
+                                    process_is_container_client(&l->known[i].process));
+    }
+    return life_find(l, ROLE_OWN_HOLDER) == NULL ? has_client || l->has_left_client
+                                                 : has_client && l->has_left_client;
 }
 
 void
@@ -172,6 +187,7 @@ life_confirm(struct life *l)
 {
     l->had_own = life_find(l, ROLE_OLDEST_OWN) != NULL;
     l->had_outside = life_find(l, ROLE_OUTSIDE_HOLDER) != NULL;
+    l->is_in_engine = life_shows_engine(l);
     l->is_delegated = (l->is_delegated || l->phase == LIFE_STARTING) && !life_is_own(l);
     l->phase = LIFE_RUNNING;
 }

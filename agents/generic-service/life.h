@@ -13,8 +13,10 @@
  *   get a signal.
  * - Holders have been seen listening on the port of a check. A stop waits for their end.
  *
- * If an own process is a client of a container engine, the service runs in that engine, and the end
- * of the own processes says nothing about it.
+ * If the service runs in a container engine, the end of the own processes says nothing about it.
+ * But a service may also run jobs there. So two of these three signs must agree when it works:
+ * an own process is a client of an engine; the start itself has left such a client; no own process
+ * is a holder.
  *
  * A listener that is older than the start is another program, such as a proxy or systemd. So are
  * its successors on that port, until the service stops, and a listener that is found beside own
@@ -30,7 +32,7 @@ enum life_phase {
 };
 
 enum life_role {
-    ROLE_OLDEST_OWN = 0,
+    ROLE_OLDEST_OWN = 0, /* also each own client of a container engine */
     ROLE_OWN_HOLDER = 1,
     ROLE_OUTSIDE_HOLDER = 2,
     ROLE_OTHER_PROGRAM = 3,
@@ -55,7 +57,8 @@ struct life {
     uint64_t sockets;     /* the sum of the listeners' inodes, which shows a change */
     bool had_own;         /* own processes existed when the service last worked */
     bool had_outside;     /* a holder that is no own process has been seen since then */
-    bool had_client;      /* an own process has been a client of a container engine */
+    bool is_in_engine;    /* the service ran in a container engine when it last worked */
+    bool has_left_client; /* the start has left a client that is no child of an own process */
     bool is_delegated;    /* a start by the cluster does not give the agent the processes either */
     bool was_open;        /* a port of the checks may have been open before the start */
     bool is_doubtful;     /* a listener that counts as another program is younger than the start */
@@ -102,6 +105,9 @@ const struct process *life_holder(const struct life *l);
 
 /*! \brief Whether only other programs listen on the ports of the checks. */
 bool life_has_only_others(const struct life *l);
+
+/*! \brief Whether the last look suggests that the service runs in a container engine. */
+bool life_shows_engine(const struct life *l);
 
 /*! \brief Whether the end of the own processes is the end of the service. */
 bool life_is_own(const struct life *l);

@@ -6,6 +6,9 @@
 #include "local_server.h"
 #include "params.h"
 
+/* Added to life.sockets, where 0 means no look. A new value makes each monitor look once more. */
+#define LOOK_VERSION 2
+
 /* The listeners of check_port and check_url. */
 struct ports {
     struct listeners of[2];
@@ -70,14 +73,17 @@ forget_ended(struct life *l, const struct ports *ports)
 }
 
 static bool
-is_container_client(const struct process *p)
+is_own(const struct process *p)
 {
-    static const char *const names[] = {"docker", "docker-compose", "nerdctl",
-                                        "podman", "podman-compose", "podman-remote"};
+    return p->is_member && strcmp(p->name, KEEPER_NAME) != 0;
+}
 
-    for (size_t i = 0; i < ARRAY_LEN(names); i++) {
-        if (strcmp(p->name, names[i]) == 0) {
-            return true;
+static bool
+has_own_parent(const struct process *p, const struct process_list *all)
+{
+    for (size_t i = 0; i < all->n; i++) {
+        if (all->items[i].pid == p->parent) {
+            return is_own(&all->items[i]);
         }
     }
     return false;
@@ -91,10 +97,14 @@ remember_own(struct life *l, const struct process_list *all, uint64_t from_ticks
     for (size_t i = 0; i < all->n; i++) {
         const struct process *p = &all->items[i];
 
-        if (!p->is_member || p->start_ticks < from_ticks || strcmp(p->name, KEEPER_NAME) == 0) {
+        if (!is_own(p) || p->start_ticks < from_ticks) {
             continue;
         }
-        l->had_client = l->had_client || is_container_client(p);
+        if (process_is_container_client(p)) {
+            remember(l, (struct known_process){*p, ROLE_OLDEST_OWN, 0});
+            l->has_left_client =
+                l->has_left_client || (l->phase == LIFE_STARTING && !has_own_parent(p, all));
+        }
         if (oldest == NULL || p->start_ticks < oldest->start_ticks) {
             oldest = p;
         }
@@ -167,7 +177,7 @@ life_look(const struct ocf_ctx *ctx, const char *cgroup, struct life *l, struct 
     OCF_FREE char *mark = cgroup == NULL ? processes_mark_of_all(ctx->instance, "start") : NULL;
     OCF_CLEANUP(ports_done) struct ports ports = {0};
     OCF_PROCESSES struct process_list all = {0};
-    uint64_t sockets = 1; /* 0 means that no look is recorded */
+    uint64_t sockets = LOOK_VERSION;
     bool is_unwatched[ARRAY_LEN(ports.of)];
     bool has_failed_start = l->phase == LIFE_STARTING && ctx->operation == OCF_OP_STOP;
 

@@ -112,6 +112,20 @@ is_out_of_reach(int error)
 }
 
 bool
+process_is_container_client(const struct process *p)
+{
+    static const char *const names[] = {"docker", "docker-compose", "nerdctl",
+                                        "podman", "podman-compose", "podman-remote"};
+
+    for (size_t i = 0; i < ARRAY_LEN(names); i++) {
+        if (strcmp(p->name, names[i]) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool
 process_has_ended(struct process *p)
 {
     OCF_CLOSE int fd = open_process(p->pid);

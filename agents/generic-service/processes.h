@@ -53,6 +53,9 @@ int processes_list(const char *mark, const char *cgroup, struct process_list *re
 /*! \brief Make descendants of members members, move all members to the front, and count them. */
 size_t processes_gather(struct process_list *list);
 
+/*! \brief Whether a process has the name of a client of Docker, Podman or containerd. */
+bool process_is_container_client(const struct process *p);
+
 /*! \brief Whether a process is known to have ended. Otherwise its name is updated. */
 bool process_has_ended(struct process *p);
 

@@ -58,7 +58,7 @@ end_processes(const struct ocf_ctx *ctx, struct stop *s, struct stop_times until
         return 0;
     }
     /* A client passes SIGTERM on, and ends with its container. SIGKILL ends only the client. */
-    if (s->life.had_client && params_stop_does_nothing(p)) {
+    if (s->life.is_in_engine && params_stop_does_nothing(p)) {
         (void)err_set(&s->fault, ERR_SERVICE, "SIGTERM has not ended the container");
         (void)err_advise(&s->fault, "set a stop command");
     }
@@ -86,6 +86,9 @@ look_before(const struct ocf_ctx *ctx, struct stop *s, struct err *e)
     TRY(life_look(ctx, s->cgroup, l, e));
     if (!is_recorded && life_find(l, ROLE_OLDEST_OWN) != NULL) {
         l->had_own = true;
+    }
+    if (!is_recorded || l->phase != LIFE_RUNNING) {
+        l->is_in_engine = life_shows_engine(l);
     }
     if (l->phase == LIFE_STOPPED && life_holder(l) != NULL) {
         l->phase = LIFE_RUNNING;
@@ -118,7 +121,8 @@ relies_on_command(const struct params *p, const struct stop *s)
         return true;
     }
     if (p->unit != NULL) {
-        return l->phase == LIFE_RUNNING && (!l->had_own || (l->had_client && !s->has_main_exited));
+        return l->phase == LIFE_RUNNING &&
+               (!l->had_own || (l->is_in_engine && !s->has_main_exited));
     }
     return l->phase == LIFE_RUNNING && (!life_is_own(l) || l->is_doubtful) &&
            !text_begins_with(p->stop, OLD_NAT_STOP);

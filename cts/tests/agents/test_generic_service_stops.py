@@ -251,6 +251,42 @@ def test_container_that_outlives_its_client_is_not_forgotten(jobs: Runner) -> No
     stop(jobs, FAILED)
 
 
+def run_job_in_container(jobs: Runner) -> None:
+    """A part of the service ignores SIGTERM, and has a client as its child."""
+    sh(jobs, f"cp -f /bin/sleep {HOME}/docker")
+    job = f"{HOME}/docker 600 & echo $! >{HOME}/client; wait; exec sleep 600"
+    jobs.parameters["start"] = f"(trap '' TERM; {job}) & {START}"
+    bring_up(jobs, "agent")
+
+
+@pytest.mark.parametrize(("command", "state"), [("fails", "crashed"), ("lies", "healthy")])
+def test_listener_that_runs_a_job_in_a_container_is_the_service(
+    jobs: Runner, command: str, state: str
+) -> None:
+    jobs.parameters["stop"] = STOPS[command]
+    run_job_in_container(jobs)
+    enter(jobs, state)
+    jobs.monitor("n1")
+    assert jobs.stop("n1", timeout_ms=6000, grace_ms=20000).code == OK
+    assert not runs_jobs(jobs)
+
+
+def test_ended_job_in_a_container_is_forgotten(jobs: Runner) -> None:
+    jobs.parameters |= {"check_url": None, "check": f"{ASK} -f"}
+    run_job_in_container(jobs)
+    sh(jobs, f"p=$(cat {HOME}/client); kill -9 $p; while [ -e /proc/$p ]; do sleep 0.1; done")
+    assert jobs.monitor("n1").code == OK
+    assert jobs.stop("n1", timeout_ms=6000, grace_ms=20000).code == OK
+    assert not runs_jobs(jobs)
+
+
+def test_client_beside_an_own_listener_counts_if_the_start_has_left_it(jobs: Runner) -> None:
+    sh(jobs, f"cp -f /bin/sleep {HOME}/docker")
+    jobs.parameters["start"] = f"{HOME}/docker 600 & {START}"
+    bring_up(jobs, "agent")
+    stop(jobs, FAILED)
+
+
 def test_killing_the_client_does_not_stop_its_container(jobs: Runner) -> None:
     use_container(jobs, f"(trap '' TERM; exec {HOME}/docker 600) &")
     jobs.parameters["stop"] = "true"
