@@ -278,7 +278,16 @@ ask_nfs(struct talk *t)
     }
 }
 
-/* A status below 500 is an answer of a working server, even if it refuses this node the page. */
+bool
+ask_omits_query(const char *url)
+{
+    return url != NULL && url[strcspn(url, "?#")] == '?';
+}
+
+/*
+ * A status below 500 is an answer of a working server, even if it refuses this node the page. So
+ * is any status for a page that lacks its query; the resource's monitor judges the whole URL.
+ */
 static struct answer
 ask_http(const struct question *q, struct deadline d)
 {
@@ -306,7 +315,7 @@ ask_http(const struct question *q, struct deadline d)
     rc = http.send(http.arg, (struct http_exchange *const[]){&x}, 1, d);
     http_close(&http);
     if (rc == 0 && (x.error.code == 0 || x.error.code == -ERR_TOO_BIG || x.answer.status != 0)) {
-        a.result = x.answer.status >= 500 ? ASK_FAILING : ASK_ANSWERED;
+        a.result = x.answer.status >= 500 && !ask_omits_query(q->url) ? ASK_FAILING : ASK_ANSWERED;
         (void)snprintf(a.code, sizeof(a.code), "HTTP %ld", x.answer.status);
     } else if (rc == 0) {
         a.result = x.answer.sent ? ASK_NO_REPLY : ask_port(&q->address, q->port, d);

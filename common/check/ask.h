@@ -39,6 +39,9 @@ struct answer {
 /*! \brief Ask once. \p d must use clock_system. */
 struct answer ask_service(const struct question *q, struct deadline d);
 
+/*! \brief Whether a question asks for less than \p url, which may be NULL. */
+bool ask_omits_query(const char *url);
+
 /*! \brief Only connect. The result of a connection is ASK_NO_REPLY. */
 enum ask_result ask_port(const struct addr *address, uint16_t port, struct deadline d);
 

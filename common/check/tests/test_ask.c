@@ -33,9 +33,8 @@ ask_within(const struct question *q, uint64_t ms)
 
 /* Ask a server that sends `reply` to one client, and reads until that has left. */
 static struct answer
-ask_server_of(enum protocol protocol, const char *reply, size_t len)
+ask_server(struct question q, const char *reply, size_t len)
 {
-    struct question q = {.protocol = protocol};
     OCF_CLOSE int fd = bound(&q);
     pid_t pid = listen(fd, 8) == 0 ? harness_fork() : -1;
     struct answer a;
@@ -54,6 +53,12 @@ ask_server_of(enum protocol protocol, const char *reply, size_t len)
     a = ask_within(&q, WAIT_MS);
     assert_int_equal(waitpid(pid, NULL, 0), pid);
     return a;
+}
+
+static struct answer
+ask_server_of(enum protocol protocol, const char *reply, size_t len)
+{
+    return ask_server((struct question){.protocol = protocol}, reply, len);
 }
 
 static void
@@ -153,6 +158,18 @@ ask_query_of_url_is_not_sent(void **state)
     assert_string_equal(request, "GET /health HTTP/1.1");
 }
 
+static void
+ask_error_counts_only_for_the_whole_url(void **state)
+{
+    static const char error[] = "HTTP/1.0 500 No action\r\n\r\n";
+    struct question q = {.protocol = PROTOCOL_HTTP, .url = "http://localhost/api?action=ping"};
+
+    (void)state;
+    assert_int_equal(ask_server(q, BYTES(error)).result, ASK_ANSWERED);
+    q.url = "http://localhost/api#part?";
+    assert_int_equal(ask_server(q, BYTES(error)).result, ASK_FAILING);
+}
+
 int
 main(void)
 {
@@ -162,6 +179,7 @@ main(void)
         cmocka_unit_test(ask_other_protocol_is_unexpected),
         cmocka_unit_test(ask_replies_have_their_results),
         cmocka_unit_test(ask_query_of_url_is_not_sent),
+        cmocka_unit_test(ask_error_counts_only_for_the_whole_url),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
