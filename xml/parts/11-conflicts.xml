@@ -56,6 +56,9 @@
   <refuse each="p in taken_ports" if="routes !installed forwarded_ports={usual_ports}"
     en="The gateway would also open port {p} of another service to its own clients. Name the ports that may pass by --forwarded-ports."
     ja="ゲートウェイは、他のサービスのポート {p} も自身のクライアントに開放してしまいます。通過させるポートを --forwarded-ports で指定してください。"/>
+  <refuse if="vpn_connection ports !service=vpn !gateways !installed forwarded_ports={usual_ports}"
+    en="The gateways would also open the ports of {name} to --vpn-local-networks, whatever --clients says. Name the ports that may pass by --forwarded-ports, or set nodes apart by --gateways."
+    ja="ゲートウェイは、--clients にかかわらず、{name} のポートも --vpn-local-networks に開放してしまいます。通過させるポートを --forwarded-ports で指定するか、--gateways で専用のノードを指定してください。"/>
   <set name="open_gateway" cib="crm_config/*/nvpair[contains(@name, '-setup-options')][not(contains(@value, ' --forwarded-ports '))]
     [contains(concat(' ', @value, ' '), ' --service nat ') or contains(@value, ' --vpn-connection ')]"/>
   <refuse if="ports !installed open_gateway"

@@ -139,6 +139,14 @@ def test_all_choices_are_combined():
     assert offered == {service.partition(":")[0] for service in (*SERVICES, *DATA, *FENCING)}
 
 
+def test_vpn_gateway_does_not_open_the_port_of_its_own_service(tmp_path):
+    options = f"--name shop --service nginx --ip 10.1.0.10 --clients 10.0.2.0/24 {SERVICES['vpn']}"
+    done = setup(tmp_path / "open", options)
+    assert done.returncode == REFUSED and "--forwarded-ports" in done.stderr
+    assert setup(tmp_path / "named", f"{options} --forwarded-ports 443").returncode == 0
+    assert setup(tmp_path / "apart", f"{options} --gateways b").returncode == 0
+
+
 def test_pacemaker_accepts_each_pair(written):
     for file in written.glob("*.xml"):
         cib = ET.parse(file).getroot()
