@@ -142,7 +142,7 @@ wal_record(const struct wal *w, struct marks marks)
 {
     return (struct promotion){.state = marks.state,
                               .epoch = marks.epoch,
-                              .node = names[w->promotions[marks.epoch].node],
+                              .node = names[marks.node],
                               .base = bases_of(w)[marks.epoch]};
 }
 
@@ -172,6 +172,14 @@ gather(const struct wal *w, const struct wal_view *v, struct marks own, struct g
                                  .n_others = n};
 }
 
+static void
+store(const struct promotion *p, struct marks *marks)
+{
+    marks->state = (uint8_t)p->state;
+    marks->epoch = (uint8_t)p->epoch;
+    marks->node = (uint8_t)(p->node[0] - '0');
+}
+
 void
 wal_review(const struct wal *w, const struct wal_view *v, struct marks *marks)
 {
@@ -181,15 +189,14 @@ wal_review(const struct wal *w, const struct wal_view *v, struct marks *marks)
         const struct record_facts f = gather(w, v, *marks, &memory);
         const struct promotion p = review_record(&f);
 
-        marks->state = (uint8_t)p.state;
-        marks->epoch = (uint8_t)p.epoch;
+        store(&p, marks);
     }
 }
 
 bool
 wal_hide_writing(const struct wal *w, record_set records, struct marks *marks)
 {
-    struct marks reviewed = {.state = marks->state, .epoch = marks->epoch};
+    struct marks reviewed = {.state = marks->state, .epoch = marks->epoch, .node = marks->node};
 
     marks->has_written = false;
     wal_review(w, &(struct wal_view){.records = records}, &reviewed);
@@ -208,10 +215,8 @@ wal_record_promotion(struct wal *w, const struct wal_view *v, struct marks *mark
 
         assert(p.epoch < WAL_EPOCHS_MAX);
         w->last_epoch++;
-        w->promotions[p.epoch] =
-            (struct wal_promotion){v->records, (uint8_t)v->self, (uint8_t)p.base.epoch};
-        marks->state = (uint8_t)p.state;
-        marks->epoch = (uint8_t)p.epoch;
+        w->promotions[p.epoch] = (struct wal_promotion){v->records, (uint16_t)p.base.epoch};
+        store(&p, marks);
     }
 }
 

@@ -13,18 +13,18 @@
 /* A bit for each record, in the order of writing. Properties compare sets, and never positions. */
 typedef uint16_t record_set;
 
-/* A promotion by the cluster. Its index is its epoch, and 0 stands for the set-up on node 0. */
+/* A promotion by the cluster. Its index is its epoch, and 0 stands for the set-up. */
 struct wal_promotion {
     record_set base;
-    uint8_t node;
-    uint8_t base_epoch;
+    uint16_t base_epoch;
 };
 
 /* What a node's data directory says about itself besides the WAL. */
 struct marks {
     uint8_t state; /* of the record of a promotion */
     uint8_t epoch;
-    uint16_t has_written;
+    uint8_t node;
+    bool has_written;
 };
 
 #define MARKS_FIRST(node)                                                                          \

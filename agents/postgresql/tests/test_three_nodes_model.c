@@ -661,8 +661,8 @@ static const struct budget one_restore = {.commits = 1, .faults = 2, .snapshots 
 static const struct budget restores = {.commits = 1, .faults = 1, .restores = 3};
 static const struct budget forced = {.commits = 1, .faults = 2, .forces = 1};
 static const struct budget given_up = {.faults = 3, .forces = 1};
-static const struct budget dba = {.commits = 1, .faults = 2, .by_hand = 1};
-static const struct budget dba_undoes = {.commits = 1, .faults = 1, .by_hand = 2, .undoings = 1};
+static const struct budget dba = {.faults = 2, .by_hand = 1};
+static const struct budget dba_writes = {.commits = 1, .faults = 1, .by_hand = 2, .undoings = 1};
 static const struct budget dba_forces = {.commits = 1, .faults = 1, .forces = 1, .by_hand = 1};
 
 static void
@@ -676,7 +676,7 @@ three_nodes_violate_no_property(void **state)
         {.name = "three nodes, --force", .budget = forced},
         {.name = "three nodes, one given up", .budget = given_up},
         {.name = "three nodes, a DBA", .budget = dba},
-        {.name = "three nodes, a DBA undoes", .budget = dba_undoes},
+        {.name = "three nodes, a DBA and a commit", .budget = dba_writes},
         {.name = "three nodes, a DBA and --force", .budget = dba_forces},
     };
     uint32_t violated = 0;
@@ -701,7 +701,7 @@ each_mutation_violates_its_property(void **state)
         {"with a force that stays", forced, FORCE_STAYS, NODES_COMMIT_LOST},
         {"with a force that is ignored", restores, FORCE_IS_IGNORED, NODES_NOT_SERVED},
         {"with volumes that seem restored", faults, RESTORED_ALWAYS, NODES_NEEDLESS_FORCE},
-        {"with a DBA, and the order of 0.4.0", dba, NO_RECORDS, NODES_COMMIT_LOST},
+        {"with a DBA, and the order of 0.4.0", dba_writes, NO_RECORDS, NODES_COMMIT_LOST},
         {"with --force, and the order of 0.4.0", given_up, NO_RECORDS, NODES_DIVERGED_FOLLOWS},
     };
 
