@@ -146,7 +146,7 @@ require_no_rejection() {
 # Waits for the active database, and sets $address to that of its node.
 await_primary() {
     began=$(date +%s) told=''
-    until address=$(ask_primary 'SELECT host(inet_server_addr())' 2>&1); do
+    until address=$(ask_primary 'SELECT host(inet_server_addr())' 2>&1) && has_primary; do
         require_no_rejection "$address"
         [ $(($(date +%s) - began)) -le "$first_node_s" ] ||
             fail "No other node has an active database. Run prepare on the first node, and allow TCP 5432: $address"
@@ -154,6 +154,7 @@ await_primary() {
         told=yes
         sleep 1
     done
+    address=$primary_hosts
 }
 
 build_copy() {

@@ -31,18 +31,39 @@ others() {
 }
 
 # Prints the connection string of the active database. The virtual IP address may not have reached it yet.
-# The options take precedence.
-primary_options=''
+# has_primary() narrows the hosts, and the options take precedence.
+primary_hosts='' primary_options=''
 primary() {
-    echo "host=$(other_addresses) user=replicator dbname=postgres connect_timeout=2 target_session_attrs=read-write $primary_options"
+    echo "host=${primary_hosts:-$(other_addresses)} user=replicator dbname=postgres connect_timeout=2 target_session_attrs=read-write $primary_options"
 }
 
 ask_primary() {
     query as_postgres "$programs/psql" -X "$(primary)" -qAtc "$1"
 }
 
+# Prints the position of that database with its ancestry.
+primary_position() {
+    _current=$(ask_primary "SELECT left(pg_walfile_name(lsn), 8) || ' ' || lsn FROM pg_current_wal_lsn() lsn") || exit
+    _history=''
+    [ "${_current% *}" = 00000001 ] ||
+        _history=$(ask_primary "SELECT encode(pg_read_binary_file('pg_wal/${_current% *}.history'), 'escape')") || exit
+    echo "$(position "0x${_current% *}" "${_current#* }")$(echo "$_history" | former_timelines | origins)"
+}
+
+# Returns whether an active database answers, and makes primary() name it. A stray also accepts writes.
 has_primary() {
-    ask_primary '' 2>/dev/null
+    primary_hosts=$(other_addresses)
+    while _writer=$(ask_primary 'SELECT host(inet_server_addr())' 2>/dev/null); do
+        if ! is_stray_at "$_writer"; then
+            primary_hosts=$_writer
+            return 0
+        fi
+        _remaining=$(echo "$primary_hosts" | tr , '\n' | grep -vxF "$_writer" | paste -s -d ,)
+        case $_remaining in '' | "$primary_hosts") break ;; esac
+        primary_hosts=$_remaining
+    done
+    primary_hosts=''
+    return 1
 }
 
 # Returns 1 if no other node is going to promote its database.
@@ -91,11 +112,7 @@ begins_alike() (
 # Prints the position up to which the active database has a timeline of this one, or nothing if it does
 # not descend from that timeline.
 shared_end() {
-    current=$(ask_primary "SELECT left(pg_walfile_name(lsn), 8) || ' ' || lsn FROM pg_current_wal_lsn() lsn") || exit
-    history=''
-    [ "${current% *}" = 00000001 ] ||
-        history=$(ask_primary "SELECT encode(pg_read_binary_file('pg_wal/${current% *}.history'), 'escape')") || exit
-    theirs=$(position "0x${current% *}" "${current#* }")$(echo "$history" | former_timelines | origins)
+    theirs=$(primary_position) || exit
     history=$(own_history "$1") || exit
     common=$(decide shared-end theirs="$theirs" ours="$(position "0x$1" 0/0)$(echo "$history" | origins)") || exit
     [ -n "$common" ] || return 0

@@ -113,7 +113,7 @@ examine_standby() {
     elif is_running || corosync-cfgtool -s >/dev/null 2>&1; then
         unchanged "The database or Corosync runs on this node, but Pacemaker does not answer. Start the cluster here."
     fi
-    ! silence=$(ask_primary 'SELECT host(inet_server_addr())' 2>&1) || source=$(echo "$silence" | tail -n 1)
+    if has_primary; then source=$primary_hosts; else silence=$(ask_primary '' 2>&1) || true; fi
     if [ "$agent" = pgsqlms ] && ! has_got ban && streams yes && ! streams no; then
         unchanged "$name is the only standby that replicates, so commits would wait. First bring the other one back."
     fi

@@ -94,8 +94,10 @@ look_around() {
 # A region with a grant has its source at home.
 find_source() {
     if [ -n "$ticket_state" ]; then sibling=$(describe "$(other_addresses)") far=''; else look_around; fi
-    described=$(printf '%s\n' "$sibling" "$far" | awk '$2 == "primary" && !found++')
-    source=${described%% *}
+    for source in $(printf '%s\n' "$sibling" "$far" | awk '$2 == "primary" { print $1 }') ''; do
+        if [ -z "$source" ] || ! is_stray_at "$source" "$patience"; then break; fi
+    done
+    described=$(printf '%s\n' "$sibling" "$far" | awk -v source="$source" 'source != "" && $1 == source')
 }
 
 # Prints "yes" if a database listens in the other region, and otherwise "unknown".

@@ -41,6 +41,21 @@ review_record() {
     store_record "$_reviewed"
 }
 
+# is_stray_at ADDRESS [OPTIONS]: returns whether a writable database is a stray. In maintenance mode its own node does
+# not notice. A node with an earlier version promotes without a record, so the word of the cluster counts more.
+is_stray_at() {
+    _options=$primary_options primary_options="$primary_options ${2-} host=$1"
+    _its=$(ask_primary "SELECT encode(pg_read_binary_file('$promotion', 0, 8192, true), 'escape')") || _its=''
+    [ -z "$_its" ] || _at=$(primary_position) || _its=''
+    primary_options=$_options
+    [ -n "$_its" ] || return 1
+    # The names of the other region's nodes are not known here.
+    _node=$(echo "$nodes" | tr ' ' '\n' | awk -F = -v address="$1" '$2 == address { print $1 }')
+    _its=$(decide review-record self="${_node:-$(echo "$_its" | cut -d : -f 3)}" end="$_at" own="$_its" written=yes \
+        role=unknown others=) || return 1
+    [ "${_its%%:*}" = stray ] && { [ -z "$_node" ] || [ "$(active_node 2>/dev/null)" != "$_node" ]; }
+}
+
 publish_record() {
     [ "$(value_in "$records" "$name")" != "$record" ] || return 0
     if [ -n "$record" ]; then publish "$attr_promotion" "$name" "$record"; else withdraw "$attr_promotion" "$name"; fi

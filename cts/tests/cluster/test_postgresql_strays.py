@@ -5,6 +5,7 @@ import pytest
 from harness import status
 from harness.lab_names import lab_name
 from harness.replicated_postgresql import (
+    CLONE,
     SCRIPT,
     SETTLE_S,
     active_node,
@@ -49,6 +50,23 @@ def test_real_primary_keeps_serving_and_the_stray_is_copied_again(agents, tmp_pa
         lab.exec(stray, "sh", "-c", f"{finding['command']} --yes", timeout_s=SETTLE_S)
         assert wait_healthy(lab) == active
         assert writer.observe("active node killed").lost == []
+
+
+def test_standby_is_not_rewound_against_a_stray(agents, tmp_path):
+    """In maintenance mode the stray stays writable, and its address comes before the active one."""
+    name = lab_name("straysrc")
+    with written_cluster(name, 3, tmp_path / "client.jsonl", agents=agents) as (lab, writer):
+        stray, active, standby = lab.topology.nodes
+        assert wait_healthy(lab) == stray
+        lab.exec(stray, "pcs", "resource", "move", CLONE, active, "--promoted", timeout_s=SETTLE_S)
+        until(lambda: wait_healthy(lab) == active, SETTLE_S, "the switchover", 1)
+        lab.exec(active, "pcs", "property", "set", "maintenance-mode=true")
+        lab.exec(active, "crm_resource", "--wait")
+        promote_by_hand(lab, stray)
+        writer.wait_write()
+        lab.exec(standby, SCRIPT, "stop")
+        said = lab.exec(standby, SCRIPT, "rejoin", timeout_s=SETTLE_S).stdout
+        assert "the active database has all records of this one" in said
 
 
 def test_stray_is_not_promoted_and_is_no_second_node_unless_forced(agents, tmp_path):
