@@ -109,6 +109,9 @@ void ocf_print_findings(const struct ocf_ctx *ctx);
 /*! \brief Run the agent's probe. */
 void ocf_probe(struct ocf_ctx *ctx, struct ocf_probe *ret);
 
+/*! \brief Whether a probe has found the resource elsewhere or nowhere. */
+bool ocf_is_lost(const struct ocf_probe *p);
+
 /*! \brief If AWS no longer shows an active resource here, probe again until that is certain. */
 void ocf_confirm_loss(struct ocf_ctx *ctx, struct ocf_probe *p);
 

@@ -33,7 +33,7 @@
  * When a resource is considered lost:
  *   9. A resource is lost only if no link leads here. Otherwise it is degraded. link_state()
  *  10. A loss must first be confirmed by OCF_CONFIRM_TIMES more reads. If the action runs out of
- *      time, one more read is enough. ocf_confirm_loss() in monitor.c
+ *      time, one more read is enough. ocf_confirm_loss() in loss.c
  *  11. "AWS does not answer" is never a loss. report_unknown() in monitor.c
  *  12. A monitor repairs a degraded resource only, so it never takes back a resource whose links
  *      have all moved to another node. An address that is missing on this node is added again only

@@ -37,6 +37,18 @@ ocf_may_change(const struct ocf_ctx *ctx)
     return true;
 }
 
+enum lease_move
+ocf_planned_move(const struct ocf_ctx *ctx)
+{
+    OCF_CIB struct cib c = {0};
+
+    if (ctx->agent->acquire_local == NULL || !ocf_is_run_by_cluster() ||
+        cib_read(ctx->deadline, &c, &(struct err){0}) < 0) {
+        return LEASE_NO_MOVE;
+    }
+    return lease_move_of(&c, (uint64_t)deadline_wall_s(ctx->deadline), ctx->instance, ocf_node());
+}
+
 bool
 ocf_is_active_monitor(const struct ocf_ctx *ctx)
 {

@@ -61,18 +61,6 @@ struct start {
     unsigned n_confirmed; /* number of extra reads after an error that may be stale */
 };
 
-enum lease_move
-ocf_planned_move(const struct ocf_ctx *ctx)
-{
-    OCF_CIB struct cib c = {0};
-
-    if (ctx->agent->acquire_local == NULL || !ocf_is_run_by_cluster() ||
-        cib_read(ctx->deadline, &c, &(struct err){0}) < 0) {
-        return LEASE_NO_MOVE;
-    }
-    return lease_move_of(&c, (uint64_t)deadline_wall_s(ctx->deadline), ctx->instance, ocf_node());
-}
-
 static bool
 may_end_move(const struct waiting *w)
 {
