@@ -4,7 +4,7 @@
 
 #define LABEL_WIDTH 9
 #define INDENT      "         "
-#define ID_WIDTH    28
+#define ID_WIDTH    31
 
 #define PAGES "/usr/share/doc/ocf-aws/docs/"
 
