@@ -126,7 +126,7 @@ def _writes_in(agent: Agent, row: Row, action: str, lasts: bool) -> int:
 
 def _sees(loss: Loss, action: str) -> bool:
     if action == START:
-        return loss.start != OK
+        return loss.start != OK or loss.start_warns
     if action == PROBE and loss.probe is not None:
         return True
     looks: tuple[str, ...] = (MONITOR, DEEP) if loss.needs_cache else (PROBE, MONITOR, DEEP)

@@ -252,6 +252,7 @@ CHANGED = {
     ],
     "postgresql": [f".//primitive[@id='db']/{part}" for part in ("*/op[@role]", "meta_attributes")]
     + [".//nvpair[@name='bindir']", *LATE_ADDRESS],
+    "sap-hana": [".//nvpair[@name='AUTOMATED_REGISTER']"],
     "postgresql-two-nodes": [".//alert", ".//nvpair[@name='psql']", *LATE_ADDRESS],
 }
 
