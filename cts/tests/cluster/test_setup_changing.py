@@ -120,3 +120,19 @@ def test_service_of_the_last_release_is_changed_and_removed(operator):
     assert 'name="check_url"' in configuration(operator)
     assert "--clients 10.0.2.0/24 --more-ports 443" in write(operator, "n2", "later")
     remove(operator, "n2", "later")
+
+
+def test_service_without_a_target_group_keeps_its_rules_and_is_removed(operator):
+    old = release.build(release.FOURTH) / "build/bin/ocf-aws"
+    options = [*WEB, "--probe-port=3998", "--clients=10.0.2.0/24"]
+    operator.run("n1", str(old), "setup", "--name=web", "--output=open", *options)
+    operator.run("n1", "sh", "open/cluster.sh", "xml")
+    assert "stay open to the whole VPC" in write(operator, "n1", "open")
+    operator.run("n1", "sh", "open/cluster.sh")
+
+    write(operator, "n2", "open", "--check-url=http://localhost:8080/")
+    assert "in:3998=vpc" in operator.run("n2", "cat", "open/aws.sh")
+    for change in ("--more-ports=444", "--clients=10.0.2.0/25", "--probe-port=3999"):
+        refused = operator.attempt("n2", "ocf-aws", "setup", "--name=web", change)
+        assert "--target-group ARN is missing" in refused.stdout
+    remove(operator, "n2", "open")
