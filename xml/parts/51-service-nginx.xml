@@ -17,6 +17,6 @@
     <op name="monitor" interval="{interval}s" timeout="30s" level="30"/>
     <op name="reload" timeout="40s"/>
   </resource>
-  <step of="node" file="nginx.sh" rank="7" uses="nginx_config"/>
+  <step of="node" file="nginx.sh" rank="7" uses="prefix nginx_config"/>
   <step of="cluster" file="nginx.sh" rank="50" uses="directory" if="data=disk import"/>
 </part>

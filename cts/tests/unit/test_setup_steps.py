@@ -409,3 +409,15 @@ def test_only_the_password_that_crmsh_sets_is_refused(steps, password, lock, cod
     said = steps.run(shadow, "node/hacluster", code=code)
     assert ("passwd hacluster" in said) == bool(code)
     assert hashed not in said
+
+
+def test_node_needs_the_check_of_nginx_if_the_resource_names_it(steps):
+    facts = 'nginx_config=cib.xml; need() { echo "needs $1"; }'
+    assert "nginx-accepts" not in steps.run(facts, "node/nginx", after="")
+    resource = """<resources><primitive id="shop-service" class="ocf" provider="heartbeat" type="nginx">
+        <instance_attributes id="a"><nvpair id="b" name="external_monitor30_cmd"
+        value="/usr/libexec/ocf-aws/nginx-accepts"/></instance_attributes></primitive></resources>"""
+    steps.write(
+        "cib.xml", (steps.directory / "cib.xml").read_text().replace("<resources/>", resource)
+    )
+    assert "needs ./nginx-accepts" in steps.run(facts, "node/nginx", after="")
