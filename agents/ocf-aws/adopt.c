@@ -10,7 +10,10 @@
 /* XPath of the nodes that run Corosync and are not online. */
 #define ABSENT "node[not(@type='remote')][not(@uname=//node_state[@join='member']/@uname)]"
 
-/* A copy in another VPC fences only there until it is adopted, even if its original is gone. */
+/*
+ * A copy in another VPC fences only there until it is adopted, even if its original is gone. Both
+ * would serve if the original still ran, and the deleted records cannot be put back.
+ */
 static enum status
 look_for_original(struct operation *op, bool *ret_is_copy)
 {
@@ -22,6 +25,7 @@ look_for_original(struct operation *op, bool *ret_is_copy)
     struct aws_client client = {.options = &defaults, .cache = &cache};
     struct own_instance own;
     struct err e = {0};
+    int rc = 0;
 
     STEP(operation_expect(op, cluster_nodes_read(d, &nodes, &e), &e));
     (void)daemon_environment_adopt(&changed);
@@ -29,11 +33,26 @@ look_for_original(struct operation *op, bool *ret_is_copy)
     own_instance_guess(&client, &nodes, d, &own);
     *ret_is_copy = identity_is_copy(own.vpc_id, own.recorded_vpc) ||
                    cluster_copy_check(&client, &nodes, &own, d, &e) != CLUSTER_IS_ORIGINAL;
+    if (*ret_is_copy && op->call->option[OPTION_FORCE] == NULL) {
+        e = (struct err){0};
+        rc = cluster_copy_require_original_off(&client, &nodes, &own, d, &e);
+    }
     aws_client_done(&client);
     cache_close(&cache);
     if (own.id[0] == '\0') {
         return GIVE_UP(op, "the metadata service does not say which instance this node is",
                        "このノードのインスタンスを、メタデータサービスから取得できません");
+    }
+    if (rc < 0) {
+        return GIVE_UP(
+            op,
+            "this cluster could take the addresses of a running original: %s. In a "
+            "drill, do nothing. Otherwise stop the instances of the original, or add "
+            "--force if it can serve no client",
+            "稼働中のコピー元からアドレスを奪うおそれがあります: %s。"
+            "訓練であれば対処は不要です。訓練でなければコピー元のインスタンスを停止するか、"
+            "コピー元がサービスを提供できないことを確認して --force を指定してください",
+            operation_error(op, &e));
     }
     return STATUS_OK;
 }
@@ -117,6 +136,6 @@ const struct command command_adopt = {
     .name = "adopt",
     .summary = {"let a restored copy of a cluster take the place of its original",
                 "リストアしたクラスターのコピーに、コピー元の役割を引き継がせる"},
-    .options = TAKES(DRY_RUN),
+    .options = TAKES(DRY_RUN) | TAKES(FORCE),
     .run = run,
 };

@@ -118,6 +118,18 @@ read_recorded(struct aws_client *client, struct deadline d, struct facts *f, str
     return ec2_describe_instances(session, &query, &f->recorded, d, e);
 }
 
+/* After a success, the caller must free f->recorded. */
+static int
+read_facts(struct aws_client *client, const struct own_instance *own, struct deadline d,
+           struct facts *f, struct err *e)
+{
+    if (own->id[0] == '\0' || own->node == NULL || !f->nodes->is_complete) {
+        return err_set(e, ERR_SYSTEM, "the instance of this node or the members are not known");
+    }
+    TRY(read_vpc(client, own, d, f, e));
+    return read_recorded(client, d, f, e);
+}
+
 /* `original` is the last result, and is replaced if EC2 answers. */
 static int
 ask(struct aws_client *client, const struct cluster_nodes *nodes, const struct own_instance *own,
@@ -125,11 +137,7 @@ ask(struct aws_client *client, const struct cluster_nodes *nodes, const struct o
 {
     struct facts f = {.nodes = nodes, .own = own->node, .known = *original};
 
-    if (own->id[0] == '\0' || !nodes->is_complete) {
-        return err_set(e, ERR_SYSTEM, "the instance of this node or the members are not known");
-    }
-    TRY(read_vpc(client, own, d, &f, e));
-    TRY(read_recorded(client, d, &f, e));
+    TRY(read_facts(client, own, d, &f, e));
     *original = find_original(&f);
     ec2_instance_list_done(&f.recorded);
     return 0;
@@ -190,4 +198,25 @@ cluster_copy_check(struct aws_client *client, struct cluster_nodes *nodes,
                   original->name, original->instance);
     (void)err_advise(e, "to let the copy take over, run ocf-aws adopt");
     return CLUSTER_IS_COPY;
+}
+
+int
+cluster_copy_require_original_off(struct aws_client *client, const struct cluster_nodes *nodes,
+                                  const struct own_instance *own, struct deadline d, struct err *e)
+{
+    struct facts f = {.nodes = nodes, .own = own->node};
+    int rc = 0;
+
+    TRY(read_facts(client, own, d, &f, e));
+    for (const struct cluster_node *n = nodes->items; rc == 0 && n < nodes->items + nodes->n; n++) {
+        const struct ec2_listed_instance *i = ec2_find_instance(&f.recorded, n->instance);
+
+        if (i != NULL && i->state != EC2_INSTANCE_STOPPED && i->state != EC2_INSTANCE_TERMINATED &&
+            is_outside(&f, n, i)) {
+            rc = err_set(e, ERR_CONFLICT, "the original %s on %s is %s", n->name, n->instance,
+                         ec2_instance_state_name(i->state));
+        }
+    }
+    ec2_instance_list_done(&f.recorded);
+    return rc;
 }

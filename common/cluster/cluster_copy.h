@@ -41,6 +41,15 @@ enum cluster_origin cluster_copy_check(struct aws_client *client, struct cluster
                                        const struct own_instance *own, struct deadline d,
                                        struct err *e);
 
+/*!
+ * \brief Check that no instance of the original can run a service. Call it only in a copy
+ *
+ * \return 0, -ERR_CONFLICT, or the reason why EC2 gave no answer
+ */
+int cluster_copy_require_original_off(struct aws_client *client, const struct cluster_nodes *nodes,
+                                      const struct own_instance *own, struct deadline d,
+                                      struct err *e) OCF_MUST_CHECK;
+
 /*! \brief Whether any node has a recorded instance. Otherwise a copy cannot be recognized. */
 bool cluster_copy_has_records(const struct cluster_nodes *nodes);
 

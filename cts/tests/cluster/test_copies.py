@@ -95,17 +95,23 @@ def test_copy_takes_nothing_until_it_is_adopted(agents: Path) -> None:
         assert (checked.returncode, "[cluster-is-copy]" in checked.stdout) == (2, True)
         fenced = lab.exec(copy, "fence_ec2_instance", "-o", "off", "-n", "n2", check=False)
         assert (fenced.returncode, REFUSAL in fenced.stderr) == (1, True)
-        lab.exec(copy, "ocf-aws", "adopt", "--dry-run")
+        refused = lab.exec(copy, "ocf-aws", "adopt", check=False)
+        assert (refused.returncode, f"{original['n1']} is running" in refused.stderr) == (1, True)
+        lab.fault("ec2", "denied", action="DescribeInstances")
+        refused = lab.exec(copy, "ocf-aws", "adopt", check=False)
+        assert (refused.returncode, "--force" in refused.stderr) == (1, True)
+        lab.clear_faults()
+        lab.exec(copy, "ocf-aws", "adopt", "--force", "--dry-run")
         assert (writes(lab), records(lab, copy)) == ([], original)
 
         lab.exec(other, "systemctl", "stop", "pacemaker")
-        refused = lab.exec(copy, "ocf-aws", "adopt", check=False)
+        refused = lab.exec(copy, "ocf-aws", "adopt", "--force", check=False)
         assert (refused.returncode, "n2 is not online" in refused.stderr) == (1, True)
         assert records(lab, copy) == original
 
         lab.exec(other, "systemctl", "start", "pacemaker")
         until(lambda: "Online: [ n1 n2 ]" in crm_mon(lab, copy), SETTLE_S, "both nodes")
-        lab.exec(copy, "ocf-aws", "adopt")
+        lab.exec(copy, "ocf-aws", "adopt", "--force")
         assert records(lab, copy) == {
             n: lab.topology.member(f"{n}-copy").instance for n in lab.topology.nodes
         }
@@ -120,8 +126,10 @@ def test_copy_without_a_fence_device_takes_nothing(agents: Path) -> None:
 
         # A maintenance of the original does not end the drill.
         for node in lab.topology.nodes.values():
+            refused = lab.exec(copy, "ocf-aws", "adopt", check=False)
+            assert (refused.returncode, node.instance in refused.stderr) == (1, True)
             Ec2(lab).call("StopInstances", InstanceIds=[node.instance])
-        until(lambda: lab.instance_state("n1") == "stopped", SETTLE_S, "the original to stop")
+            until(lambda n=node.name: lab.instance_state(n) == "stopped", SETTLE_S, "the stop")
         assert "[cluster-is-copy]" in lab.exec(copy, "ocf-aws", "check", check=False).stdout
         lab.exec(copy, "ocf-aws", "adopt")
         until(lambda: are_started(lab, copy, "name"), SETTLE_S, "the copy to serve")
