@@ -12,10 +12,23 @@ enum fault { FAULT_NONE, FAULT_NO_ROUTE, FAULT_LOST_ROUTE, FAULT_NO_TABLE, FAULT
 
 #define FOREIGN_ADVICE "set route_tables"
 
+static bool
+is_monitor(const struct ocf_ctx *ctx)
+{
+    return ctx->operation == OCF_OP_MONITOR || ctx->operation == OCF_OP_PROBE;
+}
+
 /*
- * Add a link for a missing route. `table_id` is "" if no table of the VPC has the route. A start
- * does without the route if the destination has another one, whose clients can still be served.
+ * Whether the action goes on with the other tables if a named one is of no use, so that their
+ * clients are still served. A validation and a reload refuse the parameter instead.
  */
+static bool
+may_skip_table(const struct ocf_ctx *ctx)
+{
+    return ctx->left_links != NULL || is_monitor(ctx);
+}
+
+/* Add a link for a missing route. `table_id` is "" if no table of the VPC has the route. */
 static void
 add_missing(struct ocf_ctx *ctx, const char *table_id, const struct addr *destination,
             bool has_other_route)
@@ -25,7 +38,7 @@ add_missing(struct ocf_ctx *ctx, const char *table_id, const struct addr *destin
 
     l.manual = !p->routes.create_routes || table_id[0] == '\0';
     l.is_left = l.manual && has_other_route && ctx->left_links != NULL;
-    l.index = l.manual && !l.is_left ? FAULT_NO_ROUTE : FAULT_NONE;
+    l.index = l.manual && !(has_other_route && may_skip_table(ctx)) ? FAULT_NO_ROUTE : FAULT_NONE;
     route_add_link(ctx, &l, NULL);
 }
 
@@ -114,14 +127,14 @@ add_lost_routes(struct ocf_ctx *ctx, const char *eni_id, const struct buf *found
 }
 
 /*
- * Report that a table named in route_tables does not exist. A monitor merely reports the resource
- * as degraded, because clients that use the other tables still reach the service. A start that has
- * no table left reports a configuration error for all nodes, because AWS never reuses an id.
+ * Report that the tables in route_tables do not exist. A monitor merely reports the resource as
+ * degraded, because the ids may be mistyped while clients still reach the service. A start reports
+ * a configuration error for all nodes, because AWS never reuses an id.
  */
 static int
 report_no_table(struct ocf_ctx *ctx, struct err *e)
 {
-    if (ctx->operation == OCF_OP_MONITOR || ctx->operation == OCF_OP_PROBE) {
+    if (is_monitor(ctx)) {
         const struct link l = {.fit = LINK_DRIFTED, .manual = true, .index = FAULT_NO_TABLE};
 
         link_add(ctx, &l, "%s", e->text);
@@ -132,7 +145,7 @@ report_no_table(struct ocf_ctx *ctx, struct err *e)
     return err_prefix(e, "route_tables");
 }
 
-/* Read the tables that route_tables names. A start does without deleted ones, if any is left. */
+/* Read the tables that route_tables names. Deleted ones may be skipped, if any is left. */
 static int
 read_named_tables(struct ocf_ctx *ctx, struct ec2_table_query query, struct ec2_route_tables *ret,
                   struct err *e)
@@ -141,7 +154,7 @@ read_named_tables(struct ocf_ctx *ctx, struct ec2_table_query query, struct ec2_
     int rc = ec2_describe_route_tables(&ctx->client.session, &query, ret, ctx->deadline, e);
 
     p->no_table = (struct err){0};
-    if (rc != -ERR_NOT_FOUND || query.n_ids == 1 || ctx->left_links == NULL) {
+    if (rc != -ERR_NOT_FOUND || query.n_ids == 1 || !may_skip_table(ctx)) {
         return rc;
     }
     p->no_table = *e;
@@ -152,6 +165,28 @@ read_named_tables(struct ocf_ctx *ctx, struct ec2_table_query query, struct ec2_
         *e = p->no_table;
     }
     return e->code;
+}
+
+/* Add a link for each named table that EC2 has not returned, so that a monitor is degraded. */
+static void
+add_deleted_tables(struct ocf_ctx *ctx, const struct ec2_route_tables *found)
+{
+    const struct route_table_vip *p = ctx->params;
+    const struct link l = {.fit = LINK_MISSING,
+                           .advice = "correct route_tables",
+                           .manual = true,
+                           .clients = CLIENTS_UNKNOWN};
+
+    for (size_t i = 0; i < p->route_tables.n; i++) {
+        size_t k = 0;
+
+        while (k < found->n && strcmp(found->tables[k].id, p->route_tables.items[i]) != 0) {
+            k++;
+        }
+        if (k == found->n) {
+            link_add(ctx, &l, "the route table %s does not exist", p->route_tables.items[i]);
+        }
+    }
 }
 
 /* Search the VPC for the routes, and leave out foreign ones. Returns 0, READ_BY_ID or an error. */
@@ -197,6 +232,9 @@ read_routes(struct ocf_ctx *ctx, struct err *e)
     }
     for (size_t i = 0; i < destinations.n; i++) {
         add_routes(ctx, &tables, &destinations.items[i], &found);
+    }
+    if (p->no_table.code < 0 && is_monitor(ctx)) {
+        add_deleted_tables(ctx, &tables);
     }
     if (rc == READ_BY_ID && route_tables_check(ctx, e) < 0) {
         return known_ids_await_list(ctx, e);

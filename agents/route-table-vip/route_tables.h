@@ -16,7 +16,7 @@ struct route_table_vip {
 
     /* link_read() sets these members. They are not parameters. */
     struct instance_nic nic;
-    struct err no_table; /* why a start does without a table in route_tables, or code 0 */
+    struct err no_table; /* why a table in route_tables was skipped, or code 0 */
     struct foreign_routes foreign;
     struct ec2_route_tables tables; /* only in validate-all */
 };

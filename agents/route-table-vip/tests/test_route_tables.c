@@ -210,7 +210,7 @@ route_tables_named_table_that_does_not_exist_stops_no_service(void **state)
     begin(f, &ctx, NAMES_A_B);
     FAKE_SCRIPT(
         f,
-        {.status = 400, .answer = FAKE_EC2_ERROR("InvalidRouteTableID.NotFound", "m"), .times = 2});
+        {.status = 400, .answer = FAKE_EC2_ERROR("InvalidRouteTableID.NotFound", "m"), .times = 5});
     assert_int_equal(link_read(&ctx, &e), -ERR_PARAM);
     assert_true(e.may_be_stale);
     ctx.operation = OCF_OP_MONITOR;

@@ -348,6 +348,26 @@ def test_start_does_without_a_named_table_that_was_deleted(vip: Runner, cloud: E
     assert vip.monitor("n2", **named).code == DEGRADED
 
 
+@pytest.mark.parametrize("extra", ["deleted", "public"])
+def test_monitor_sees_the_routes_beside_a_useless_named_table(
+    vip: Runner, cloud: Ec2, extra: str
+) -> None:
+    useless = "rtb-0123456789abcdef0" if extra == "deleted" else cloud.table(extra)
+    named = {"route_tables": " ".join([useless, *map(cloud.table, TABLES)])}
+    assert vip.start("n2", **named).code == OK
+    seen = vip.monitor("n2", **named)
+    assert (seen.code, useless in seen.reason) == (DEGRADED, True)
+    assert not seen.reason.startswith("clients not served")
+
+    cloud.set_route("private-c", cloud.eni("n1"))
+    assert vip.monitor("n2", on_drift="repair", **named).code == DEGRADED
+    assert cloud.owners() == {"n2"}
+
+    for table in TABLES:
+        cloud.set_route(table, cloud.eni("n1"))
+    assert vip.monitor("n2", **named).code == NOT_RUNNING
+
+
 def test_no_route_anywhere_is_wrong_everywhere(vip: Runner, cloud: Ec2) -> None:
     _all_deleted(cloud)
     failed = vip.start("n1")
