@@ -10,6 +10,10 @@
 
 #define DISPLACED_MS 1000 /* how long association_find_displaced() waits for IMDS */
 
+/* See read_updated(). */
+#define UPDATE_KEY "being-updated"
+#define UPDATE_MS  60000
+
 /* --- instance metadata ----------------------------------------------------------------------- */
 
 /*
@@ -143,21 +147,55 @@ private_ip_of(struct ocf_ctx *ctx, const char *private_ip, const char *interface
     return is_found ? found : (struct addr){0};
 }
 
+/* pcs does not tell a validation the id of the resource. */
+static bool
+is_nameless(const struct ocf_ctx *ctx, const struct rival *r)
+{
+    return resource_find(r->cib, ctx->instance) == NULL;
+}
+
+static bool
+is_validated(struct ocf_ctx *ctx, struct rival *r, const void *arg)
+{
+    (void)arg;
+    return is_nameless(ctx, r) && rival_is(r, "elastic-ip") &&
+           compare_elastic_ip(ctx->params, r) == SAME;
+}
+
 /*
- * A validation speaks only for a new resource, which may later run on any node. For the configured
+ * Find the resource whose new parameters a validation has. For an update, pcs validates the present
+ * parameters right before the new ones, so the first call leaves the id for the second.
+ */
+static void
+read_updated(struct ocf_ctx *ctx, struct buf *ret)
+{
+    struct found_rival present;
+    uint64_t ago_ms = 0;
+
+    if (ocf_time_since(ctx, UPDATE_KEY "-since", &ago_ms) && ago_ms < UPDATE_MS &&
+        ocf_entry_get(ctx, UPDATE_KEY, ret)) {
+        ocf_entry_drop(ctx, UPDATE_KEY);
+    } else if (rivals_find(ctx, is_validated, NULL, &present)) {
+        buf_addf(ret, "%s", present.id);
+        ocf_entry_put(ctx, UPDATE_KEY, ret);
+        ocf_time_note(ctx, UPDATE_KEY "-since");
+    }
+}
+
+/*
+ * A validation speaks only for pcs, and its resource may later run on any node. For the configured
  * ones, the checks have the finding elastic-ips-collide.
  */
 static bool
-shares_private_ip(struct ocf_ctx *ctx, struct rival *r, const void *arg)
+shares_private_ip(struct ocf_ctx *ctx, struct rival *r, const void *updated)
 {
     const struct elastic_ip *p = ctx->params;
-    bool can_meet = ctx->operation == OCF_OP_VALIDATE ? resource_find(r->cib, ctx->instance) == NULL
-                                                      : r->is_here;
+    bool can_meet = ctx->operation == OCF_OP_VALIDATE ? is_nameless(ctx, r) : r->is_here;
     struct addr own = p->private_ip;
     struct addr other;
 
-    (void)arg;
-    if (!rival_is(r, "elastic-ip") || !can_meet || compare_elastic_ip(p, r) != DIFFERENT) {
+    if (!rival_is(r, "elastic-ip") || !can_meet || strcmp(r->id, updated) == 0 ||
+        compare_elastic_ip(p, r) != DIFFERENT) {
         return false;
     }
     if (own.family == 0) {
@@ -170,12 +208,17 @@ shares_private_ip(struct ocf_ctx *ctx, struct rival *r, const void *arg)
 int
 association_check_rivals(struct ocf_ctx *ctx, struct err *e)
 {
-    char id[RIVAL_ID_MAX];
+    OCF_BUF struct buf updated = BUF_INIT(RIVAL_ID_MAX);
+    struct found_rival other;
 
-    if (!rivals_find(ctx, shares_private_ip, NULL, id)) {
+    if (ctx->operation == OCF_OP_VALIDATE) {
+        read_updated(ctx, &updated);
+    }
+    if (!rivals_find(ctx, shares_private_ip, buf_str(&updated), &other)) {
         return 0;
     }
-    (void)err_set(e, ERR_PARAM_LOCAL, "would replace the Elastic IP of %s", id);
+    (void)err_set(e, other.is_everywhere ? ERR_PARAM : ERR_PARAM_LOCAL,
+                  "would replace the Elastic IP of %s", other.id);
     return err_advise(e, "set private_ip to another address of the interface");
 }
 

@@ -5,6 +5,7 @@
 #include "aws/ec2_addresses.h"
 #include "base/array.h"
 #include "base/log.h"
+#include "check/services.h"
 #include "cluster/node_attribute.h"
 #include "cluster/resources.h"
 #include "cluster/rules.h"
@@ -190,15 +191,39 @@ find(struct ocf_ctx *ctx, struct rivals *all, rival_test *test, const void *arg)
     return NULL;
 }
 
+static bool
+has_rules(const struct xml_node *resource)
+{
+    return xml_select(resource, "ancestor-or-self::*/instance_attributes/rule") != NULL;
+}
+
+/* The rival belongs to the same service, and no rule gives either other parameters elsewhere. */
+static bool
+is_everywhere(const struct ocf_ctx *ctx, const struct rival *r)
+{
+    const struct xml_node *own = resource_find(r->cib, ctx->instance);
+    OCF_CLEANUP(services_done) struct services all = {0};
+    OCF_FINDINGS struct findings ignored = {0};
+    const struct service *service = NULL;
+
+    if (own == NULL || !r->is_here || has_rules(own) || has_rules(r->resource)) {
+        return false;
+    }
+    services_find(r->cib, &all, &ignored);
+    service = services_containing(r->cib, &all, r->id);
+    return service != NULL && service == services_containing(r->cib, &all, ctx->instance);
+}
+
 bool
-rivals_find(struct ocf_ctx *ctx, rival_test *test, const void *arg, char ret[RIVAL_ID_MAX])
+rivals_find(struct ocf_ctx *ctx, rival_test *test, const void *arg, struct found_rival *ret)
 {
     OCF_RIVALS struct rivals all = {0};
     const struct rival *r = NULL;
 
     read_rivals(ctx, &all);
     r = find(ctx, &all, test, arg);
-    (void)snprintf(ret, RIVAL_ID_MAX, "%s", r == NULL ? "" : r->id);
+    (void)snprintf(ret->id, sizeof(ret->id), "%s", r == NULL ? "" : r->id);
+    ret->is_everywhere = r != NULL && is_everywhere(ctx, r);
     return r != NULL;
 }
 
@@ -231,8 +256,8 @@ rivals_check_links(struct ocf_ctx *ctx, struct err *e)
         const struct rival *r = is_taken ? find(ctx, &all, holds_link, l) : NULL;
 
         if (r != NULL) {
-            (void)err_set(e, ERR_CONFLICT, "in use by the resource %s on %s (%s)", r->id,
-                          r->node_name, l->text);
+            (void)err_set(e, is_everywhere(ctx, r) ? ERR_PARAM : ERR_CONFLICT,
+                          "in use by the resource %s on %s (%s)", r->id, r->node_name, l->text);
             e->may_be_stale = true;
             return err_advise(e, "change or delete one of the two");
         }

@@ -50,13 +50,23 @@ typedef bool rival_test(struct ocf_ctx *ctx, struct rival *r, const void *arg);
 
 #define RIVAL_ID_MAX 128
 
-/*! \brief Find a rival that passes a test, and store its id. Returns false if there is none. */
-bool rivals_find(struct ocf_ctx *ctx, rival_test *test, const void *arg, char ret[RIVAL_ID_MAX]);
+struct found_rival {
+    char id[RIVAL_ID_MAX];
+
+    /*
+     * The rival is in the way on every node, so the start must fail with ERR_PARAM. After another
+     * error, Pacemaker would move the running service from node to node for further attempts.
+     */
+    bool is_everywhere;
+};
+
+/*! \brief Find a rival that passes a test. Returns false if there is none. */
+bool rivals_find(struct ocf_ctx *ctx, rival_test *test, const void *arg, struct found_rival *ret);
 
 /*!
  * \brief Check that link_take() would take no link from a rival. Call link_read() first
  *
- * \return 0 or -ERR_CONFLICT
+ * \return 0, -ERR_CONFLICT, or -ERR_PARAM for the reason in struct found_rival
  */
 int rivals_check_links(struct ocf_ctx *ctx, struct err *e) OCF_MUST_CHECK;
 

@@ -56,7 +56,8 @@ def lab(agents: Path) -> Iterator[Lab]:
 def cloud(lab: Lab) -> Iterator[Ec2]:
     yield Ec2(lab)
     lab.clear_faults()
-    lab.exec("n1", "cibadmin", "--delete-all", "--force", "--xpath", "//rsc_location | //group")
+    added = "//rsc_location | //rsc_colocation | //group"
+    lab.exec("n1", "cibadmin", "--delete-all", "--force", "--xpath", added)
     idle(lab)
 
 
@@ -125,6 +126,47 @@ def test_second_elastic_ip_fails_and_names_private_ip(lab: Lab, cloud: Ec2) -> N
     assert (started_on(lab, "first"), started_on(lab, "other")) == ("n1", "n1")
     assert cloud.elastic_ip_target(OTHER_PUBLIC_IP) == (cloud.eni("n1"), SECONDARY)
     assert SAME["elastic-ip"][1](cloud)
+
+
+def test_elastic_ip_is_not_its_own_rival_in_an_update(lab: Lab, cloud: Ec2) -> None:
+    new = "52.9.0.78"
+    cloud.allocate(new)
+    create(lab, "first", "elastic-ip", public_ip=PUBLIC_IP)
+    for change in (f"public_ip={new}", "api_timeout=6s"):
+        updated = lab.exec("n2", "pcs", "resource", "update", "first", change, "--agent-validation")
+        assert "misconfigured" not in updated.stderr
+        idle(lab)
+    assert cloud.elastic_ip(new).get("NetworkInterfaceId") == cloud.eni("n1")
+
+    command = f"pcs resource create other ocf:aws:elastic-ip public_ip={PUBLIC_IP}"
+    refused = lab.exec("n2", *command.split(), "--agent-validation", check=False)
+    assert (refused.returncode, "set private_ip" in refused.stderr) == (1, True)
+
+
+@pytest.mark.parametrize("tie", ["group", "colocation"])
+@pytest.mark.parametrize("agent", ["elastic-ip", "route53-record"])
+def test_refused_start_does_not_move_the_running_resource(
+    lab: Lab, cloud: Ec2, agent: str, tie: str
+) -> None:
+    if agent == "elastic-ip":
+        address = f"52.9.0.{80 + len(tie)}"
+        cloud.allocate(address)
+        first, other = f"public_ip={PUBLIC_IP}", f"public_ip={address}"
+    else:
+        first = " ".join(f"{key}={value}" for key, value in RECORD.items())
+        other = f"{first} value=10.0.9.9"
+    group = "first-group" if tie == "group" else "other-group"
+    script = f"""pcs resource create first ocf:aws:{agent} {first} --group first-group
+        pcs resource meta first resource-stickiness=100
+        pcs resource create other ocf:aws:{agent} {other} --group {group} --disabled --force"""
+    if tie == "colocation":
+        script += "; pcs constraint colocation add other-group with first-group"
+    lab.exec("n1", "sh", "-ec", script)
+    idle(lab)
+    node = started_on(lab, "first")
+    lab.exec("n1", "pcs", "resource", "enable", "other")
+    idle(lab)
+    assert (len(failures(lab)), started_on(lab, "first")) == (1, node)
 
 
 @pytest.mark.parametrize("why", ["leaves", "unknown"])
