@@ -61,14 +61,14 @@ wants_new_aaaa(const struct record *r, const struct zone *z)
 /*
  * Return true if the agent writes the record of this address family. If set_identifier is set, the
  * record must already exist. The agent cannot create such a record, because it does not know the
- * routing policy, such as the weight.
+ * routing policy, such as the weight. A stop deletes only what the next start creates again.
  */
 static bool
 is_managed(const struct record *r, const struct zone *z, enum family f)
 {
     bool may_create = r->set_identifier == NULL && (f == FAMILY_IPV4 || wants_new_aaaa(r, z));
 
-    return r->wanted[f].n > 0 && (z->of[f] != NULL || may_create);
+    return r->wanted[f].n > 0 && (may_create || (z->of[f] != NULL && !r->was_active));
 }
 
 /*
@@ -300,6 +300,22 @@ is_held(struct ocf_ctx *ctx, const struct link *l, struct rival *other)
 }
 
 /* --- writing --------------------------------------------------------------------------------- */
+
+void
+record_warn_of_kept(const struct ocf_ctx *ctx)
+{
+    const struct record *r = ctx->params;
+
+    for (const struct zone *z = r->zones; z < r->zones + r->n_zones; z++) {
+        if (!is_managed(r, z, FAMILY_IPV6) && fit_of(r, z, FAMILY_IPV6) <= LINK_DRIFTED) {
+            struct err e = {0};
+
+            (void)err_set(&e, ERR_CONFLICT, "the AAAA record in %s stays", z->id);
+            (void)err_advise(&e, "set create_aaaa=true, or delete it");
+            ocf_warn(ctx, "stopped", &e);
+        }
+    }
+}
 
 /*
  * Set up the call for one zone. LINK_TAKE replaces the records that differ from the wanted records.

@@ -104,6 +104,9 @@ int hosted_zone_find(struct ocf_ctx *ctx, bool refresh, struct err *e) OCF_MUST_
  */
 extern const struct link_ops record_links;
 
+/*! \brief In a stop, after link_read(): warn of each AAAA record that delete_on_stop spares. */
+void record_warn_of_kept(const struct ocf_ctx *ctx);
+
 /* --- wanted.c --------------------------------------------------------------------------------- */
 
 /*!

@@ -96,6 +96,7 @@ release_remote(struct ocf_ctx *ctx, struct err *e)
         return 0;
     }
     TRY(link_read(ctx, e));
+    record_warn_of_kept(ctx);
     return link_release(ctx, e);
 }
 

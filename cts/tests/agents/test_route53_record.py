@@ -837,11 +837,19 @@ def test_two_starts_at_once_both_succeed(name: Runner, cloud: HostedZones) -> No
 
 
 def test_delete_on_stop_deletes_the_record(here: Runner, cloud: HostedZones) -> None:
-    stopped = here.stop("n1", delete_on_stop="true")
+    stopped = here.stop("n1", delete_on_stop="true", create_aaaa="true")
     assert (stopped.code, stopped.stderr, writes(stopped)) == (OK, "", 1)
     assert cloud.values() == {}
     again = here.stop("n1", delete_on_stop="true")
     assert (again.code, writes(again)) == (OK, 0)
+
+
+def test_aaaa_record_outlasts_a_move_that_deletes(here: Runner, cloud: HostedZones) -> None:
+    stopped = here.stop("n1", delete_on_stop="true")
+    assert cloud.values() == {"AAAA": cloud.ours("n1")["AAAA"]}
+    assert (stopped.code, "set create_aaaa=true" in stopped.stderr) == (OK, True)
+    assert here.start("n2", delete_on_stop="true").code == OK
+    assert cloud.values() == cloud.ours("n2")
 
 
 def test_record_of_another_node_is_not_deleted(here: Runner, cloud: HostedZones) -> None:
