@@ -118,6 +118,9 @@ void ocf_confirm_loss(struct ocf_ctx *ctx, struct ocf_probe *p);
 /*! \brief Ask the cluster whether this start belongs to a switchover or a drain. */
 enum lease_move ocf_planned_move(const struct ocf_ctx *ctx);
 
+/*! \brief Whether a start that cannot take all links must fail, to let another node try. */
+bool ocf_give_way(const struct ocf_ctx *ctx);
+
 /* The state entry with ctx->left_links of the last start. Never rename it; see base/state.h. */
 #define OCF_LEFT_KEY "left-links"
 

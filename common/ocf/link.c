@@ -42,7 +42,8 @@
  * When a start does without a link:
  *  13. If IAM denies the change of some links, and another one can lead clients here, the start
  *      leaves the denied ones to the monitors. A planned move fails instead, because the service
- * can return to a node that all clients reach. leave_denied(), choose_left() in repair.c
+ *      can return to a node that all clients reach. So does a start that another node can try
+ *      at little cost. leave_denied(), give_way.c, choose_left() in repair.c
  */
 #include "ocf/link.h"
 
@@ -466,7 +467,7 @@ leave_denied(struct ocf_ctx *ctx, const struct batch *b)
     for (size_t i = 0; i < ctx->links.n; i++) {
         may_any_serve = may_any_serve || may_serve(b, &ctx->links.items[i]);
     }
-    if (!may_any_serve || ocf_planned_move(ctx) == LEASE_MOVE_AWAY) {
+    if (!may_any_serve || ocf_planned_move(ctx) == LEASE_MOVE_AWAY || ocf_give_way(ctx)) {
         return;
     }
     for (size_t i = first; i < b->n; i++) {
