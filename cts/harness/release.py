@@ -18,7 +18,9 @@ SECOND = "dec7c98dab209abade15889778afe678022b0e3b"
 THIRD = "58382189f4391e30b09949f195db1feefb8b30f6"
 # Version 0.3.0.
 FOURTH = "d93813be0cd1ae4ee078c893e91eea2ec4ee9750"
-ALL = (FIRST, SECOND, THIRD, FOURTH)
+# Version 0.4.0.
+FIFTH = "686750d1f922e55b977937491a133e130751f206"
+ALL = (FIRST, SECOND, THIRD, FOURTH, FIFTH)
 _PLACES = {
     "libexec": "/usr/libexec/ocf-aws",
     "provider": "/usr/lib/ocf/resource.d/ocf-aws",

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""A database that version 0.3.0 has set up is upgraded node by node, while a client writes."""
+"""A database that an earlier version has set up is upgraded node by node, while a client writes."""
 
 from pathlib import Path
 
@@ -21,19 +21,19 @@ from harness.replicated_postgresql import (
 from lab.handle import Lab
 from lab.state import until
 
-RECORD = "/srv/postgresql-node/volumes"
+REVIEWED = "/run/ocf-aws-postgresql.reviewed"
 
 
 def upgrade(lab: Lab, node: str) -> None:
     """Uncover the present programs, and wait for their first monitor."""
 
-    def has_record() -> bool:
-        return lab.exec(node, "test", "-s", RECORD, check=False).returncode == 0
+    def has(path: str) -> bool:
+        return lab.exec(node, "test", "-s", path, check=False).returncode == 0
 
     started = sql(lab, node, "SELECT pg_postmaster_start_time()")
-    assert not has_record()
+    assert not has(REVIEWED)
     release.uncover(lab, node)
-    until(has_record, SETTLE_S, f"{node} to record its volumes", 1)
+    until(lambda: has(REVIEWED) and has("/srv/postgresql-node/volumes"), SETTLE_S, "a monitor", 1)
     assert sql(lab, node, "SELECT pg_postmaster_start_time()") == started
 
 
@@ -50,8 +50,11 @@ def wait_monitors(lab: Lab, node: str) -> None:
 
 @pytest.mark.long
 @pytest.mark.parametrize("nodes", [2, 3])
-def test_upgraded_database_fails_over(agents: Path, tmp_path: Path, nodes: int) -> None:
-    released = release.build(release.FOURTH) / "build"
+@pytest.mark.parametrize("commit", [release.FOURTH, release.FIFTH], ids=["0.3.0", "0.4.0"])
+def test_upgraded_database_fails_over(
+    agents: Path, tmp_path: Path, commit: str, nodes: int
+) -> None:
+    released = release.build(commit) / "build"
     with three_zones(lab_name(f"pgupgrade{nodes}"), nodes, agents=agents) as lab:
         for node in lab.topology.nodes:
             release.cover(lab, node, released)
