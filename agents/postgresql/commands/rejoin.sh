@@ -221,7 +221,12 @@ follow_primary() {
     verdict=$(decide may-rewind end="$end" shared="$shared" confirmed="$both_had" alone=$was_alone restored="$restored" \
         record="$record")
     case $verdict in
-    needless) echo "the active database has all records of this one" ;;
+    needless)
+        echo "the active database has all records of this one"
+        # The recovery may follow the new timeline before the cluster runs here.
+        taken=$(primary_record)
+        store_record "$taken"
+        ;;
     yes)
         save_wal_or_ask
         rewind

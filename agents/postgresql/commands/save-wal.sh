@@ -6,15 +6,18 @@ segment_name() {
     printf '%s%08X%08X\n' "${1%-*}" $((0x${1#*-} >> 32)) $(((0x${1#*-} & 0xFFFFFFFF) / $2))
 }
 
-# Copies the segments from $shared to $end. Fails if they would not leave the database room for four more.
+# Copies the segments from $shared to $end. Fails if they would not leave room for the WAL that the rewind brings,
+# and for four more segments.
 save_wal() {
     size=$(control 'Bytes per WAL segment')
     first=$(segment_name "$shared" "$size") && last=$(segment_name "$end" "$size") || return 1
     segments=$(wal_segments | LC_ALL=C awk -v first="$first" -v last="$last" '$0 "" >= first "" && $0 "" <= last ""')
     unfinished=$data-wal.$staging saved=$data-wal-before-rewind-$(date -u +%Y%m%dT%H%M%SZ)
     rm -rf --one-file-system "$unfinished"
+    coming=$(ask_primary "SELECT greatest(count(*) - $(wal_segments | wc -l), 0) + 4
+        FROM pg_ls_dir('pg_wal', false, false) name WHERE name ~ '^[0-9A-F]{24}\$'") || exit
     free=$(df -B 1 --output=avail "$(dirname "$data")" | tail -n 1)
-    if [ "$free" -ge $((($(echo "$segments" | wc -l) + 4) * size)) ] && make_directory "$unfinished" &&
+    if [ "$free" -ge $((($(echo "$segments" | wc -l) + coming) * size)) ] && make_directory "$unfinished" &&
         echo "$segments" | as_postgres env --chdir="$data/pg_wal" xargs cp --reflink=auto -t "$unfinished" &&
         as_postgres find "$unfinished" -exec sync {} + && mv -T "$unfinished" "$saved" && sync "$(dirname "$data")"; then
         echo "the records that the active database lacks are saved in $saved"

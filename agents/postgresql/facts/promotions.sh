@@ -26,13 +26,18 @@ has_written() {
     case $(control_state) in "in production" | "shut down") ;; *) return 1 ;; esac
 }
 
+# A passive copy has no monitor of the resource db, but the options of its last start show what it was.
+expected_role() {
+    if as_postgres grep -qsF ocf_aws.passive=on "$data/postmaster.opts"; then echo standby; else cluster_role; fi
+}
+
 # decide_on_record QUESTION END FACT...
 decide_on_record() {
     _question=$1 _at=$2
     shift 2
     _history=$(own_history "${_at%-*}") && _own=$(own_record) && _self=${name:-$(own_name)} || exit
     decide "$_question" self="$_self" end="$_at$(echo "$_history" | origins)" own="$_own" \
-        written="$(whether has_written)" role="$(cluster_role)" "$@"
+        written="$(whether has_written)" role="$(expected_role)" "$@"
 }
 
 # review_record END [OTHERS]: sets $record. This must precede each start, which hides that the data has been written.
@@ -41,11 +46,15 @@ review_record() {
     store_record "$_reviewed"
 }
 
+primary_record() {
+    ask_primary "SELECT encode(pg_read_binary_file('$promotion', 0, 8192, true), 'escape')"
+}
+
 # is_stray_at ADDRESS [OPTIONS]: returns whether a writable database is a stray. In maintenance mode its own node does
 # not notice. A node with an earlier version promotes without a record, so the word of the cluster counts more.
 is_stray_at() {
     _options=$primary_options primary_options="$primary_options ${2-} host=$1"
-    _its=$(ask_primary "SELECT encode(pg_read_binary_file('$promotion', 0, 8192, true), 'escape')") || _its=''
+    _its=$(primary_record) || _its=''
     [ -z "$_its" ] || _at=$(primary_position) || _its=''
     primary_options=$_options
     [ -n "$_its" ] || return 1

@@ -154,6 +154,11 @@ watch_disconnected() {
     fi
 }
 
+# A copy that goes on replicating during an upgrade has no record until it takes that of its source.
+lacks_record() {
+    is_stray || { [ -z "$record" ] && [ "$(ask "$source" -c "SELECT $record_query")" != - ]; }
+}
+
 # watch_following WRITTEN EPOCH
 watch_following() {
     source=$(started_source) written=$1
@@ -166,7 +171,7 @@ watch_following() {
     echo "following $written"
     # A standby that 0.3.0 has started connects again by itself after a new grant, but the lineage is not in the WAL.
     # For a grant of that version the two epochs stay different.
-    if is_stray || { [ "$2" != "${own_lineage##* }" ] && ! grep -qsxF "$2" "$compared_epoch"; }; then
+    if lacks_record || { [ "$2" != "${own_lineage##* }" ] && ! grep -qsxF "$2" "$compared_epoch"; }; then
         compare_with_source
         [ "$verdict" != follow ] || echo "$2" >"$compared_epoch"
     fi

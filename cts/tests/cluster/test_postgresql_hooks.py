@@ -311,6 +311,17 @@ def test_rewind_saves_the_wal_that_it_removes_or_asks(pair: Lab, has_room: bool)
         shell(pair, "n1", f"granted=consent:unsaved-wal; {asking}; ! {has_table}")
 
 
+def test_node_takes_the_record_before_it_follows_at_boot(pair: Lab) -> None:
+    shell(pair, "n1", f"{PG_CTL} stop")
+    shell(pair, "n2", "echo 'exit 78' >/srv/attrd_updater; chmod 755 /srv/attrd_updater")
+    record = f"cat {DATA}/ocf-aws-promotion"
+    # The attribute is never accepted without a cluster, but the file is written first.
+    guard = f"PATH=/srv:$PATH OCF_RESKEY_CRM_meta_name=promote {SCRIPT} guard || true"
+    shell(pair, "n2", f"{guard}; {PG_CTL} promote")
+    assert "has all records" in shell(pair, "n1", f"{SCRIPT} rejoin")
+    assert shell(pair, "n1", record) == shell(pair, "n2", record) != ""
+
+
 def test_socket_returns_after_the_restore_of_one_volume(pair: Lab) -> None:
     """The snapshot of the data, or that of the system, is from before `secure`."""
     for restore in (

@@ -157,8 +157,15 @@ def test_active_node_is_lost_while_the_other_region_is_ahead_of_its_standby(scen
 
 
 def test_copy_that_was_promoted_by_hand_does_not_take_over(scene):
+    """Both copies begin without a record, as after an upgrade from 0.4.0."""
     lab, (stray, intact) = scene.lab, scene.far.nodes
-    assert sql(lab, stray, "SELECT pg_promote()") == "t\n"
+    record = "/srv/postgresql/ocf-aws-promotion"
+    promote = "runuser -u postgres -- psql -h /tmp -c 'SELECT pg_promote()'"
+    between_monitors = ["flock", "/run/ocf-aws-postgresql-watch.lock"]
+    lab.exec(intact, *between_monitors, "rm", record)
+    lab.exec(stray, *between_monitors, "sh", "-ec", f"cd /; rm {record}; {promote}")
+    has_record = ["test", "-s", record]
+    until(lambda: not lab.exec(intact, *has_record, check=False).returncode, WAIT_S, "a record", 2)
     scene.writers[scene.home.region].wait_write()
     kept = status.wait_for(lab, stray, "database-stray")
     assert "promoted by hand" in scene.home.refusal("release")
