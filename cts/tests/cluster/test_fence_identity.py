@@ -162,12 +162,12 @@ def test_copy_in_another_vpc_does_not_fence_production(agents: Path) -> None:
         assert lab.online() == {"n1", "n2"}
         lab.exec(copy, "pcs", "property", "set", "stonith-enabled=false")
         (adopt,) = commands("docs/reference/fence_ec2_instance.md", "A copy of a cluster")
-        assert lab.exec(copy, "sh", "-ec", adopt, check=False).returncode == 1
+        assert lab.exec(copy, "sh", "-ec", f"{adopt.strip()} --force", check=False).returncode == 1
         assert record(lab, "n2", on=copy) != "", "a stranger could become the only witness"
         vpc = ["crm_attribute", "--node", "n1", "--name", "ec2-vpc", "--quiet", "--default", ""]
         original = lab.exec(copy, *vpc).stdout
         lab.exec(copy, "crm_node", "--remove", "n2", "--force")
-        lab.exec(copy, "sh", "-ec", adopt)
+        lab.exec(copy, "sh", "-ec", f"{adopt.strip()} --force")  # production still runs
         assert lab.exec(copy, *vpc).stdout != original
         assert power_requests(lab) == set()
 
