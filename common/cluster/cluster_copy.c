@@ -37,6 +37,14 @@ is_network_copied(const struct facts *f)
                                addr_is_among(recorded, f->own->addresses, f->own->n_addresses));
 }
 
+/* The predecessor has lost its Corosync address to this node, so it runs no cluster. */
+static bool
+is_successor(const struct facts *f)
+{
+    return strcmp(f->vpc_id, f->own->vpc_id) == 0 &&
+           addr_is_among(&f->own->recorded_address, f->own->addresses, f->own->n_addresses);
+}
+
 static bool
 is_outside(const struct facts *f, const struct cluster_node *node,
            const struct ec2_listed_instance *i)
@@ -44,7 +52,7 @@ is_outside(const struct facts *f, const struct cluster_node *node,
     bool has_address = cluster_node_address_among(node, i->addresses, i->n_addresses).family != 0;
 
     if (node == f->own) {
-        return true;
+        return !is_successor(f);
     }
     if (has_address) {
         return is_network_copied(f) && strcmp(i->vpc_id, f->vpc_id) != 0;
@@ -73,7 +81,7 @@ find_original(const struct facts *f)
 
         if ((is_running || may_return) && is_outside(f, n, i)) {
             ret = ret == NULL ? n : ret;
-        } else if (n->is_member && n->instance[0] != '\0' &&
+        } else if (n != f->own && n->is_member && n->instance[0] != '\0' &&
                    (i == NULL ? may_be_hidden(f, n) : is_running)) {
             return NULL;
         }

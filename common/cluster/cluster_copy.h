@@ -11,9 +11,10 @@
  *   - No member runs on its recorded instance.
  *   - EC2 shows a recorded instance running outside of this cluster.
  *
- * An instance is outside if it is the predecessor of this node, or lacks the Corosync address of
- * its node. All are outside if this node has taken its recorded address to another VPC, because
- * two VPCs with the same addresses cannot reach each other.
+ * The predecessor of this node is outside, unless this node has the recorded address in the
+ * recorded VPC. Another instance is outside if it lacks the Corosync address of its node. All are
+ * outside if this node has taken its recorded address to another VPC, because two VPCs with the
+ * same addresses cannot reach each other.
  *
  * The words "outside of this cluster" matter to a new node whose peer hangs. That peer is no
  * member and its instance runs, but the new node must fence it.
