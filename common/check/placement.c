@@ -43,6 +43,23 @@ instance_of(const struct xml_node *state, const struct xml_node *member)
     return simulation_instance(state, resource_id(member), resource_is_promotable(member), NULL);
 }
 
+/*
+ * After a failed start, an old monitor makes Pacemaker show a former primary as promoted beside
+ * the real one. The last operations tell them apart.
+ */
+static const struct xml_node *
+present_instance(const struct overview *o, const struct xml_node *member)
+{
+    const char *id = resource_id(member);
+    const struct xml_node *promoted =
+        resource_is_promotable(member)
+            ? simulation_instance(o->plan.before, id, true,
+                                  resource_active_node(o->cib->status, id, true))
+            : NULL;
+
+    return promoted != NULL ? promoted : instance_of(o->plan.before, member);
+}
+
 static bool
 awaits_ticket(const struct overview *o, const struct xml_node *member, const char **ret_ticket)
 {
@@ -94,7 +111,7 @@ explain_stop(struct overview *o, const struct service *s, const struct xml_node 
 static bool
 has_failed(const struct overview *o, const struct xml_node *member)
 {
-    const struct xml_node *instance = instance_of(o->plan.before, member);
+    const struct xml_node *instance = present_instance(o, member);
 
     return cib_is(instance, "failed", "true") ||
            cib_is(placement_node(o, simulation_node_of(instance)), "unclean", "true");
@@ -104,7 +121,7 @@ static void
 check_addresses(struct overview *o, const struct service *s)
 {
     for (size_t i = 0; i < s->n_members; i++) {
-        const char *node = simulation_node_of(instance_of(o->plan.before, s->members[i]));
+        const char *node = simulation_node_of(present_instance(o, s->members[i]));
 
         if (resource_is_address(o->cib, s->members[i]) && strcmp(node, s->active) != 0) {
             FINDING(&o->findings, "address-apart", "resource", resource_id(s->members[i]), "holder",
@@ -189,9 +206,9 @@ placement_check(struct overview *o, struct service *s)
     const struct xml_node *failed = NULL;
     bool is_moving = false;
 
-    s->active = simulation_node_of(instance_of(o->plan.before, s->main));
+    s->active = simulation_node_of(present_instance(o, s->main));
     for (size_t i = 0; i < s->n_members; i++) {
-        const struct xml_node *now = instance_of(o->plan.before, s->members[i]);
+        const struct xml_node *now = present_instance(o, s->members[i]);
         const struct xml_node *next = instance_of(o->plan.after, s->members[i]);
 
         s->changed_s = MAX(s->changed_s, last_change_s(o, s->members[i]));

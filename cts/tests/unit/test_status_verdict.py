@@ -417,6 +417,30 @@ def test_preference_makes_no_single_service_of_two(score: str, services: int) ->
     assert len(answer["services"]) == services
 
 
+@pytest.mark.parametrize("pending", [None, "demote", "stop"])
+def test_failed_start_of_the_former_primary_is_no_outage(pending: str | None) -> None:
+    """The old monitor in its history makes Pacemaker show that instance as promoted, too."""
+    root = snapshot("postgresql-2")
+    history = root.find("*/status/node_state[@uname='n1']//lrm_resource[@id='db']")
+    history.remove(history.find("*[@interval='4000']"))
+    last = history.find("*[@id='db_last_0']")
+    key = last.get("transition-key")
+    last.attrib |= {"rc-code": "1", "transition-magic": f"0:1;{key}"}
+    last.set("last-rc-change", root.get("at"))
+    ET.SubElement(history, "lrm_rsc_op", last.attrib | {"id": "db_last_failure_0"})
+    if pending is not None:
+        last.attrib |= {"operation": pending, "operation_key": f"db_{pending}_0", "call-id": "-1"}
+        last.attrib |= {"rc-code": "193", "op-status": "-1", "transition-magic": f"-1:193;{key}"}
+        last.set("last-rc-change", str(int(root.get("at")) + 1))
+    states = root.find("*/status")
+    states[:] = sorted(states, key=lambda state: state.get("uname", ""))
+    states.find("*[@uname='n1']//nvpair[@name='master-db']").set("value", "-INFINITY")
+    answer = judged(ET.tostring(root, encoding="unicode"))
+    (service,) = answer["services"]
+    assert (service["active"], service["up"]) == ("n2", True)
+    assert answer["code"] != OK, "n1 cannot take over"
+
+
 def test_plan_that_ends_halfway_is_a_move() -> None:
     """Between demotion and promotion, the scheduler cannot yet stop the address."""
     root = snapshot("postgresql-named")
