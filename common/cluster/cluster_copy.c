@@ -74,10 +74,12 @@ find_original(const struct facts *f)
 {
     const struct cluster_node *ret = NULL;
 
-    for (const struct cluster_node *n = f->nodes->items; n < f->nodes->items + f->nodes->n; n++) {
+    for (size_t k = 0; k < f->nodes->n; k++) {
+        const struct cluster_node *n = &f->nodes->items[k];
         const struct ec2_listed_instance *i = ec2_find_instance(&f->recorded, n->instance);
         bool is_running = i != NULL && i->state == EC2_INSTANCE_RUNNING;
-        bool may_return = i != NULL && n == f->known && i->state != EC2_INSTANCE_TERMINATED;
+        bool may_return =
+            i != NULL && f->known != NULL && n == f->known && i->state != EC2_INSTANCE_TERMINATED;
 
         if ((is_running || may_return) && is_outside(f, n, i)) {
             ret = ret == NULL ? n : ret;
@@ -131,7 +133,7 @@ static int
 read_facts(struct aws_client *client, const struct own_instance *own, struct deadline d,
            struct facts *f, struct err *e)
 {
-    if (own->id[0] == '\0' || own->node == NULL || !f->nodes->is_complete) {
+    if (own->id[0] == '\0' || !f->nodes->is_complete) {
         return err_set(e, ERR_SYSTEM, "the instance of this node or the members are not known");
     }
     TRY(read_vpc(client, own, d, f, e));
@@ -215,8 +217,12 @@ cluster_copy_require_original_off(struct aws_client *client, const struct cluste
     struct facts f = {.nodes = nodes, .own = own->node};
     int rc = 0;
 
+    if (own->node == NULL) {
+        return 0; /* no record belongs to this host, so it is no copy */
+    }
     TRY(read_facts(client, own, d, &f, e));
-    for (const struct cluster_node *n = nodes->items; rc == 0 && n < nodes->items + nodes->n; n++) {
+    for (size_t k = 0; rc == 0 && k < nodes->n; k++) {
+        const struct cluster_node *n = &nodes->items[k];
         const struct ec2_listed_instance *i = ec2_find_instance(&f.recorded, n->instance);
 
         if (i != NULL && i->state != EC2_INSTANCE_STOPPED && i->state != EC2_INSTANCE_TERMINATED &&
