@@ -146,7 +146,9 @@ lineage_standing(const struct database *own, const struct database *other)
 struct position
 lineage_base(const struct database *own)
 {
-    return is_stray(&own->record) ? (struct position){.timeline = 1} : own->end;
+    const struct position beginning = {.timeline = 1};
+
+    return is_stray(&own->record) ? beginning : own->end;
 }
 
 uint64_t

@@ -5,6 +5,8 @@
 
 #include <sys/param.h>
 
+static const struct position none;
+
 /*
  * Whether a timeline is the one of a promotion. PostgreSQL may still replay archived records after
  * the base. If it has fetched the history of a timeline that it cannot follow, it names that one as
@@ -43,7 +45,7 @@ recorded_end(struct position end, const struct promotion *p)
     if (p->state == RECORD_MISSING) {
         return end;
     }
-    return is_stray(p) ? (struct position){0} : explain(end, p);
+    return is_stray(p) ? none : explain(end, p);
 }
 
 static bool
@@ -125,7 +127,7 @@ review_record(const struct record_facts *f)
         /* The active database of the cluster is never a stray. */
         if (f->role == CLUSTER_ROLE_ACTIVE) {
             p.state = RECORD_VALID;
-            p.base = origin == NULL ? (struct position){0} : *origin;
+            p.base = origin == NULL ? none : *origin;
         }
         return p;
     }
