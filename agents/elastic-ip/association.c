@@ -169,7 +169,7 @@ is_validated(struct ocf_ctx *ctx, struct rival *r, const void *arg)
 static void
 read_updated(struct ocf_ctx *ctx, struct buf *ret)
 {
-    struct found_rival present;
+    struct found_rival present = {0};
     uint64_t ago_ms = 0;
 
     if (ocf_time_since(ctx, UPDATE_KEY "-since", &ago_ms) && ago_ms < UPDATE_MS &&
@@ -209,7 +209,7 @@ int
 association_check_rivals(struct ocf_ctx *ctx, struct err *e)
 {
     OCF_BUF struct buf updated = BUF_INIT(RIVAL_ID_MAX);
-    struct found_rival other;
+    struct found_rival other = {0};
 
     if (ctx->operation == OCF_OP_VALIDATE) {
         read_updated(ctx, &updated);
