@@ -214,7 +214,7 @@ add_answer(const struct service_check *x, struct findings *ret)
                 recall(x, "connected", is_active_here(x), a.result >= ASK_NO_REPLY, f));
     /* Version 0.4.0 has sent the query, so its answers say nothing about the path alone. */
     finding_set(f, "answered",
-                recall(x, ask_omits_query(p->url) ? "answered path" : "answered", is_active_here(x),
+                recall(x, ask_omits_query(p->url) ? "answered-path" : "answered", is_active_here(x),
                        a.result == ASK_ANSWERED, f));
     if (is_active_here(x)) {
         finding_set(f, "reached", recall(x, "connected", false, false, f));
