@@ -24,7 +24,8 @@ NAME = f"ocf-aws-{VERSION}"
 CHANGES = ["docs/operate/changes.md", "docs/ja/operate/changes.md"]
 WITH_CONTACT = ["docs/decide/support.md", "docs/ja/decide/support.md"]
 FILES = ["Makefile", ".commit", ".gitattributes", ".gitignore", *CHANGES, *WITH_CONTACT]
-FILES += ["README.md", "README.ja.md"]
+FILES += ["README.md", "README.ja.md", "common/compile.mk", "agents/shell.mk", "agents/install.mk"]
+FILES += ["cts/fuzz.mk", "cts/tests.mk", "cts/lint/lint.mk"]
 FOLDERS = [".copr", "cts/release", "debian", "rpm"]
 # The time of the commits, and the same as a part of the version.
 DATE, STAMP = "2027-01-02T12:04:05+09:00", "20270102030405"

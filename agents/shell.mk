@@ -1,0 +1,90 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+# Joins the shell programs from their parts, and writes the ready configurations.
+
+# They run in /usr/libexec/ocf-aws, the path by which configurations name them.
+LIBEXEC   := $(addprefix $(B)/libexec/,postgresql postgresql-psql postgresql-alert watchdog mirror \
+             drbd-fence-peer drbd-try-handler postgresql-rejoin.conf ocf-shellfuncs)
+LIBEXEC   += $(addprefix $(B)/libexec/,postgresql-query postgresql-closed postgresql-reserve.conf drbd-secret import)
+# The agents of the provider ocf-aws, which wrap other agents and programs.
+WRAPPERS  := $(B)/provider/pgsql $(B)/provider/pgsqlms $(B)/provider/remote-copy $(B)/provider/drbd
+WRAPPERS  += $(B)/provider/Filesystem
+# The same programs for operators who copy them to /srv and edit them.
+COPIES    := $(addprefix $(B)/scenarios/,postgresql-node.sh postgresql-two-nodes-psql.sh \
+             postgresql-two-nodes-alert.sh postgresql-rejoin.conf watchdog-node.sh)
+READY     := $(patsubst xml/%,$(B)/%,$(wildcard xml/scenarios/*))
+
+all: $(LIBEXEC) $(WRAPPERS) $(COPIES) $(READY) $(B)/scenarios.made
+
+HOOKS             := agents/postgresql/hooks
+postgresql_parts   = $(patsubst %,agents/postgresql/%.sh,$1)
+POSTGRESQL_SHARED := state base common dialogue access commands/set-up facts/positions commands/rejoin facts/cluster \
+                     facts/attributes facts/claims facts/volumes facts/restore facts/promotions hooks/guard \
+                     commands/save-wal hooks/lock hooks/spare-wal commands/copy commands/resume commands
+
+POSTGRESQL_SET_UP := commands/replace commands/import commands/prepare commands/switchover commands/migrate \
+                     commands/secure commands/repair-role commands/plan commands/standby commands/confine \
+                     commands/repair
+
+POSTGRESQL_REGIONS := facts/regions facts/heartbeat facts/databases facts/clients facts/instances hooks/serve \
+                      hooks/watch hooks/passive commands/take-over commands/release commands/discard
+
+$(B)/libexec/postgresql: $(call postgresql_parts,head $(POSTGRESQL_SHARED) $(POSTGRESQL_SET_UP) \
+                         $(POSTGRESQL_REGIONS) main)
+$(B)/scenarios/postgresql-node.sh: $(call postgresql_parts,copy-head $(POSTGRESQL_SHARED) copy-main)
+$(B)/libexec/postgresql-psql $(B)/scenarios/postgresql-two-nodes-psql.sh: $(B)/joined/postgresql-psql
+$(B)/libexec/postgresql-alert $(B)/scenarios/postgresql-two-nodes-alert.sh: $(B)/joined/postgresql-alert
+$(B)/libexec/postgresql-rejoin.conf $(B)/scenarios/postgresql-rejoin.conf: $(HOOKS)/postgresql-rejoin.conf
+$(B)/libexec/postgresql-query $(B)/libexec/postgresql-closed: $(B)/libexec/%: $(B)/joined/%
+$(B)/libexec/postgresql-reserve.conf: $(HOOKS)/postgresql-reserve.conf
+$(B)/libexec/ocf-shellfuncs: $(HOOKS)/ocf-shellfuncs
+$(B)/provider/pgsql $(B)/provider/pgsqlms: $(B)/provider/%: $(HOOKS)/%
+$(B)/provider/remote-copy: agents/remote-copy/remote-copy
+$(B)/provider/Filesystem: agents/volume/Filesystem
+$(B)/libexec/watchdog $(B)/scenarios/watchdog-node.sh: agents/watchdog/watchdog
+$(B)/libexec/import: agents/import/import
+$(B)/libexec/mirror: $(B)/joined/mirror
+$(B)/provider/drbd: $(B)/joined/drbd
+$(addprefix $(B)/libexec/,drbd-fence-peer drbd-try-handler drbd-secret): $(B)/libexec/%: agents/drbd/%
+
+INSERT_PARTS = sed $(foreach p,$(filter %.sh,$^),-e '/^. make inserts/r $p') -e '/^. make inserts/d' $< >$@
+
+$(B)/joined/postgresql-alert: $(call postgresql_parts,facts/attributes facts/claims)
+$(B)/joined/postgresql-closed: $(call postgresql_parts,facts/positions)
+$(B)/joined/postgresql-psql: $(call postgresql_parts,facts/positions facts/volumes facts/restore hooks/spare-wal)
+$(B)/joined/%: $(HOOKS)/% $(call postgresql_parts,state base)
+	@mkdir -p $(@D)
+	$(INSERT_PARTS)
+
+$(B)/joined/mirror: agents/drbd/facts.sh agents/drbd/clock.sh $(call postgresql_parts,dialogue commands/confine)
+$(B)/joined/%: agents/drbd/% agents/drbd/restore.sh $(call postgresql_parts,facts/volumes)
+	@mkdir -p $(@D)
+	$(INSERT_PARTS)
+
+$(COPIES): EDITS := -e '/ocf-aws.postgresql-/!s|/usr/libexec/ocf-aws/postgresql\>|/srv/postgresql-node.sh|' \
+                    -e 's|ocf-aws resume db|/srv/postgresql-node.sh resume|' \
+                    -e 's|^psql=.*|psql=/usr/lib/postgresql/15/bin/psql|'
+
+# Join the sources, and keep the licence line of the first one. A cluster may be running the old file.
+$(LIBEXEC) $(WRAPPERS) $(COPIES):
+	@mkdir -p $(@D)
+	$(QUIET) GEN $@
+	sed -e '3,$$s/^# SPDX-.*//' $(EDITS) $^ >$@.new
+	if head -n 1 $< | grep -q '^#!'; then chmod 755 $@.new; else chmod 644 $@.new; fi
+	@mv -f $@.new $@
+
+$(READY): $(B)/%: xml/%
+	@mkdir -p $(@D)
+	install -m 644 $< $@.new
+	@mv -f $@.new $@
+
+# The ready configurations. A cross build gives the EMULATOR that runs its programs. They are renamed into
+# place, because a test may be reading the old ones. Files that only an earlier build had are removed.
+$(B)/scenarios.made: xml/make-examples $(B)/bin/$(COMMAND) $(B)/libexec/watchdog $(COPIES) $(READY) \
+                     xml/scenarios/.
+	$(QUIET) GEN $(B)/scenarios
+	set -e; new=$$(mktemp -d $@.XXXXXX); trap 'rm -r $$new' EXIT; \
+	xml/make-examples $$new $(EMULATOR) $(B)/bin/$(COMMAND); \
+	for f in $(filter-out $(COPIES) $(READY),$(wildcard $(B)/scenarios/*)); do \
+	    [ -e "$$new/$${f##*/}" ] || rm -f "$$f"; done; \
+	mv -f $$new/* $(B)/scenarios
+	@touch $@

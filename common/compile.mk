@@ -1,0 +1,184 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+# Compiles and links the C programs and their unit tests.
+
+CC      ?= cc
+AR      ?= ar
+CFLAGS  ?= -O2 -g
+WERROR  ?= $(if $(CI),-Werror)
+
+PKGS      := libqb libcurl libcrypto json-c libxml-2.0 libmnl
+# Only the headers of these are used. Pacemaker's libraries change their names with each major
+# version, so an agent that was linked with one would not start after an upgrade.
+HEADER_PKGS := pacemaker
+
+# C23, if the compiler knows it. The packages are built by the distributions' own compilers, the oldest of
+# which is gcc 7 (SLES 15), so the sources must also be valid C11. The analysers of `make lint` read them as that.
+OLDEST_STANDARD := -std=gnu11
+STANDARD  := $(shell $(CC) -std=gnu23 -E -x c /dev/null >/dev/null 2>&1 && echo -std=gnu23 || echo $(OLDEST_STANDARD))
+
+WARNINGS  := -Wall -Wextra -Wshadow -Wformat=2 -Wvla -Wstrict-prototypes -Wmissing-prototypes \
+             -Wpointer-arith -Wwrite-strings -Wundef
+# gcc 7 (SLES 15) and 8 wrongly warn about the fields that a nested designated initializer omits.
+ifneq ($(filter 7 7.% 8 8.%,$(shell $(CC) -dumpversion 2>/dev/null)),)
+WARNINGS  += -Wno-missing-field-initializers
+endif
+# Distributions choose a level of _FORTIFY_SOURCE themselves.
+HARDEN    := -fstack-protector-strong -fPIE $(if $(SANITIZE)$(findstring \
+             _FORTIFY_SOURCE,$(CFLAGS) $(CPPFLAGS)),,-U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=2)
+comma     := ,
+SANITIZER := $(if $(SANITIZE),-fsanitize=address$(comma)undefined -fno-sanitize-recover=undefined \
+             -fno-omit-frame-pointer)
+# Expanded once, when something is compiled.
+PKG_CFLAGS = $(eval PKG_CFLAGS := $(shell pkg-config --cflags $(PKGS)) \
+             $(shell pkg-config --cflags-only-I $(HEADER_PKGS)))$(PKG_CFLAGS)
+PKG_LIBS   = $(eval PKG_LIBS := $(shell pkg-config --libs $(PKGS)) -lresolv)$(PKG_LIBS)
+
+ALL_CPPFLAGS = -D_GNU_SOURCE -DPCMK_ALLOW_DEPRECATED=0 -Icommon \
+               $(patsubst -I%,-isystem%,$(PKG_CFLAGS)) $(CPPFLAGS)
+ALL_CFLAGS   = $(STANDARD) $(CFLAGS) $(WARNINGS) $(WERROR) $(HARDEN) $(SANITIZER)
+# glibc before 2.34 has the thread functions in a separate library.
+ALL_LDFLAGS  = -pie -pthread -Wl,-z,relro,-z,now -Wl,--as-needed $(LDFLAGS)
+
+SOURCES  := $(filter-out common/tests/%,$(wildcard common/*/*.c agents/*/*.c agents/*/decide/*.c \
+            agents/nginx/accepts/*.c))
+LIB      := $(B)/libocf-aws.a
+LIB_OBJ  := $(patsubst %.c,$(B)/obj/%.o,$(filter common/%,$(SOURCES))) $(B)/version.o $(B)/catalogue.o
+PROGRAMS := $(AGENTS:%=$(B)/agents/%) $(FENCE_AGENTS:%=$(B)/fence/%) $(B)/bin/$(COMMAND)
+# The decisions about replicated data, which the shell programs ask.
+DECIDE   := $(B)/libexec/decide
+# The check that the agent of nginx runs.
+ACCEPTS  := $(B)/libexec/nginx-accepts
+# The checker of xml/parts, which only the build runs.
+CHECKER  := $(B)/check-parts
+CHECKER_SOURCES := $(wildcard agents/$(COMMAND)/checker*.c)
+sources_of = $(filter-out $(CHECKER_SOURCES),$(filter agents/$1/%,$(SOURCES)))
+
+# Tests lie in tests/ beside what they test. Programs are test_*, tool_* and fuzz_*; what else is
+# there belongs to all programs of the folder, and what is in common/tests to those of all folders.
+TEST_SOURCES := $(wildcard common/*/tests/*.c agents/*/tests/*.c)
+IS_PROGRAM   := test_% tool_% fuzz_%
+program_sources = $(foreach s,$(TEST_SOURCES),$(if $(filter $1,$(notdir $s)),$s))
+programs_of     = $(patsubst %.c,$(B)/tests/%,$(notdir $(call program_sources,$1)))
+TESTS        := $(call programs_of,test_%)
+TOOLS        := $(call programs_of,tool_%)
+TEST_LIB     := $(B)/libtests.a
+TEST_OBJ     := $(patsubst %.c,$(B)/obj/%.o,$(wildcard common/tests/*.c))
+
+all: $(PROGRAMS) $(DECIDE) $(ACCEPTS)
+
+$(B)/pkg-config: Makefile common/compile.mk
+	@mkdir -p $(@D)
+	@for p in $(PKGS) $(HEADER_PKGS); do pkg-config --exists $$p || { \
+	    echo "missing: the development package of $$p (pkg-config finds no $$p.pc); run: make deps" >&2; \
+	    exit 1; }; done
+	@touch $@
+
+$(B)/obj/%.o: %.c $(B)/pkg-config
+	@mkdir -p $(@D)
+	$(QUIET) CC $<
+	$(CC) $(ALL_CPPFLAGS) $(ALL_CFLAGS) -MMD -MP -c -o $@ $<
+
+# The version with its commit. Expanded once, when it is needed.
+FULL_VERSION = $(eval FULL_VERSION := $(VERSION)+$(shell cts/release/revision))$(FULL_VERSION)
+
+# Written only when the version changes.
+.PHONY: always
+$(B)/version.c: always
+	@mkdir -p $(@D)
+	@grep -qsF '"$(FULL_VERSION)"' $@ || printf '%s\n' '#include "base/version.h"' \
+	    'const char version_text[] = "$(FULL_VERSION)";' \
+	    'const char version_product[] = "ocf-aws/$(FULL_VERSION)";' >$@
+
+$(B)/version.o: $(B)/version.c common/base/version.h $(B)/pkg-config
+	$(QUIET) CC $<
+	$(CC) $(ALL_CPPFLAGS) $(ALL_CFLAGS) -c -o $@ $<
+
+# $(call each_recommended,TEXT) prints TEXT for each recommended value: \1 is the name, \2 the value.
+RECOMMENDED      := xml/defaults/recommended.conf
+each_recommended  = sed -n 's|^\([a-z_]*\)=\(.*\)|$1|p' $(RECOMMENDED)
+
+# The recommended values, and the catalogue of findings as one string, with these values for @NAME@.
+CATALOGUE := $(sort $(wildcard common/check/catalogue/*.xml))
+
+$(B)/catalogue.c: $(RECOMMENDED) $(CATALOGUE) common/check/catalogue/. common/compile.mk
+	@mkdir -p $(@D)
+	{ $(call each_recommended,const char recommended_\1[] = "\2";); \
+	  echo 'const char catalogue_xml[] = "<catalogue>"'; \
+	  sed -e "$$($(call each_recommended,s/@\1@/\2/g))" -e 's/^ *//; s/[\\"]/\\&/g; s/.*/"&"/' $(CATALOGUE); \
+	  echo '"</catalogue>";'; } >$@
+
+# The parts of `ocf-aws setup`, as one string. The recommended values are the first part.
+# The files of the steps follow, without their licence lines.
+PARTS := $(sort $(wildcard xml/parts/*.xml))
+STEPS := $(sort $(wildcard xml/parts/*/*.sh))
+
+$(B)/parts.c: $(RECOMMENDED) $(PARTS) $(STEPS) xml/parts/README.md xml/parts/. $(wildcard xml/parts/*/.) $(CHECKER)
+	$(QUIET) CHECK xml/parts
+	$(EMULATOR) $(CHECKER) xml/parts $$($(call each_recommended,\1))
+	{ echo 'const char parts_xml[] = "<parts><part>"'; \
+	  { $(call each_recommended,<set name="\1" value="\2"/>); echo '</part>'; cat $(PARTS); \
+	    echo '<part>'; for f in $(STEPS); do echo "<source name=\"$${f#xml/parts/}\">"; \
+	    sed '1d; s/&/\&amp;/g; s/</\&lt;/g; s/>/\&gt;/g' $$f; echo '</source>'; done; echo '</part>'; } | \
+	  sed 's/[\\"?]/\\&/g; s/.*/"&\\n"/'; echo '"</parts>";'; } >$@
+
+# The Japanese messages, as a table. Each text of the file is one line.
+$(B)/translations.c: agents/$(COMMAND)/ja.po common/compile.mk
+	@mkdir -p $(@D)
+	{ echo '#include "translation.h"'; echo 'const struct translation translations[] = {'; \
+	  sed -n '/^msgid ""/,/^$$/d; s/^msgid \(.*\)/{\1,/p; s/^msgstr \(.*\)/\1},/p' $<; echo '{0}};'; } >$@
+
+$(B)/translations.o: private ALL_CPPFLAGS += -Iagents/$(COMMAND)
+$(B)/translations.o: agents/$(COMMAND)/translation.h
+
+$(B)/bin/$(COMMAND) $(B)/tests/test_plan_properties $(B)/tests/test_notify: $(B)/parts.o $(B)/translations.o
+# The getrandom() of setup must not come from the helpers for fuzzing.
+$(B)/tests/test_plan_properties $(B)/tests/test_notify: private TEST_LIB :=
+
+$(B)/catalogue.o $(B)/parts.o $(B)/translations.o: $(B)/%.o: $(B)/%.c $(B)/pkg-config
+	$(QUIET) CC $<
+	$(CC) $(ALL_CPPFLAGS) $(ALL_CFLAGS) -c -o $@ $<
+
+$(LIB): $(LIB_OBJ)
+$(TEST_LIB): $(TEST_OBJ)
+$(LIB) $(TEST_LIB):
+	@rm -f $@
+	$(QUIET) AR $@
+	$(AR) rcs $@ $^
+
+objects_of = $(patsubst %.c,$(B)/obj/%.o,$1)
+
+# Renamed into place: a cluster may be running the old one.
+$(PROGRAMS) $(DECIDE) $(ACCEPTS) $(CHECKER): $(LIB)
+	@mkdir -p $(@D)
+	$(QUIET) LD $@
+	$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@.new $(filter %.o,$^) $(LIB) $(PKG_LIBS)
+	@mv -f $@.new $@
+
+$(foreach p,$(PROGRAMS),$(eval $p: $(call objects_of,$(call sources_of,$(notdir $p)))))
+$(DECIDE): $(call objects_of,$(call sources_of,postgresql))
+$(ACCEPTS): $(call objects_of,$(call sources_of,nginx))
+$(CHECKER): $(call objects_of,$(CHECKER_SOURCES) $(addprefix agents/$(COMMAND)/,kinds.c pool.c))
+
+# The source of a test program, the helpers beside it, and the agent that it tests without its main().
+linked_with = $1 $(foreach s,$(filter $(dir $1)%,$(TEST_SOURCES)),$(if \
+    $(filter $(IS_PROGRAM),$(notdir $s)),,$s)) $(filter-out %/main.c %/$(word 2,$(subst /, ,$1)).c,\
+    $(call sources_of,$(word 2,$(subst /, ,$1))))
+
+$(foreach s,$(call program_sources,$(IS_PROGRAM)),$(eval \
+    $(B)/tests/$(basename $(notdir $s)): $(call objects_of,$(call linked_with,$s))))
+
+$(TESTS) $(TOOLS): $(TEST_LIB) $(LIB)
+	@mkdir -p $(@D)
+	$(QUIET) LD $@
+	$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $(filter %.o,$^) $(TEST_LIB) $(LIB) $(PKG_LIBS) \
+	    $(shell pkg-config --libs cmocka libssl)
+
+tests: $(TESTS) $(TOOLS)
+
+# These tests read the ready configurations of their build.
+READERS := test_cluster_settings test_watchdog_settings
+
+$(READERS:%=$(B)/obj/common/check/tests/%.o): ALL_CPPFLAGS += -DREADY_DIR='"$(B)/scenarios"'
+tests $(READERS:%=check-%): $(B)/scenarios.made
+
+-include $(wildcard $(B)/obj/*/*/*.d $(B)/obj/*/*/*/*.d build/analyzer/*/*/*.d build/analyzer/*/*/*/*.d)
