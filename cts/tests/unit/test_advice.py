@@ -4,7 +4,7 @@
 import re
 
 import pytest
-from lint.messages import REPOSITORY
+from lab.state import REPOSITORY
 
 INTERNAL = re.compile(
     r"/usr/libexec/ocf-aws/(postgresql|mirror|watchdog|drbd-secret|import) [\w{%]|\bfind .* -delete"
