@@ -17,7 +17,7 @@ all: $(LIBEXEC) $(WRAPPERS) $(COPIES) $(READY) $(B)/scenarios.made
 
 HOOKS             := agents/postgresql/hooks
 postgresql_parts   = $(patsubst %,agents/postgresql/%.sh,$1)
-POSTGRESQL_SHARED := state base common dialogue access commands/set-up facts/positions commands/rejoin facts/cluster \
+POSTGRESQL_SHARED := state say base common dialogue access commands/set-up facts/positions commands/rejoin facts/cluster \
                      facts/attributes facts/claims facts/volumes facts/restore facts/promotions hooks/guard \
                      commands/save-wal hooks/lock hooks/spare-wal commands/copy commands/resume commands
 
@@ -51,11 +51,11 @@ INSERT_PARTS = sed $(foreach p,$(filter %.sh,$^),-e '/^. make inserts/r $p') -e 
 $(B)/joined/postgresql-alert: $(call postgresql_parts,facts/attributes facts/claims)
 $(B)/joined/postgresql-closed: $(call postgresql_parts,facts/positions)
 $(B)/joined/postgresql-psql: $(call postgresql_parts,facts/positions facts/volumes facts/restore hooks/spare-wal)
-$(B)/joined/%: $(HOOKS)/% $(call postgresql_parts,state base)
+$(B)/joined/%: $(HOOKS)/% $(call postgresql_parts,state say base)
 	@mkdir -p $(@D)
 	$(INSERT_PARTS)
 
-$(B)/joined/mirror: agents/drbd/facts.sh agents/drbd/clock.sh $(call postgresql_parts,dialogue commands/confine)
+$(B)/joined/mirror: agents/drbd/facts.sh agents/drbd/clock.sh $(call postgresql_parts,say dialogue commands/confine)
 $(B)/joined/%: agents/drbd/% agents/drbd/restore.sh $(call postgresql_parts,facts/volumes)
 	@mkdir -p $(@D)
 	$(INSERT_PARTS)

@@ -91,14 +91,18 @@ summarize() {
 # Sets $facts, and the variables that the steps need. The configuration is read first, because a change
 # succeeds only if it is still the same.
 look() {
-    cib=$(cibadmin --query) || fail "The cluster does not run on this node. Start it."
-    cluster=$(crm_mon --output-as=xml --inactive) || fail "The state of the cluster cannot be read."
+    cib=$(cibadmin --query) || fail "The cluster does not run on this node. Start it." \
+        --ja "このノードではクラスターが動いていません。起動してください。"
+    cluster=$(crm_mon --output-as=xml --inactive) || fail "The state of the cluster cannot be read." \
+        --ja "クラスターの状態を読み取れません。"
     drbd='' hosts=''
     # The cluster may have further nodes, which only vote.
     [ "$(printf '%s\n' "$cib" | grep -c '<node ')" -le 2 ] || hosts=$(drbdadm dump "$name" | awk '$1 == "on" { printf " %s ", $2 }')
-    [ ! -e /proc/drbd ] || drbd=$(drbdsetup events2 --now all) || fail "The state of DRBD cannot be read."
+    [ ! -e /proc/drbd ] || drbd=$(drbdsetup events2 --now all) || fail "The state of DRBD cannot be read." \
+        --ja "DRBD の状態を読み取れません。"
     facts=$(printf '%s\n' "$cib" "$cluster" "$drbd" | summarize) ||
-        fail "The cluster has no disk \"$name\" on two nodes. Give the name of the DRBD resource."
+        fail "The cluster has no disk \"$name\" on two nodes. Give the name of the DRBD resource." \
+            --ja "クラスターに、2 ノードで複製するディスク \"$name\" がありません。DRBD のリソース名を指定してください。"
     for fact in $facts; do
         case $fact in
         admin_epoch=*) admin_epoch=${fact#*=} ;;
@@ -110,7 +114,8 @@ look() {
     done
     self_restored=no
     if holds self_running=no; then
-        compare_volume || fail "The volume below $name cannot be identified. Check that it is attached, and no copy of it."
+        compare_volume || fail "The volume below $name cannot be identified. Check that it is attached, and no copy of it." \
+            --ja "$name の下位ボリュームを特定できません。ボリュームがアタッチされ、そのコピーはアタッチされていないことを確認してください。"
         # This reads the metadata and locks the device, which would disturb a start by the cluster.
         disk=stopped
         if [ "$command:$has_acted" = take-over:no ]; then disk=$(drbdadm dstate "$name") || disk=unreadable; fi

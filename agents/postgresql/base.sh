@@ -1,11 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # --- helpers of postgresql and of its hooks -------------------------------------------------------
 
-fail() {
-    echo "$*" >&2
-    exit 1
-}
-
 # decide QUESTION NAME=VALUE...: prints a verdict. Assign it to a variable, so that a failure is no verdict.
 decide() {
     "$decide_program" "$@"

@@ -70,16 +70,19 @@ read_password() {
 }
 
 resume_and_wait() {
-    has_quorum || unchanged "The cluster does not run on this node, or has no quorum. See: ocf-aws status"
+    has_quorum || unchanged "The cluster does not run on this node, or has no quorum. See: ocf-aws status" \
+        --ja "このノードのクラスターは、動いていないか、クォーラムがありません。ocf-aws status を確認してください"
     if [ "$(active_node)" != "$(own_name)" ]; then
-        manages_database || unchanged "The database or a node is in maintenance mode. End that first."
+        manages_database || unchanged "The database or a node is in maintenance mode. End that first." \
+            --ja "データベースまたはノードがメンテナンスモードです。先に解除してください。"
         [ -z "$(find_in_cib "//*[@id='db-clone']//nvpair[@name='target-role'][@value='Stopped']")" ] ||
-            unchanged "The database was stopped on purpose. Run: $(verb start)"
+            unchanged "The database was stopped on purpose. Run: $(verb start)" \
+                --ja "データベースは意図的に停止されています。次を実行してください: $(verb start)"
         resume "$1"
-        await "No database is promoted" has_promoted
+        await "$(say "No database is promoted" --ja "昇格したデータベースがありません")" has_promoted
         settle
     fi
-    echo "$(active_node) is the active node"
+    say "$(active_node) is the active node" --ja "稼働系は $(active_node) です"
 }
 
 case $#:${1-} in
@@ -95,7 +98,7 @@ case $#:${1-} in
 1:first | 1:stop | 1:guard | 1:is-new | 1:begin | 1:probe | 1:watch | 1:unwatch) ;;
 *) usage ;;
 esac
-[ "$(id -u)" = 0 ] || fail "Run $0 as root."
+[ "$(id -u)" = 0 ] || fail "Run $0 as root." --ja "$0 は root で実行してください。"
 # The verbs of ocf-aws do more than the commands with their names.
 if is_verb; then
     case $1 in rejoin | discard) set -- make-standby "$1" ;; esac
@@ -104,10 +107,12 @@ case $1 in can-import | copy-data | migrate | repair | reserve-socket) ;; plan) 
 case $1 in prepare | secure | can-hand-over | hand-over | first | standby | make-standby | discard | repair-role) read_password ;; esac
 case $1 in
 release | take-over | discard | is-new | begin | may-serve | probe | watch | unwatch)
-    [ -n "$remote" ] || fail "$1 is for two regions, but $settings has no remote=."
+    [ -n "$remote" ] || fail "$1 is for two regions, but $settings has no remote=." \
+        --ja "$1 は 2 リージョン構成用ですが、$settings に remote= がありません。"
     ;;
 resume | standby)
-    [ ! -e "$passive" ] || fail "Nothing was changed. This node is passive: use take-over or discard. See: ocf-aws status"
+    [ ! -e "$passive" ] || fail "Nothing was changed. This node is passive: use take-over or discard. See: ocf-aws status" \
+        --ja "何も変更していません。このノードは待機側のリージョンにあります。take-over か discard を使ってください。ocf-aws status を確認してください"
     ;;
 esac
 # A cleaner of /tmp may have removed the link to the socket.

@@ -10,7 +10,8 @@ confine() {
     for _node; do
         # With a wrong name, the rule would stop the data on its node.
         cibadmin --query --xpath "//nodes/node[@uname='$_node']" >/dev/null 2>&1 ||
-            fail "$_node has a copy of the data, but is no node of the cluster. Add it first."
+            fail "$_node has a copy of the data, but is no node of the cluster. Add it first." \
+                --ja "$_node はデータの複製先ですが、クラスターのノードではありません。先に追加してください。"
         _terms="$_terms<expression id=\"$_id-not-$_node\" attribute=\"#uname\" operation=\"ne\" value=\"$_node\"/>"
     done
     begin_changes
@@ -20,5 +21,5 @@ confine() {
         <constraints><rsc_location id=\"$_id\" rsc=\"$_clone\" resource-discovery=\"never\">
             <rule id=\"$_id-rule\" score=\"-INFINITY\" boolean-op=\"and\">$_terms</rule></rsc_location></constraints>
         </configuration>"
-    echo "$_clone now runs only on these nodes: $*"
+    say "$_clone now runs only on these nodes: $*" --ja "$_clone を次のノードに限定しました: $*"
 }

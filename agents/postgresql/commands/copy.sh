@@ -26,7 +26,8 @@ measure_origin() {
                 pg_stat_file(path || '/' || name, true) entry
             WHERE name NOT IN ('pg_wal', 'pg_tblspc', 'pgsql_tmp', 'lost+found')
         ) SELECT ceil(sum(size) * 1.1 / 1024), id, directory FROM place JOIN file USING (id) GROUP BY id, directory") ||
-        fail "The data is unchanged, because the database on $1 cannot be read."
+        fail "The data is unchanged, because the database on $1 cannot be read." \
+            --ja "$1 のデータベースを読めないため、データは変更していません。"
 }
 
 # Calls a function with the OID and the directory of each tablespace in $needed.
@@ -51,14 +52,17 @@ tablespaces_of() {
 
 check_tablespace() {
     case $2 in "${data%".$staging"}"/*)
-        fail "The data is unchanged, because the tablespace in ${2%/*} is inside the data directory. Move it elsewhere."
+        fail "The data is unchanged, because the tablespace in ${2%/*} is inside the data directory. Move it elsewhere." \
+            --ja "テーブル空間 ${2%/*} がデータディレクトリ内にあるため、データは変更していません。別の場所に移してください。"
         ;;
     esac
     as_postgres test -w "$(existing_part "${2%/*}")" ||
         fail "The data is unchanged, because the user postgres cannot write the tablespace in ${2%/*}." \
-            "Mount or create that directory, and give it to postgres."
+            "Mount or create that directory, and give it to postgres." \
+            --ja "ユーザー postgres がテーブル空間 ${2%/*} に書き込めないため、データは変更していません。そのディレクトリをマウントまたは作成し、所有者を postgres にしてください。"
     is_empty "$2" || tablespaces_of "$data" | grep -qxF "$(realpath "$2")" ||
-        fail "The data is unchanged, because $2 has the tablespace of another or a former database. Move it away."
+        fail "The data is unchanged, because $2 has the tablespace of another or a former database. Move it away." \
+            --ja "$2 に別の (または以前の) データベースのテーブル空間があるため、データは変更していません。退避してください。"
 }
 
 erase_staged() {

@@ -18,21 +18,24 @@ take_settings() (
     places="$own $replicated $guarded"
     eval "$(sed '/^[a-z_]*() {$/,$d' "$copy")"
     [ "$own $replicated $guarded" = "$places" ] ||
-        fail "Nothing was changed. $copy uses \"$own $replicated $guarded\", but the installed program uses \"$places\"."
+        fail "Nothing was changed. $copy uses \"$own $replicated $guarded\", but the installed program uses \"$places\"." \
+            --ja "何も変更していません。$copy は \"$own $replicated $guarded\" を使いますが、インストール済みのプログラムは \"$places\" を使います。"
     require_known_agent
     # The database uses the password in this file, which may be newer than that of the copy.
     in_use=$(as_postgres sed -n 's/^\*:\*:\*:replicator://p' "$own/pgpass" | sed 's/\\\(.\)/\1/g')
     password=${in_use:-$password}
     check_settings
     [ "$agent" != pgsql ] || [ -x "$(dirname "$(parameter pgctl)")/psql" ] ||
-        fail "Nothing was changed. The resource db needs the parameter pgctl=$programs/pg_ctl."
+        fail "Nothing was changed. The resource db needs the parameter pgctl=$programs/pg_ctl." \
+            --ja "何も変更していません。リソース db にパラメーター pgctl=$programs/pg_ctl が必要です。"
     install -d -m 755 "${settings%/*}"
     printf '%s\n' "$password" | write_file 600 "$password_file"
     for variable in agent nodes network active programs data promotion_s recovery_s; do
         eval "print_setting $variable \"\$$variable\""
     done | write_file 644 "$settings"
     [ "$password" != secret-of-replication ] ||
-        echo "note: the role replicator has the password of the manual's example; change it"
+        say "note: the role replicator has the password of the manual's example; change it" \
+            --ja "注意: ロール replicator のパスワードがマニュアルの例のままです。変更してください"
 )
 
 # A link keeps the path working for the cluster and for the operators' own procedures.
@@ -68,7 +71,8 @@ configure_pgsqlms() {
 # The cluster would restart both databases for these changes. It does not if it finds them running with the
 # new parameters, so they are probed again while they are in maintenance.
 configure_pgsql() {
-    trap 'echo "The resource db-clone may be in maintenance. Do not end that; run again: $(verb repair)" >&2' EXIT
+    trap 'say "The resource db-clone may be in maintenance. Do not end that; run again: $(verb repair)" \
+        --ja "リソース db-clone がメンテナンスモードのままの可能性があります。解除せずに、再実行してください: $(verb repair)" >&2' EXIT
     trap 'exit 1' HUP INT TERM
     cibadmin --modify --xml-text '<clone id="db-clone"><meta_attributes id="db-clone-migrate" score="INFINITY">
         <nvpair id="db-clone-migrate-maintenance" name="maintenance" value="true"/></meta_attributes></clone>'
@@ -84,9 +88,11 @@ configure_pgsql() {
 
 migrate() {
     run_alone
-    is_copy "$copy" || [ -e "$settings" ] || fail "There is nothing to migrate: this node has no $copy."
+    is_copy "$copy" || [ -e "$settings" ] || fail "There is nothing to migrate: this node has no $copy." \
+        --ja "このノードには $copy がないため、移行は不要です。"
     if ! cluster_runs || ! is_managed; then
-        fail "Nothing was changed. The migration needs the running cluster with the resource db; start it on this node."
+        fail "Nothing was changed. The migration needs the running cluster with the resource db; start it on this node." \
+            --ja "何も変更していません。移行には、リソース db のあるクラスターが必要です。このノードで起動してください。"
     fi
     if is_copy "$copy"; then take_settings; fi
     begin_changes
@@ -101,13 +107,16 @@ migrate() {
         publish db-migrated "$name" true
         missing=$(for node in $nodes; do [ -n "$(value db-migrated "${node%%=*}")" ] || printf ' %s' "${node%%=*}"; done)
         if [ -n "$missing" ]; then
-            echo "$name uses the installed programs; to finish, run the same command on:$missing"
+            say "$name uses the installed programs; to finish, run the same command on:$missing" \
+                --ja "$name はインストール済みのプログラムに移行しました。次のノードでも同じコマンドを実行してください:$missing"
             return 0
         fi
         settle
-        [ -n "$(active_node)" ] || fail "No database is active, so the resource db is unchanged. Run this again later."
+        [ -n "$(active_node)" ] || fail "No database is active, so the resource db is unchanged. Run this again later." \
+            --ja "稼働系のデータベースがないため、リソース db は変更していません。後で再実行してください。"
         "configure_$agent"
         settle
     fi
-    echo "$name and the resource db use the installed programs"
+    say "$name and the resource db use the installed programs" \
+        --ja "$name とリソース db は、インストール済みのプログラムを使っています"
 }

@@ -43,7 +43,8 @@ await() {
     complaint=$1 limit=$(($(date +%s) + step_s))
     shift
     until "$@"; do
-        [ "$(date +%s)" -le "$limit" ] || fail "$complaint after $step_s s. See: ocf-aws status"
+        [ "$(date +%s)" -le "$limit" ] || fail "$complaint after $step_s s. See: ocf-aws status" \
+            --ja "$complaint ($step_s 秒経過)。ocf-aws status を確認してください"
         sleep 1
     done
 }

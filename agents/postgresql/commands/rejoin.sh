@@ -77,14 +77,16 @@ wait_for_primary() {
         # One of three databases is not promoted without a second one.
         *running*) limit_s=$((promotion_s / 6)) ;;
         *stopped*)
-            echo "the whole cluster is starting: the database stays as it is"
+            say "the whole cluster is starting: the database stays as it is" \
+                --ja "クラスター全体が起動中のため、データベースは変更しません"
             return 1
             ;;
         # One of three nodes has no quorum, so its cluster can wait.
         *) began=$(date +%s) ;;
         esac
         if [ $(($(date +%s) - began)) -gt "$limit_s" ]; then
-            echo "the other nodes have promoted no database: this one stays as it is"
+            say "the other nodes have promoted no database: this one stays as it is" \
+                --ja "他のノードのデータベースが昇格していないため、このデータベースは変更しません"
             return 1
         fi
         sleep 1
@@ -148,8 +150,9 @@ wait_for_free_connection() {
     limit=$(($(date +%s) + promotion_s)) told=''
     until has_free_connection; do
         [ "$(date +%s)" -le "$limit" ] || fail "The data is not rewound, because the active database has no free" \
-            "connection. End some of its sessions, and run: $(verb rejoin)"
-        [ -n "$told" ] || echo "waiting for a free connection of the active database"
+            "connection. End some of its sessions, and run: $(verb rejoin)" \
+            --ja "稼働系に空き接続がないため、巻き戻していません。セッションをいくつか終了してから実行してください: $(verb rejoin)"
+        [ -n "$told" ] || say "waiting for a free connection of the active database" --ja "稼働系の接続が空くのを待っています"
         told=yes
         sleep 1
     done
@@ -169,7 +172,8 @@ rewind() {
     wait_for_free_connection
     # A failure of the trial leaves the data usable.
     output=$(as_postgres "$programs/pg_rewind" -D "$data" --source-server="$(primary)" --dry-run 2>&1) ||
-        fail "$output" "If this persists, save $data and any tablespaces, and run: $(verb discard)"
+        fail "$output" "If this persists, save $data and any tablespaces, and run: $(verb discard)" \
+            --ja "$output" "解消しない場合は、$data とテーブル空間を退避してから実行してください: $(verb discard)"
     run_pg_rewind
 }
 
@@ -204,10 +208,12 @@ save_data() {
         as_postgres find "$copy" -mindepth 1 -delete
         rmdir "$copy"
         fail "The data is not rewound, because it cannot be saved in $copy. Save it and any tablespaces elsewhere," \
-            "and run: $(verb discard)"
+            "and run: $(verb discard)" \
+            --ja "データを $copy に退避できないため、巻き戻していません。データとテーブル空間を別の場所に退避してから実行してください: $(verb discard)"
     fi
     as_postgres sync --file-system "$copy"
-    echo "it is not known which commits were acknowledged, so the data is saved in $copy"
+    say "it is not known which commits were acknowledged, so the data is saved in $copy" \
+        --ja "どのコミットが完了済みか判断できないため、データを $copy に退避しました"
 }
 
 # Removes the records that the active database lacks, if they were never acknowledged. With them this
@@ -222,7 +228,7 @@ follow_primary() {
         record="$record")
     case $verdict in
     needless)
-        echo "the active database has all records of this one"
+        say "the active database has all records of this one" --ja "このデータベースの WAL レコードは、すべて稼働系にあります"
         # The recovery may follow the new timeline before the cluster runs here.
         taken=$(primary_record)
         store_record "$taken"
@@ -237,16 +243,19 @@ follow_primary() {
         ;;
     *)
         ! is_stray || fail "This database was promoted outside the cluster, and is not rewound. Save what you need" \
-            "from $data and any tablespaces, and run: $(verb discard)"
+            "from $data and any tablespaces, and run: $(verb discard)" \
+            --ja "このデータベースはクラスターの外で昇格されたため、巻き戻しません。$data とテーブル空間から必要なデータを退避し、次を実行してください: $(verb discard)"
         fail "This database may have acknowledged commits that the active one lacks. Save $data and any tablespaces," \
-            "and run: $(verb discard)"
+            "and run: $(verb discard)" \
+            --ja "このデータベースには、稼働系にない完了済みのコミットがある可能性があります。$data とテーブル空間を退避してから実行してください: $(verb discard)"
         ;;
     esac
 }
 
 require_usable_data() {
     [ ! -e "$rewinding" ] || fail "The data is unusable, because a new copy or pg_rewind has not finished." \
-        "Run: $(verb discard)"
+        "Run: $(verb discard)" \
+        --ja "再同期または pg_rewind が完了していないため、データは使用できません。次を実行してください: $(verb discard)"
 }
 
 # A copy that has not been started yet needs no repair.
@@ -299,7 +308,7 @@ rejoin() {
     [ -e "$data/PG_VERSION" ] || return 0
     [ "$agent" != pgsqlms ] || install_guard
     if is_running; then
-        echo "the database is running: it stays as it is"
+        say "the database is running: it stays as it is" --ja "データベースは起動中のため、変更しません"
         return 0
     fi
     remove_stale_locks
@@ -311,5 +320,6 @@ rejoin() {
     # a condition the shell would ignore errors, so the repair is a process of its own.
     check_agent || true
     rejoin_pgsql &
-    wait $! || echo "the database is not repaired, and does not start on this node"
+    wait $! || say "the database is not repaired, and does not start on this node" \
+        --ja "データベースを修復できなかったため、このノードでは起動しません"
 }

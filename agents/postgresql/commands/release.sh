@@ -20,12 +20,16 @@ judge_release() {
     done
     is_running || databases="$name silent"
     verdict=$(decide may-release force="$(whether [ -n "$1" ])" managed="$managed" replicates="$replicates" databases="$databases")
-    anyway="To stop the database all the same, run: $(verb release) --force"
+    anyway=$(say "To stop the database all the same, run: $(verb release) --force" \
+        --ja "それでも停止する場合は、次を実行します: $(verb release) --force")
     case $verdict in
     yes\ *) ;;
-    copy\ *) unchanged "The other region does not replicate, or has paused its replay; see ocf-aws status there. $anyway" ;;
-    silent\ *) unchanged "The database on ${verdict#* } does not answer or was promoted by hand, so take-over would refuse in both regions. $anyway" ;;
-    *) unchanged "The database or a node is in maintenance mode, so the database would only stop when that ends. End it first." ;;
+    copy\ *) unchanged "The other region does not replicate, or has paused its replay; see ocf-aws status there. $anyway" \
+        --ja "相手のリージョンは、レプリケーションしていないか、WAL の適用を一時停止しています。相手側で ocf-aws status を確認してください。$anyway" ;;
+    silent\ *) unchanged "The database on ${verdict#* } does not answer or was promoted by hand, so take-over would refuse in both regions. $anyway" \
+        --ja "${verdict#* } のデータベースが応答しないか、手動で昇格されているため、どちらのリージョンでも take-over は拒否されます。$anyway" ;;
+    *) unchanged "The database or a node is in maintenance mode, so the database would only stop when that ends. End it first." \
+        --ja "データベースまたはノードがメンテナンスモードのため、解除するまでデータベースは停止しません。先に解除してください。" ;;
     esac
 }
 
@@ -39,10 +43,12 @@ release() {
     # Until then the cluster stops nothing, and the other region would take this database for active.
     if [ -n "$(unclean_node)" ] && [ ! -e "$passive" ]; then
         ! is_running || stop_database
-        echo "the database of $name is stopped, but $(unclean_node) is not fenced; when you know that it is off, run" \
-            "in the other region: $(verb take-over) --force"
+        say "the database of $name is stopped, but $(unclean_node) is not fenced; when you know that it is off, run" \
+            "in the other region: $(verb take-over) --force" \
+            --ja "$name のデータベースは停止しましたが、$(unclean_node) はフェンシングされていません。停止を確かめてから、相手のリージョンで実行してください: $(verb take-over) --force"
         return 0
     fi
-    await "The database has not stopped" is_released
-    echo "this region is not active; run on a node of the region that is to take over: $(verb take-over)"
+    await "$(say "The database has not stopped" --ja "データベースが停止していません")" is_released
+    say "this region is not active; run on a node of the region that is to take over: $(verb take-over)" \
+        --ja "このリージョンは待機中です。引き継ぐリージョンのノードで実行してください: $(verb take-over)"
 }

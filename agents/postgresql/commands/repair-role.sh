@@ -43,13 +43,17 @@ is_accepted_by() (
 )
 
 name_new_password() {
-    echo "The database does not accept the password in $password_file. This gives the role replicator that password."
-    echo "If you have replaced the password in the database, first write the new one into that file on all nodes."
+    say "The database does not accept the password in $password_file. This gives the role replicator that password." \
+        --ja "データベースは $password_file のパスワードを受け付けません。ロール replicator をそのパスワードに変更します。"
+    say "If you have replaced the password in the database, first write the new one into that file on all nodes." \
+        --ja "データベース側でパスワードを変更した場合は、先に全ノードのそのファイルに新しいパスワードを書いてください。"
 }
 
 name_unknown_password() {
-    echo "No database accepts the password in $password_file, and this makes the standby use it."
-    echo "If that password is right, first run this command on the active node. Otherwise correct the file."
+    say "No database accepts the password in $password_file, and this makes the standby use it." \
+        --ja "どのデータベースも $password_file のパスワードを受け付けませんが、待機系がそれを使うように変更します。"
+    say "If that password is right, first run this command on the active node. Otherwise correct the file." \
+        --ja "そのパスワードが正しい場合は、先に稼働系ノードでこのコマンドを実行してください。正しくない場合は、ファイルを修正してください。"
 }
 
 update_pgpass() {
@@ -59,13 +63,14 @@ update_pgpass() {
     is_accepted_by $(own_address) $(other_addresses | tr , ' ') $remote || need consent:password name_unknown_password
     begin_changes
     replace_file "$own/pgpass" "$(pgpass_line)"
-    echo "this node uses the password in $password_file"
+    say "this node uses the password in $password_file" --ja "このノードは $password_file のパスワードを使います"
 }
 
 repair_role() {
     run_alone
     check_settings
-    [ "$(sql 'SELECT pg_is_in_recovery()')" = f ] || fail "Nothing was changed. Run this on the node with the active database."
+    [ "$(sql 'SELECT pg_is_in_recovery()')" = f ] || fail "Nothing was changed. Run this on the node with the active database." \
+        --ja "何も変更していません。稼働系のノードで実行してください。"
     # A dump cannot be told from an operator who has replaced a leaked password.
     [ -z "$(sql "SELECT 1 FROM pg_authid WHERE rolname = 'replicator' AND rolpassword IS NOT NULL")" ] ||
         is_accepted_by "$(own_address)" || need consent:password name_new_password
@@ -73,6 +78,8 @@ repair_role() {
     create_replicator
     replace_file "$own/pgpass" "$(pgpass_line)"
     said=$(check_role)
-    [ "$said" = usable ] || fail "The role replicator is still $said. Check $data/pg_hba.conf."
-    echo "the role replicator has the password and the rights that the nodes need"
+    [ "$said" = usable ] || fail "The role replicator is still $said. Check $data/pg_hba.conf." \
+        --ja "ロール replicator の状態は変わりません: ${said}。$data/pg_hba.conf を確認してください。"
+    say "the role replicator has the password and the rights that the nodes need" \
+        --ja "ロール replicator のパスワードと権限を修復しました"
 }

@@ -2,8 +2,10 @@
 # --- ocf-aws repair -------------------------------------------------------------------------------
 
 name_restriction() {
-    echo "This admits the role replicator only from $(admitted_addresses | xargs)."
-    echo "A backup job that uses this role from elsewhere will fail."
+    say "This admits the role replicator only from $(admitted_addresses | xargs)." \
+        --ja "ロール replicator の接続元を $(admitted_addresses | xargs) に限定します。"
+    say "A backup job that uses this role from elsewhere will fail." \
+        --ja "他の場所からこのロールを使うバックアップジョブは、失敗するようになります。"
 }
 
 needs_role_repair() {

@@ -2,8 +2,10 @@
 # --- the data directory appears and disappears by a rename ----------------------------------------
 
 require_renamable() {
-    [ ! -L "$1" ] || fail "$1 is a symbolic link, which a rename would replace. Name the directory itself."
-    ! mountpoint -q "$1" || fail "$1 is a mount point, which cannot be renamed. Use a directory below it."
+    [ ! -L "$1" ] || fail "$1 is a symbolic link, which a rename would replace. Name the directory itself." \
+        --ja "$1 はシンボリックリンクのため、名前の変更で置き換わってしまいます。ディレクトリそのものを指定してください。"
+    ! mountpoint -q "$1" || fail "$1 is a mount point, which cannot be renamed. Use a directory below it." \
+        --ja "$1 はマウントポイントのため、名前を変更できません。その下のディレクトリを使ってください。"
 }
 
 erase_tablespaces() {
@@ -26,7 +28,8 @@ erase_directory() {
 # New data is built in the directory $incomplete, and gets the name $1 when it is complete.
 begin_directory() {
     require_renamable "$1"
-    is_empty "$1" || fail "$1 is not empty. Move its contents away, or choose another directory."
+    is_empty "$1" || fail "$1 is not empty. Move its contents away, or choose another directory." \
+        --ja "$1 は空ではありません。内容を退避するか、別のディレクトリを指定してください。"
     incomplete=$1.$staging
     erase_directory "$incomplete"
     make_directory "$incomplete"
@@ -62,8 +65,8 @@ lacking_room() {
         free=$(df -k --output=avail,target "$(existing_part "$space")") || exit
         echo "$kib $(echo "$free" | tail -n 1)"
     done) || exit
-    echo "$sizes" | awk '{ need[$3] += $1; free[$3] = $2 }
-        END { for (at in need) if (need[at] > free[at]) printf " %s lacks %d MiB.", at, (need[at] - free[at]) / 1024 + 1 }'
+    echo "$sizes" | awk -v lack="$(say " %s lacks %d MiB." --ja " %s で %d MiB 不足しています。")" '{ need[$3] += $1; free[$3] = $2 }
+        END { for (at in need) if (need[at] > free[at]) printf lack, at, (need[at] - free[at]) / 1024 + 1 }'
 }
 
 # Prints what erasing the data would free, as negative sizes for lacking_room().
@@ -74,12 +77,14 @@ occupied() {
 
 require_no_inner_mount() {
     mounted=$(findmnt --list --noheadings --output TARGET | awk -v data="$(realpath -m "$data")/" 'index($0, data) == 1')
-    [ -z "$mounted" ] || fail "The data is unchanged, because $mounted is a mount point inside it. Unmount that."
+    [ -z "$mounted" ] || fail "The data is unchanged, because $mounted is a mount point inside it. Unmount that." \
+        --ja "内部にマウントポイント $mounted があるため、データは変更していません。アンマウントしてください。"
 }
 
 require_room_in_place() {
     lack=$({ echo "$needed" && occupied; } | lacking_room)
-    [ -z "$lack" ] || fail "The data is unchanged, because the copy would not fit in its place. Enlarge the volume:$lack"
+    [ -z "$lack" ] || fail "The data is unchanged, because the copy would not fit in its place. Enlarge the volume:$lack" \
+        --ja "コピーが収まらないため、データは変更していません。ボリュームを拡張してください:$lack"
 }
 
 retire_data() {
@@ -95,7 +100,8 @@ retire_data() {
 replace_data() {
     incomplete=$data.$staging discarded=$data.ocf-aws-discarded
     require_renamable "$data"
-    [ -e "$passive" ] || ! is_running || fail "The data is unchanged, because its database is running."
+    [ -e "$passive" ] || ! is_running || fail "The data is unchanged, because its database is running." \
+        --ja "データベースが起動中のため、データは変更していません。"
     require_no_inner_mount
     measure_origin "$1"
     begin_changes
@@ -106,7 +112,8 @@ replace_data() {
     lack=$(echo "$needed" | lacking_room)
     if [ -n "$lack" ]; then
         require_room_in_place
-        echo "there is no room for both, so the old data is erased before the copy is made"
+        say "there is no room for both, so the old data is erased before the copy is made" \
+            --ja "両方を置く空きがないため、古いデータを消去してからコピーします"
         retire_data
         erase_directory "$discarded"
     fi

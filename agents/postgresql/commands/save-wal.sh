@@ -20,7 +20,8 @@ save_wal() {
     if [ "$free" -ge $((($(echo "$segments" | wc -l) + coming) * size)) ] && make_directory "$unfinished" &&
         echo "$segments" | as_postgres env --chdir="$data/pg_wal" xargs cp --reflink=auto -t "$unfinished" &&
         as_postgres find "$unfinished" -exec sync {} + && mv -T "$unfinished" "$saved" && sync "$(dirname "$data")"; then
-        echo "the records that the active database lacks are saved in $saved"
+        say "the records that the active database lacks are saved in $saved" \
+            --ja "稼働系のデータベースにないレコードを $saved に退避しました"
     else
         rm -rf --one-file-system "$unfinished"
         return 1
@@ -28,8 +29,9 @@ save_wal() {
 }
 
 name_unsaved_wal() {
-    echo "There is no room beside $data for the WAL that the rewind removes. As far as this node knows, no client was" \
-        "told that these records are committed. If you go on, they are erased without a copy."
+    say "There is no room beside $data for the WAL that the rewind removes. As far as this node knows, no client was" \
+        "told that these records are committed. If you go on, they are erased without a copy." \
+        --ja "$data の隣に、巻き戻しで除かれる WAL を退避する空きがありません。このノードの記録では、これらのレコードのコミット完了はクライアントに通知されていません。続行すると、これらは退避されずに消去されます。"
 }
 
 # Only an operator can do without the copy.

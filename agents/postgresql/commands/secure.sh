@@ -7,12 +7,14 @@ require_admitted_source() {
     # The standbys of three nodes replicate through the virtual IP address.
     [ "$agent" != pgsqlms ] || [ -z "$active" ] || is_own "$active" || peers="$peers $active"
     for peer in $peers; do
-        route=$(ip -o route get "$peer") || fail "This node has no route to the node $peer. Add one."
+        route=$(ip -o route get "$peer") || fail "This node has no route to the node $peer. Add one." \
+            --ja "ノード $peer へのルートがありません。追加してください。"
         from=$(echo "$route" | sed -n 's/.* src \([^ ]*\).*/\1/p')
         # An IPv6 address has several spellings, which ip compares.
         admitted_addresses | xargs -n 1 ip -o address show to | grep -qF " $from/" ||
             fail "This node reaches $peer from $from, which may not replicate. On all nodes, add that address to" \
-                "sources= in $settings, and run: $(verb repair)"
+                "sources= in $settings, and run: $(verb repair)" \
+                --ja "$peer への接続元アドレス $from には、レプリケーションが許可されていません。全ノードで $settings の sources= にそのアドレスを追加し、次を実行してください: $(verb repair)"
     done
 }
 
@@ -26,13 +28,15 @@ require_no_other_user() {
         FROM pg_stat_activity WHERE usename = 'replicator'
         AND (client_addr IS NULL OR client_addr <> ALL ($(address_array "$(admitted_addresses)")))")
     [ -z "$strangers" ] || fail "Nothing was changed. The role replicator is in use from $strangers. Give that" \
-        "client a role of its own, or add its address to sources= in $settings on all nodes."
+        "client a role of its own, or add its address to sources= in $settings on all nodes." \
+        --ja "何も変更していません。ロール replicator は $strangers から使用中です。そのクライアントに専用のロールを用意するか、全ノードで $settings の sources= にアドレスを追加してください。"
 }
 
 # Moves the socket of a stopped database out of /tmp, and keeps its other ones.
 move_socket() {
     ! as_postgres grep -qsi '^\s*unix_socket_directories' "$data/postgresql.auto.conf" ||
-        fail "The socket cannot be moved. Move unix_socket_directories from postgresql.auto.conf to postgresql.conf."
+        fail "The socket cannot be moved. Move unix_socket_directories from postgresql.auto.conf to postgresql.conf." \
+            --ja "ソケットを移動できません。unix_socket_directories を postgresql.auto.conf から postgresql.conf に移してください。"
     line=$(socket_setting)
     if [ -z "$line" ]; then
         directories=$(setting unix_socket_directories)
@@ -68,7 +72,8 @@ reload_rules() {
 require_loadable_rules() {
     errors=$(sql "SELECT string_agg(format('line %s: %s', line_number, error), '; ') FROM pg_hba_file_rules
         WHERE error IS NOT NULL AND type IS NULL")
-    [ -z "$errors" ] || fail "Nothing was changed. Correct $data/pg_hba.conf first: $errors"
+    [ -z "$errors" ] || fail "Nothing was changed. Correct $data/pg_hba.conf first: $errors" \
+        --ja "何も変更していません。先に $data/pg_hba.conf を修正してください: $errors"
 }
 
 secure() {
@@ -91,7 +96,10 @@ secure() {
     rules=$(other_rules)
     write_rules "$rules"
     if is_running; then reload_rules; else move_socket; fi
-    echo "the role replicator is admitted only from $(admitted_addresses | xargs)"
-    [ -z "$missing" ] || echo "TLS is not required yet; run this command on$missing, and then here again"
-    [ -n "$(socket_setting)" ] || echo "the socket is still in /tmp; to move it, run while this node is a standby: $(verb rejoin)"
+    say "the role replicator is admitted only from $(admitted_addresses | xargs)" \
+        --ja "ロール replicator の接続元は $(admitted_addresses | xargs) に限定されています"
+    [ -z "$missing" ] || say "TLS is not required yet; run this command on$missing, and then here again" \
+        --ja "TLS はまだ必須ではありません。このコマンドを$missing で実行してから、ここで再実行してください"
+    [ -n "$(socket_setting)" ] || say "the socket is still in /tmp; to move it, run while this node is a standby: $(verb rejoin)" \
+        --ja "ソケットはまだ /tmp にあります。移動するには、このノードが待機系のときに実行してください: $(verb rejoin)"
 }

@@ -21,7 +21,8 @@ rejoin_before_cluster() {
     hold_data
     # The agent pgsqlms would have the node fenced.
     if [ "$agent" = pgsqlms ] && [ -e "$replacing" ] && is_half_made; then
-        fail "A new copy of the database was interrupted. Run: $(verb discard)"
+        fail "A new copy of the database was interrupted. Run: $(verb discard)" \
+            --ja "データベースの再同期が中断されています。次を実行してください: $(verb discard)"
     fi
     if [ -n "$remote" ]; then rejoin_region 6>&-; else rejoin 6>&-; fi
 }
@@ -40,8 +41,8 @@ last_start() {
 stop_standby() {
     if [ "$in_cluster" = yes ]; then
         need turn
-        need ban echo "stopping the database of $name"
-        await "The database has not stopped" has_left_cluster
+        need ban say "stopping the database of $name" --ja "$name のデータベースを停止しています"
+        await "$(say "The database has not stopped" --ja "データベースが停止していません")" has_left_cluster
         settle
         # An interrupted repair may have left its recovery running.
         ! is_running || stop_database
@@ -68,7 +69,8 @@ bar_start() {
         node=\"$name\" score=\"-INFINITY\" resource-discovery=\"never\"/></constraints>"
     settle
     # A standby that has run meanwhile has confirmed commits which the new copy lacks.
-    [ ! -e "$data" ] || [ "$(last_start)" = "$started" ] || fail "The database was started meanwhile. Run this again."
+    [ ! -e "$data" ] || [ "$(last_start)" = "$started" ] || fail "The database was started meanwhile. Run this again." \
+        --ja "処理中にデータベースが起動されました。再実行してください。"
 }
 
 begin_replacing() {
@@ -85,7 +87,8 @@ hand_back() {
         crm_resource --resource db --node "$name" --refresh --force >/dev/null
         need start
     fi
-    echo "the database of $name is ready; start the cluster on this node"
+    say "the database of $name is ready; start the cluster on this node" \
+        --ja "$name のデータベースの準備ができました。このノードでクラスターを起動してください"
 }
 
 # --- the checks
@@ -102,20 +105,26 @@ streams() {
 # Sets $source to the address of the active database, or to nothing and $silence to the reason.
 examine_standby() {
     run_alone
-    hold_data --nonblock || unchanged "The database of this node is being repaired. See: ocf-aws status"
+    hold_data --nonblock || unchanged "The database of this node is being repaired. See: ocf-aws status" \
+        --ja "このノードのデータベースは修復中です。ocf-aws status を確認してください"
     source=''
     if { is_running && [ ! -e "$data/standby.signal" ]; } || { [ "$in_cluster" = yes ] && [ "$(active_node)" = "$name" ]; }; then
-        unchanged "$name has the active database. Run this on a standby."
+        unchanged "$name has the active database. Run this on a standby." \
+            --ja "$name のデータベースは稼働系です。待機系で実行してください。"
     fi
     if [ "$in_cluster" = yes ]; then
-        manages_database || unchanged "The database or a node is in maintenance mode. End that first."
-        [ -z "$(unclean_node)" ] || unchanged "The cluster is waiting for the fencing of $(unclean_node). See: ocf-aws status"
+        manages_database || unchanged "The database or a node is in maintenance mode. End that first." \
+            --ja "データベースまたはノードがメンテナンスモードです。先に解除してください。"
+        [ -z "$(unclean_node)" ] || unchanged "The cluster is waiting for the fencing of $(unclean_node). See: ocf-aws status" \
+            --ja "クラスターは $(unclean_node) のフェンシングを待っています。ocf-aws status を確認してください"
     elif is_running || corosync-cfgtool -s >/dev/null 2>&1; then
-        unchanged "The database or Corosync runs on this node, but Pacemaker does not answer. Start the cluster here."
+        unchanged "The database or Corosync runs on this node, but Pacemaker does not answer. Start the cluster here." \
+            --ja "このノードではデータベースか Corosync が動いていますが、Pacemaker が応答しません。このノードでクラスターを起動してください。"
     fi
     if has_primary; then source=$primary_hosts; else silence=$(ask_primary '' 2>&1) || true; fi
     if [ "$agent" = pgsqlms ] && ! has_got ban && streams yes && ! streams no; then
-        unchanged "$name is the only standby that replicates, so commits would wait. First bring the other one back."
+        unchanged "$name is the only standby that replicates, so commits would wait. First bring the other one back." \
+            --ja "レプリケーション中の待機系は $name だけのため、停止するとコミットが待たされます。先にもう一方の待機系を復旧してください。"
     fi
 }
 
@@ -132,7 +141,8 @@ require_same_database() {
 }
 
 is_synchronous() {
-    ! has_left_cluster || fail "The cluster has stopped the database of $name. See: ocf-aws status"
+    ! has_left_cluster || fail "The cluster has stopped the database of $name. See: ocf-aws status" \
+        --ja "クラスターが $name のデータベースを停止しました。ocf-aws status を確認してください"
     [ "$(sql 'SELECT status FROM pg_stat_wal_receiver' 2>/dev/null)" = streaming ] || return 1
     [ "$agent" = pgsqlms ] || [ "$(value "$attr_status" "$name")" = HS:sync ]
 }
@@ -145,49 +155,60 @@ require_wal() {
     kept=$(ask_primary "SELECT min(substr(name, 9) COLLATE \"C\") <= '$segment'
         FROM pg_ls_dir('pg_wal', false, false) name WHERE name ~ '^[0-9A-F]{24}\$'")
     [ "$kept" = t ] || [ -n "$(setting restore_command)" ] ||
-        fail "The active database no longer has the WAL that this one needs. Run: $(verb discard)"
+        fail "The active database no longer has the WAL that this one needs. Run: $(verb discard)" \
+            --ja "このデータベースに必要な WAL は、稼働系に残っていません。次を実行してください: $(verb discard)"
 }
 
 await_standby() {
     settle
     failures=$(crm_failcount --query --quiet --resource db --node "$name")
     if [ "$failures" = 0 ] && has_left_cluster; then
-        echo "the database of $name is ready, and starts when standby mode or a ban ends; see: ocf-aws status"
+        say "the database of $name is ready, and starts when standby mode or a ban ends; see: ocf-aws status" \
+            --ja "$name のデータベースの準備ができました。スタンバイモードや配置禁止を解除すると起動します。ocf-aws status を確認してください"
     elif has_promoted; then
-        echo "waiting for $name to catch up"
-        await "The database does not replicate" is_synchronous
-        echo "$name is a standby, and replicates from $(active_node)"
+        say "waiting for $name to catch up" --ja "$name が追い付くのを待っています"
+        await "$(say "The database does not replicate" --ja "データベースがレプリケーションしていません")" is_synchronous
+        say "$name is a standby, and replicates from $(active_node)" \
+            --ja "$name は待機系になり、$(active_node) からレプリケーションしています"
     else
-        fail "No database is active. See: ocf-aws status"
+        fail "No database is active. See: ocf-aws status" \
+            --ja "稼働系のデータベースがありません。ocf-aws status を確認してください"
     fi
 }
 
 # --- the commands
 
 name_erased() {
-    echo "This erases the database in $data on $name, with its tablespaces, and copies that on $source."
-    echo "Any commits and settings that only $name has are lost."
-    is_renamable || echo "The old data is erased before the copy begins, because $data is a link or a mount point."
-    [ ! -L "$data/pg_wal" ] || echo "The copy keeps its WAL in $data/pg_wal, and no longer in $(realpath "$data/pg_wal")."
+    say "This erases the database in $data on $name, with its tablespaces, and copies that on $source." \
+        --ja "$name の $data にあるデータベースをテーブル空間ごと消去し、$source からコピーします。"
+    say "Any commits and settings that only $name has are lost." --ja "$name にしかないコミットと設定は失われます。"
+    is_renamable || say "The old data is erased before the copy begins, because $data is a link or a mount point." \
+        --ja "$data はリンクかマウントポイントのため、コピーの前に古いデータを消去します。"
+    [ ! -L "$data/pg_wal" ] || say "The copy keeps its WAL in $data/pg_wal, and no longer in $(realpath "$data/pg_wal")." \
+        --ja "コピー後の WAL は $data/pg_wal に置かれ、$(realpath "$data/pg_wal") は使われなくなります。"
 }
 
 name_new_place() {
     point=$(df --output=target "$(existing_part "$data")" | tail -n 1)
-    echo "This makes a new copy in $data, on the file system $point."
-    echo "If the former volume is ever mounted there again, it hides the commits that follow."
+    say "This makes a new copy in $data, on the file system $point." \
+        --ja "$data (ファイルシステム $point) に新しいコピーを作成します。"
+    say "If the former volume is ever mounted there again, it hides the commits that follow." \
+        --ja "以前のボリュームを再びマウントすると、これ以降のコミットが見えなくなります。"
 }
 
 # A volume that is not mounted looks like a new one. The drop-in shows on the root volume that there was data.
 require_own_volume() {
     for point in $(findmnt --fstab --list --noheadings --output TARGET); do
         case "$data/ $own/" in "$point"/* | *" $point"/*)
-            mountpoint -q "$point" || unchanged "$point is in /etc/fstab, but is not mounted. Mount it."
+            mountpoint -q "$point" || unchanged "$point is in /etc/fstab, but is not mounted. Mount it." \
+                --ja "$point は /etc/fstab にありますが、マウントされていません。マウントしてください。"
             ;;
         esac
     done
     is_empty "$data" && [ -e "$drop_in" ] && [ ! -e "$replacing" ] && [ ! -e "$passive" ] || return 0
     [ "$1" = discard ] ||
-        unchanged "The database in $data is gone. Mount its volume. If that is lost for good, run: $(verb discard)"
+        unchanged "The database in $data is gone. Mount its volume. If that is lost for good, run: $(verb discard)" \
+            --ja "$data にデータベースがありません。ボリュームをマウントしてください。復旧できない場合は、次を実行してください: $(verb discard)"
     need consent:new-place name_new_place
 }
 
@@ -215,7 +236,7 @@ copy_standby() {
     require_no_inner_mount
     is_empty "$data" || need consent:erase name_erased
     stop_standby
-    echo "copying the database on $source"
+    say "copying the database on $source" --ja "$source からデータベースをコピーしています"
     [ "$agent" = pgsqlms ] || empty_files_of_agent
     if is_renamable; then replace_data "$source"; else copy_in_place; fi
     hand_back
@@ -240,9 +261,11 @@ repair_standby() {
 }
 
 restart_passive() {
-    hold_watch --wait 60 || unchanged "The database of this node is being repaired. See: ocf-aws status"
+    hold_watch --wait 60 || unchanged "The database of this node is being repaired. See: ocf-aws status" \
+        --ja "このノードのデータベースは修復中です。ocf-aws status を確認してください"
     require_usable_data
-    ! is_empty "$data" || unchanged "There is no database in $data. Run: $(verb discard)"
+    ! is_empty "$data" || unchanged "There is no database in $data. Run: $(verb discard)" \
+        --ja "$data にデータベースがありません。次を実行してください: $(verb discard)"
     begin_changes
     stop_passive
     protect_socket

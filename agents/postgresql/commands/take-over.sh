@@ -4,17 +4,18 @@
 # the copy again. If it ends after it, that monitor does the rest.
 
 unchanged() {
-    has_got ban || set -- "Nothing was changed." "$@"
-    fail "$@"
+    ! has_got ban || fail "$@"
+    fail "Nothing was changed. $(say "$@")" --ja "何も変更していません。$(say "$@")"
 }
 
 time_text() {
-    if [ "$1" = 0 ]; then echo "an unknown time"; else date --date="@$1" '+%F %T %z'; fi
+    if [ "$1" = 0 ]; then say "an unknown time" --ja "不明な時刻"; else date --date="@$1" '+%F %T %z'; fi
 }
 
 # Sets $overview to the XML of crm_mon, and returns whether the cluster acts on the database.
 manages_database() {
-    overview=$(crm_mon --output-as=xml) || unchanged "The cluster does not run on this node. Start it."
+    overview=$(crm_mon --output-as=xml) || unchanged "The cluster does not run on this node. Start it." \
+        --ja "このノードではクラスターが動いていません。起動してください。"
     ! echo "$overview" | grep -qE '<resource id="db(-copy)?(:[0-9]+)?" .* managed="false"|<node .* maintenance="true"'
 }
 
@@ -47,13 +48,16 @@ simulate_takeover() (
 find_hindrance() {
     hindrance=''
     if ! manages_database; then
-        hindrance="The database or a node is in maintenance mode. End that first."
+        hindrance=$(say "The database or a node is in maintenance mode. End that first." \
+            --ja "データベースまたはノードがメンテナンスモードです。先に解除してください。")
     elif [ -n "$(unclean_node)" ]; then
-        hindrance="The cluster is waiting for the fencing of $(unclean_node). See: ocf-aws status"
+        hindrance=$(say "The cluster is waiting for the fencing of $(unclean_node). See: ocf-aws status" \
+            --ja "クラスターは $(unclean_node) のフェンシングを待っています。ocf-aws status を確認してください")
     else
         heir=$(simulate_takeover)
-        [ "$heir" = "$name" ] || hindrance="The cluster would not promote the database of $name. Check for standby mode, a ban, \
-a disabled resource and the health of the node: crm_mon -1ArL"
+        [ "$heir" = "$name" ] || hindrance=$(say "The cluster would not promote the database of $name. Check for standby" \
+            "mode, a ban, a disabled resource and the health of the node: crm_mon -1ArL" \
+            --ja "クラスターは $name のデータベースを昇格できません。スタンバイモード、配置禁止、無効なリソース、ノードのヘルスを確認してください: crm_mon -1ArL")
     fi
 }
 
@@ -69,24 +73,32 @@ refuse_takeover() {
     case $1 in
     remote:silent)
         unchanged "$address does not answer: the other region may still be active, and may have commits that this one" \
-            "lacks. If it serves nobody, accept the loss with: $forcing"
+            "lacks. If it serves nobody, accept the loss with: $forcing" \
+            --ja "$address が応答しません。相手のリージョンはまだ稼働中で、こちらにないコミットを持っている可能性があります。相手がサービスを提供しておらず、損失を受け入れる場合は、次を実行します: $forcing"
         ;;
-    remote:active) unchanged "The other region is active. First run there: $(verb release)" ;;
-    remote:newer) unchanged "$address has commits that this node lacks. Run take-over there, or accept the loss with: $forcing" ;;
+    remote:active) unchanged "The other region is active. First run there: $(verb release)" \
+        --ja "相手のリージョンが稼働中です。先に相手側で実行してください: $(verb release)" ;;
+    remote:newer) unchanged "$address has commits that this node lacks. Run take-over there, or accept the loss with: $forcing" \
+        --ja "$address には、このノードにないコミットがあります。そちらで take-over を実行してください。損失を受け入れる場合は、次を実行します: $forcing" ;;
     *:diverged)
         unchanged "This node and $address each have commits that the other lacks. The data that you do not choose is" \
-            "kept. Run on the node whose data is to be served: $forcing"
+            "kept. Run on the node whose data is to be served: $forcing" \
+            --ja "このノードと $address は、互いに相手にないコミットを持っています。選ばなかった方のデータも残ります。使いたいデータのあるノードで実行してください: $forcing"
         ;;
     *:unreadable)
         unchanged "The database on $address accepts connections, but does not say whether it is active. Its log has the" \
             "reason. Correct that, or stop that node. If a dump has changed the role replicator, put the three other" \
-            "nodes in standby mode, take over with --force, and run: $(verb repair)"
+            "nodes in standby mode, take over with --force, and run: $(verb repair)" \
+            --ja "$address のデータベースは接続を受け付けますが、稼働系かどうかを確認できません。原因はそのログにあります。原因を取り除くか、そのノードを停止してください。ダンプでロール replicator が変わった場合は、他の 3 ノードをスタンバイモードにし、--force で引き継いでから実行してください: $(verb repair)"
         ;;
-    sibling:newer) unchanged "The other node of this region has newer data. Run take-over there." ;;
-    sibling:active) unchanged "The database on the other node of this region has not stopped. See: ocf-aws status" ;;
+    sibling:newer) unchanged "The other node of this region has newer data. Run take-over there." \
+        --ja "このリージョンのもう一方のノードに、より新しいデータがあります。そちらで take-over を実行してください。" ;;
+    sibling:active) unchanged "The database on the other node of this region has not stopped. See: ocf-aws status" \
+        --ja "このリージョンのもう一方のノードで、データベースが停止していません。ocf-aws status を確認してください" ;;
     *)
         unchanged "The other node of this region has no copy that answers, and may have been active since this one last" \
-            "saw it. Start it, or if it was not, run: $forcing"
+            "saw it. Start it, or if it was not, run: $forcing" \
+            --ja "このリージョンのもう一方のノードは応答せず、最後の通信の後に稼働系だった可能性があります。そのノードを起動してください。稼働系でなかった場合は、次を実行します: $forcing"
         ;;
     esac
 }
@@ -116,9 +128,12 @@ END
 name_loss() {
     case $1 in
     covered) ;;
-    given-up) echo "$2 keeps the commits that an earlier takeover has given up" ;;
-    silent) echo "$2 does not answer; commits that only it has are given up, and stay there" ;;
-    *) echo "$2 has commits that this node lacks; they are given up, and stay there" ;;
+    given-up) say "$2 keeps the commits that an earlier takeover has given up" \
+        --ja "以前の引き継ぎで放棄したコミットは、$2 に残っています" ;;
+    silent) say "$2 does not answer; commits that only it has are given up, and stay there" \
+        --ja "$2 が応答しません。そこにしかないコミットは放棄され、そのノードに残ります" ;;
+    *) say "$2 has commits that this node lacks; they are given up, and stay there" \
+        --ja "$2 には、このノードにないコミットがあります。それらは放棄され、そのノードに残ります" ;;
     esac
 }
 
@@ -126,13 +141,15 @@ name_losses() {
     name_loss "$of_remote" "$address"
     warn_of_silence
     name_loss "$of_sibling" "${sibling%% *}"
-    [ "$verdict" = yes ] || echo "this node has all commits of the other region up to $(time_text "$complete_s")"
+    [ "$verdict" = yes ] || say "this node has all commits of the other region up to $(time_text "$complete_s")" \
+        --ja "このノードには、相手リージョンの $(time_text "$complete_s") までのコミットがそろっています"
 }
 
 name_risk() {
     name_losses
     show_remote_instances
-    echo "Go on only if the other region serves nobody."
+    say "Go on only if the other region serves nobody." \
+        --ja "相手のリージョンがサービスを提供していない場合に限り、続行してください。"
 }
 
 grant() {
@@ -179,7 +196,8 @@ cancel_takeover() {
     revoke
     withdraw "$attr_complete" "$name"
     conclude_takeover
-    fail "The takeover is cancelled, and this region stays passive." "$@"
+    fail "The takeover is cancelled, and this region stays passive. $(say "$@")" \
+        --ja "引き継ぎを中止しました。このリージョンは待機中のままです。$(say "$@")"
 }
 
 # After a grant, makes this data the only one with all commits. The other node follows it, and then joins.
@@ -194,7 +212,8 @@ conclude_takeover() {
         remove_durably "$copied"
         write_lineage "$granted_lineage"
         make_startable >&2 7>&- ||
-            cancel_takeover "The database does not start. See $own/passive.log and its own log, and try again."
+            cancel_takeover "The database does not start. See $own/passive.log and its own log, and try again." \
+                --ja "データベースが起動しません。$own/passive.log とデータベースのログを確認し、再実行してください。"
     fi
     withdraw "$attr_taking_over" "$name"
     rm "$taking_over"
@@ -207,8 +226,9 @@ resume_takeover() {
     if is_granted_to "$(cat "$taking_over")"; then
         far=$(describe_all "$remote")
         case $far in
-        *" primary "* | *" standby "*) cancel_takeover "The other region is active." ;;
-        *" unreadable"*) cancel_takeover "A database of the other region does not say whether it is active." ;;
+        *" primary "* | *" standby "*) cancel_takeover "The other region is active." --ja "相手のリージョンが稼働中です。" ;;
+        *" unreadable"*) cancel_takeover "A database of the other region does not say whether it is active." \
+            --ja "相手リージョンのデータベースが稼働系かどうかを確認できません。" ;;
         esac
     fi
     conclude_takeover
@@ -233,7 +253,8 @@ read_own_data() {
         last_beat=$(heartbeat "granted, $last_written")
         complete_s=$(complete_until)
     else
-        is_recoverable || unchanged "The data of this node cannot be used now. See: ocf-aws status"
+        is_recoverable || unchanged "The data of this node cannot be used now. See: ocf-aws status" \
+            --ja "このノードのデータは、現在使用できません。ocf-aws status を確認してください"
         last_beat='0 0' complete_s=0
     fi
 }
@@ -251,9 +272,11 @@ take_grant() {
     trap abandon_takeover EXIT
     trap 'exit 1' HUP INT TERM
     publish "$attr_taking_over" "$name" true
-    [ "$(values "$attr_taking_over" | wc -l)" = 1 ] || unchanged "The other node of this region is taking over."
+    [ "$(values "$attr_taking_over" | wc -l)" = 1 ] || unchanged "The other node of this region is taking over." \
+        --ja "このリージョンのもう一方のノードが引き継ぎ中です。"
     read_ticket
-    [ -z "$ticket_state" ] || unchanged "This region is active already. See: ocf-aws status"
+    [ -z "$ticket_state" ] || unchanged "This region is active already. See: ocf-aws status" \
+        --ja "このリージョンはすでに稼働中です。ocf-aws status を確認してください"
     [ ! -e "$passive" ] || [ -z "$own_lineage" ] || [ -e "$rewinding" ] || is_running || hindered_or_start
     read_own_data
     judge_takeover "$1"
@@ -263,7 +286,8 @@ take_grant() {
     stop_passive
     judge_takeover "$1"
     [ -z "$answering" ] || ! echo "$far" | grep -qxF "$answering" ||
-        unchanged "The other region has just stopped answering, and may be taking over. See there: ocf-aws status"
+        unchanged "The other region has just stopped answering, and may be taking over. See there: ocf-aws status" \
+            --ja "相手のリージョンが応答しなくなりました。引き継ぎ中の可能性があります。相手側で ocf-aws status を確認してください"
     [ "$verdict" = yes ] || need "consent:loss:$of_remote:$of_sibling" name_risk
     [ -n "${2-}" ] || name_losses
     begin_changes
@@ -280,7 +304,8 @@ hindered_or_start() {
 
 is_promoted_under_grant() {
     read_ticket
-    [ -n "$ticket_state" ] || fail "This region was released, or the other one has taken over. See: ocf-aws status"
+    [ -n "$ticket_state" ] || fail "This region was released, or the other one has taken over. See: ocf-aws status" \
+        --ja "このリージョンで release が実行されたか、相手が引き継ぎました。ocf-aws status を確認してください"
     has_promoted
 }
 
@@ -288,32 +313,38 @@ require_started_ways() {
     resources=$(way_names)
     for resource in $resources; do
         [ -n "$(crm_resource --resource "$resource" --locate --quiet 2>/dev/null)" ] ||
-            fail "This region has the active database, but $resource has not started. See: ocf-aws status"
+            fail "This region has the active database, but $resource has not started. See: ocf-aws status" \
+                --ja "このリージョンのデータベースは稼働系ですが、$resource が起動していません。ocf-aws status を確認してください"
     done
 }
 
 take_over() {
     name=$(own_name)
-    hold_watch --wait 60 || unchanged "The database of this node is being repaired. See: ocf-aws status"
-    has_quorum || unchanged "The cluster of this region does not run, or has no quorum. See: ocf-aws status"
+    hold_watch --wait 60 || unchanged "The database of this node is being repaired. See: ocf-aws status" \
+        --ja "このノードのデータベースは修復中です。ocf-aws status を確認してください"
+    has_quorum || unchanged "The cluster of this region does not run, or has no quorum. See: ocf-aws status" \
+        --ja "このリージョンのクラスターは、動いていないか、クォーラムがありません。ocf-aws status を確認してください"
     resume_takeover
     read_ticket
     if [ -z "$ticket_state" ]; then
         find_hindrance
         take_grant "$@"
     elif has_promoted; then
-        unchanged "This region is active already. See: ocf-aws status"
+        unchanged "This region is active already. See: ocf-aws status" \
+            --ja "このリージョンはすでに稼働中です。ocf-aws status を確認してください"
     elif ! may_be_member; then
         unchanged "This region has the ticket, but not for the data of this node. Run this command on the other node," \
-            "after starting it if it is off. If that does not help, first run: $(verb release) --force"
+            "after starting it if it is off. If that does not help, first run: $(verb release) --force" \
+            --ja "このリージョンにチケットはありますが、このノードのデータに対するものではありません。このコマンドは、もう一方のノードで実行してください。そのノードが停止している場合は、先に起動します。解消しない場合は、先に実行してください: $(verb release) --force"
     fi
     exec 7>&-
     begin_changes
-    echo "this region has the ticket, and its cluster promotes a database even if this command ends; to cancel: $(verb release) --force"
-    await "No database is promoted" is_promoted_under_grant
+    say "this region has the ticket, and its cluster promotes a database even if this command ends; to cancel: $(verb release) --force" \
+        --ja "チケットを取得しました。このコマンドが終了しても、クラスターがデータベースを昇格させます。中止する場合: $(verb release) --force"
+    await "$(say "No database is promoted" --ja "昇格したデータベースがありません")" is_promoted_under_grant
     settle
     [ -n "${2-}" ] || require_started_ways
-    echo "this region is active, on $(active_node)"
+    say "this region is active, on $(active_node)" --ja "このリージョンが稼働側になりました。稼働系は $(active_node) です"
 }
 
 # require_first_region ELSEWHERE ADVICE

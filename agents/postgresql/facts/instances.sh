@@ -24,6 +24,7 @@ show_remote_instances() {
     if [ -n "$place" ]; then
         ocf-aws show-instances "$place $remote" || true
     else
-        echo "this copy does not tell the place of the other region; look in EC2 for the instances with $remote"
+        say "this copy does not tell the place of the other region; look in EC2 for the instances with $remote" \
+            --ja "このコピーには相手のリージョンの場所の記録がありません。アドレスが $remote のインスタンスを EC2 で確認してください"
     fi
 }

@@ -44,7 +44,10 @@ def attrd(attribute: str, code: int) -> str:
 
 def postgresql(commands: str) -> str:
     """Return a script that runs commands with the functions of the program postgresql."""
-    parts = [PROGRAMS / f"postgresql/{name}.sh" for name in ("state", "base", "common", "dialogue")]
+    parts = [
+        PROGRAMS / f"postgresql/{name}.sh"
+        for name in ("state", "say", "base", "common", "dialogue")
+    ]
     parts += sorted(PROGRAMS.glob("postgresql/*/*.sh"))
     settings = "name=n1 nodes='n1=10.0.2.10' ticket=db remote='' agent=pgsql libexec=/programs"
     files = [f". {part}" for part in parts]
